@@ -102,9 +102,9 @@ impl Session {
     /// A film needs all that is in it to have happened.
     fn play_story(&mut self) {
         let captions = self.film_captions();
-        let mut run = self.stage.run.borrow_mut();
-        // What comes after an open question is nobody's business yet.
+        // Do not simulate past an unanswered question.
         if let Some(last) = captions.last().filter(|_| self.asks_at().is_none()) {
+            let mut run = self.stage.run.borrow_mut();
             let now = run.moment();
             run.run_on(last.at);
             run.go_to_time(now.at);

@@ -1,9 +1,11 @@
 //! Somebody puts runs on slides: as frames that a clicker goes through, and as pictures.
 
+use quorate::export::choice::What;
 use quorate::export::{Format, Options, export};
 use quorate::lesson::lecture;
 use quorate::protocol::ids::Micros;
 use quorate::session::embed::{Frame, Wish};
+use quorate::session::files::FilesIntent;
 use quorate::session::share::ShareIntent;
 use quorate::session::{Effect, Intent, LearnIntent, Session, Tool};
 use quorate::text::Lang;
@@ -95,4 +97,16 @@ fn pictures_answer_no_question_that_is_open() {
     assert!(told.iter().all(|stop| !stop.en.is_empty()));
     let late = told.iter().filter(|stop| stop.at > visitor.at()).count();
     assert!(late < told.len(), "{told:?}");
+}
+
+#[test]
+fn picture_export_opens_while_a_question_is_unanswered() {
+    let mut user = asked(&[("lesson", "split")]);
+    user.wants(Intent::Files(FilesIntent::Make(What::Stage)));
+    assert!(user.session.sheets.files.open);
+
+    user.waits("the question", Session::is_asking);
+    let asked_at = user.at();
+    user.wants(Intent::Files(FilesIntent::Make(What::Film)));
+    assert_eq!(user.at(), asked_at);
 }
