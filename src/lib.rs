@@ -4,7 +4,7 @@
 //! what must hold, [`scenario`] what a run is made from, and [`run`] a run one can move about in.
 //! [`sweep`] runs a scenario with many seeds, [`hunt`] searches for how a run can break, [`theory`] has the
 //! formulas, [`numbers`] holds both against each other, [`lesson`] teaches with runs, and [`library`] knows real systems.
-//! [`script`] is the small Python in which anyone writes a protocol, and [`order`] puts things in order.
+//! [`script`] is the small Python in which anyone writes a protocol.
 //! [`text`] has the languages, [`view`] says where things stand on the screen, and `ui` is the page.
 
 #![forbid(unsafe_code)]
@@ -15,7 +15,6 @@ pub mod hunt;
 pub mod lesson;
 pub mod library;
 pub mod numbers;
-pub mod order;
 pub mod protocol;
 pub mod run;
 pub mod scenario;

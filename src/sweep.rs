@@ -6,7 +6,6 @@
 use serde::{Deserialize, Serialize};
 
 use crate::check::promises::FINAL;
-use crate::order::sort;
 use crate::protocol::Protocol as _;
 use crate::protocol::describe::PromiseKind;
 use crate::protocol::ids::{Micros, NodeId};
@@ -201,7 +200,7 @@ impl Summary {
             .flat_map(|one| &one.waits)
             .copied()
             .collect();
-        sort(&mut waits);
+        waits.sort();
         let of_hundred = |part: usize| {
             waits
                 .get(waits.len() * part / 100)

@@ -5,7 +5,6 @@
 use super::linearize::live::{KeyState, Live, Ticket};
 use super::linearize::sequential::{self, Sequential};
 use super::linearize::{Action, Clash, Model, Value};
-use crate::order::sort;
 use crate::protocol::ids::Micros;
 use crate::protocol::op::{Command, Key, RequestId, Response};
 use crate::protocol::say::Say;
@@ -216,7 +215,7 @@ impl Judge {
         let mut kept: Vec<Ticket> = (total.saturating_sub(LATEST)..total).collect();
         kept.extend(self.registers.needed().chain(self.strings.needed()));
         kept.extend(&self.open);
-        sort(&mut kept);
+        kept.sort();
         kept.dedup();
         self.registers.keep(&kept);
         self.strings.keep(&kept);

@@ -1,7 +1,6 @@
 //! What a run can be made into, and how much of it.
 
 use super::{Format, Options, Span, export, picture};
-use crate::order::gather;
 use crate::protocol::ids::Micros;
 use crate::run;
 use crate::run::Run;
@@ -337,7 +336,7 @@ fn came_of(player: &Run) -> Option<Expect> {
         .count();
     Some(Expect {
         until,
-        promises: gather(promises.map(stands)),
+        promises: promises.map(stands).collect(),
         answered: Some(answered as u32),
         hash: Some(format!("{:016x}", again.hash())),
         ..Expect::default()

@@ -7,7 +7,6 @@ use std::borrow::Cow;
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 
 use super::Span;
-use crate::order::sort_by_key;
 use crate::protocol::ids::Micros;
 use crate::view::picture::{Ink, PALE, Theme};
 
@@ -49,7 +48,7 @@ pub fn shots(span: Span, seconds: u32, stops: &[Micros]) -> Vec<Shot> {
         cs: STOP_CS,
     });
     let mut shots: Vec<Shot> = still.chain(moving).collect();
-    sort_by_key(&mut shots, |shot| shot.at);
+    shots.sort_by_key(|shot| shot.at);
     shots.dedup_by_key(|shot| shot.at);
     if let Some(last) = shots.last_mut() {
         last.cs = LAST_CS;

@@ -1,6 +1,5 @@
 //! Mermaid text, for slides and course pages: <https://mermaid.js.org>.
 
-use crate::order::sort;
 use crate::run::Run;
 use std::fmt::Write;
 
@@ -90,7 +89,7 @@ fn lines(player: &Run, span: Span, fold: bool, lang: Lang) -> Vec<Line> {
             events.push((mark.moment.at, 1, at));
         }
     }
-    sort(&mut events);
+    events.sort();
     let mut lines = Vec::new();
     let mut folded = 0;
     for (_, kind, at) in events {

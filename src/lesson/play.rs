@@ -2,7 +2,6 @@
 
 use super::task::Judgement;
 use super::{Beat, Choose, Lesson, Task};
-use crate::order::sort_by_key;
 use crate::protocol::ids::Micros;
 use crate::protocol::say::Say;
 use crate::run::expect::untrue;
@@ -98,7 +97,7 @@ fn unsolved(task: &Task) -> Result<(), Say> {
 fn judged(task: &Task, done: &[Intervention]) -> Result<Judgement, Say> {
     let mut plan = task.run.plan.clone();
     plan.extend(done);
-    sort_by_key(&mut plan, |planned| planned.at);
+    plan.sort_by_key(|planned| planned.at);
     let run = task.run.clone();
     let mut player = open(&Scenario { plan, ..run })?;
     let last = done.last().map_or(task.from, |last| last.at);

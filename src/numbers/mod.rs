@@ -2,7 +2,6 @@
 
 pub mod plot;
 
-use crate::order::gather;
 use crate::protocol::ids::{ClientId, Micros, NodeId};
 use crate::protocol::op::{Command, Key};
 use crate::protocol::params::ParamValue;
@@ -382,7 +381,7 @@ fn with(protocol: &str, params: &[(&str, u32)]) -> Scenario {
     let params = params.iter();
     let params = params.map(|(id, value)| ((*id).to_owned(), ParamValue::Number(*value)));
     Scenario {
-        params: gather(params),
+        params: params.into_iter().collect(),
         ..catalogue::plain(protocol)
     }
 }

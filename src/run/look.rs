@@ -4,7 +4,6 @@ use super::bands;
 use super::describe::{ClientDetail, Dot, Fate, LinkFault, MessageNo, NodeDetail, Stage};
 use super::record::Message;
 use super::tree::Run;
-use crate::order::{sort, sort_by_key};
 use crate::protocol::cluster::{Carried, Cluster, Flight, Last, NodeView};
 use crate::protocol::describe::{MessageFace, NodeFace, Tone};
 use crate::protocol::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
@@ -117,7 +116,7 @@ impl<P: Teach> Run<P> {
             face: present::node(&*self.protocol, id, cluster),
             timers: {
                 let mut timers: Vec<_> = slot.timers.iter().map(|r| (r.timer, r.due)).collect();
-                sort(&mut timers);
+                timers.sort();
                 let named = timers.into_iter();
                 named
                     .map(|(timer, due)| (self.protocol.timer(timer), due))
@@ -267,7 +266,7 @@ pub fn cluster<P: Protocol>(world: &World<P>, last: Option<Last>) -> Cluster<'_,
         .iter()
         .filter_map(|slot| slot.client.asking.map(|asking| (asking.id, asking.command)))
         .collect();
-    sort(&mut waiting);
+    waiting.sort();
     let flights = world.in_flight().map(|flight| Flight {
         from: flight.key.from,
         to: flight.key.to,
@@ -278,7 +277,7 @@ pub fn cluster<P: Protocol>(world: &World<P>, last: Option<Last>) -> Cluster<'_,
         },
     });
     let mut flights: Vec<_> = flights.collect();
-    sort_by_key(&mut flights, |flight| flight.to);
+    flights.sort_by_key(|flight| flight.to);
     Cluster {
         nodes: world
             .nodes

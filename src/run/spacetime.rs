@@ -4,7 +4,6 @@
 use super::describe::{Arrow, MessageNo, Moment, Timeline};
 use super::record::{Event, Record};
 use super::tree::Run;
-use crate::order::sort;
 use crate::protocol::Protocol;
 use crate::protocol::ids::{Micros, NodeId, Peer};
 use crate::protocol::say::Say;
@@ -204,7 +203,7 @@ impl<P: Teach> Run<P> {
                 sort,
             });
         }
-        sort(&mut taken);
+        taken.sort();
         let ways = self.arrows(from, to).into_iter();
         let ways = ways.filter_map(|arrow| {
             let message = record.message(arrow.message.0)?;

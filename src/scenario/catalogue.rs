@@ -3,7 +3,6 @@
 use super::file::ScenarioFile;
 use super::read::built_in;
 use super::{Clients, NetworkSettings, Scenario, VERSION};
-use crate::order::gather;
 use crate::protocol::ids::{ClientId, Micros};
 use crate::protocol::op::{Command, Key};
 use crate::protocol::params::{ParamValue, Params};
@@ -26,7 +25,7 @@ pub fn vote(mode: &str, nodes: u32) -> Scenario {
     Scenario {
         version: VERSION,
         protocol: "vote".to_owned(),
-        params: gather(params),
+        params: params.into_iter().collect(),
         broken_rules: Vec::new(),
         seed: 7,
         network: NetworkSettings::default(),

@@ -1,7 +1,6 @@
 //! Links and messages chosen without a pointer: the next one, and the one before.
 
 use super::{Selection, Session, ToastKind};
-use crate::order::sort_by_key;
 use crate::protocol::ids::{NodeId, Peer};
 use crate::run::describe::Dot;
 use crate::say;
@@ -35,7 +34,7 @@ impl Session {
         self.looked_at().run.borrow().dots(&mut dots);
         dots.retain(|dot: &Dot| dot.lost.is_none());
         // Heartbeats come last: they are many, and seldom meant.
-        sort_by_key(&mut dots, |dot| (dot.background, dot.message));
+        dots.sort_by_key(|dot| (dot.background, dot.message));
         let messages: Vec<_> = dots.into_iter().map(|dot| dot.message).collect();
         let last = match self.stage.selection {
             Selection::Message(no) => messages.iter().position(|other| *other == no),

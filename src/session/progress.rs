@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use super::Storage;
-use crate::order::gather;
 
 pub const LESSONS: &str = "quorate-lessons";
 /// Those in which one writes a program.
@@ -21,7 +20,7 @@ impl Progress {
         let done = kept.split(' ').filter(|id| !id.is_empty());
         Progress {
             kept_as,
-            done: gather(done.map(str::to_owned)),
+            done: done.map(str::to_owned).collect(),
         }
     }
 

@@ -6,7 +6,6 @@ use super::liar::PERSONAS_MAX;
 use super::queue::Due;
 use super::sink::{Fate, Happening, Loss, Sink};
 use super::world::World;
-use crate::order::sort_by_key;
 use crate::protocol::describe::Condition;
 use crate::protocol::ids::{Micros, NodeId, NodeSet, Peer};
 use crate::protocol::say::Say;
@@ -229,7 +228,7 @@ impl<P: Protocol> World<P> {
     fn ring(&mut self, node: NodeId, timer: u8, sink: &mut impl Sink<P>) {
         let (persona, place) = self.persona_of_timer(node, timer).expect("may() found it");
         let timers = &mut self.nodes[node.index()].persona_mut(persona).timers;
-        sort_by_key(timers, |running| running.timer);
+        timers.sort_by_key(|running| running.timer);
         let running = timers.remove(place);
         self.step_node(node, persona, Input::Timeout(running.timer), sink);
     }

@@ -3,7 +3,6 @@
 use super::action::LinkTrouble;
 use super::delay::DELAY_MAX;
 use super::draw::{Draw, For};
-use crate::order::sort_by_key;
 use crate::protocol::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use crate::scenario::NetworkSettings;
 
@@ -243,9 +242,7 @@ impl Network {
             rest = rest.difference(island);
             islands.push(island);
         }
-        sort_by_key(&mut islands, |island| {
-            (std::cmp::Reverse(island.len()), *island)
-        });
+        islands.sort_by_key(|island| (std::cmp::Reverse(island.len()), *island));
         islands
     }
 }

@@ -2,7 +2,6 @@
 
 use gloo::utils::window;
 
-use crate::order::gather;
 use crate::session::arrival::Query;
 
 /// The fragment, which asks for a run.
@@ -25,7 +24,7 @@ pub fn query() -> Query {
         let word = js_sys::decode_uri_component(word).ok()?;
         Some((name.to_owned(), String::from(word)))
     });
-    gather(read)
+    read.collect()
 }
 
 /// Opens the page with another query.

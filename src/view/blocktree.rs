@@ -7,7 +7,6 @@ use super::frame::Frame;
 use super::geometry::{Point, Rect, at};
 use super::lanes::{Branch, Crowd, LANE_MAX, Lanes};
 use super::plan::{Arrangement, Disc, Plan};
-use crate::order::{gather, sort};
 use crate::protocol::blocktree::BlockName;
 use crate::protocol::ids::Micros;
 use crate::run::blocktree::{Blocktree, SETTLES, ShownBlock};
@@ -182,7 +181,7 @@ fn times(tree: &Blocktree, settled: bool) -> Vec<Micros> {
         let ages = tree.blocks.iter().map(|block| block.age);
         let left = tree.left.iter().map(|left| left.ago);
         times.extend(ages.chain(left).filter(|ago| *ago < SETTLES));
-        sort(&mut times[1..]);
+        times[1..].sort();
         // What has changed at this very time has not moved at all.
         times[1..]
             .iter_mut()
@@ -307,7 +306,7 @@ impl Room {
             Some((block.name, place))
         });
         Standing {
-            blocks: gather(places),
+            blocks: places.collect(),
             nodes: self.nodes(tree, &lanes, end),
             lanes,
         }

@@ -5,7 +5,6 @@
 use std::f64::consts::PI;
 
 use super::geometry::{Point, Rect, at};
-use crate::order::sort_by;
 use crate::protocol::describe::Tally;
 use crate::protocol::ids::{NodeId, NodeSet};
 
@@ -155,7 +154,7 @@ impl Seating {
 /// The line between the first seats and the rest, row by row.
 fn threshold(centre: Point, inner: f64, places: &[Place], need: usize) -> Vec<Point> {
     let mut rows: Vec<f64> = places.iter().map(|place| place.distance).collect();
-    sort_by(&mut rows, f64::total_cmp);
+    rows.sort_by(f64::total_cmp);
     rows.dedup();
     let last_row = rows.len().saturating_sub(1);
     let mut line = Vec::new();
@@ -257,7 +256,7 @@ fn row_seats(count: usize) -> Vec<Place> {
         })
         .collect();
     // By angle; of those on one line, the outer ones first.
-    sort_by(&mut places, |a, b| {
+    places.sort_by(|a, b| {
         let outer_first = b.distance.total_cmp(&a.distance);
         a.angle.total_cmp(&b.angle).then(outer_first)
     });

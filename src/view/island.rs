@@ -4,7 +4,6 @@
 use super::geometry::{Curve, Point, to_segment, within};
 use super::island_name::label_place;
 use super::plan::{Disc, Plan};
-use crate::order::sort_by;
 use crate::protocol::ids::{NodeId, NodeSet};
 
 /// The outline of one island.
@@ -140,9 +139,7 @@ impl Outline {
 
 /// The corners of the convex hull, clockwise on the screen.
 pub(super) fn convex_hull(mut points: Vec<Point>) -> Vec<Point> {
-    sort_by(&mut points, |a, b| {
-        a.x.total_cmp(&b.x).then(a.y.total_cmp(&b.y))
-    });
+    points.sort_by(|a, b| a.x.total_cmp(&b.x).then(a.y.total_cmp(&b.y)));
     if points.len() < 3 {
         return points;
     }

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::order::{sort_by, sort_by_key};
 use crate::protocol::blocktree::{BlockFace, BlockName, Site};
 use crate::protocol::ids::{NodeId, NodeSet};
 use crate::run::blocktree::ShownBlock;
@@ -179,7 +178,7 @@ fn knots<'a>(blocks: &[&'a ShownBlock]) -> Vec<Knot<'a>> {
             let next: &mut Vec<usize> = &mut knots[before].next;
             next.push(at);
             // Those who stand together stay on one side, whoever wins.
-            sort_by_key(next, |at| {
+            next.sort_by_key(|at| {
                 let ShownBlock { part, block, .. } = blocks[*at];
                 (*part, block.miner, block.name)
             });
@@ -198,7 +197,7 @@ fn find_ends(
 ) {
     let start = ends.len();
     let mut next = knots[at].next.clone();
-    sort_by_key(&mut next, |next| is_secret(last(knots, *next)));
+    next.sort_by_key(|next| is_secret(last(knots, *next)));
     for next in next {
         find_ends(knots, next, is_end, is_secret, ends);
     }
@@ -292,7 +291,7 @@ fn crowds(
             )),
         }
     }
-    sort_by(&mut crowds, |(_, one), (_, other)| {
+    crowds.sort_by(|(_, one), (_, other)| {
         let rows = one.lane.row.total_cmp(&other.lane.row);
         rows.then(one.nodes.iter().next().cmp(&other.nodes.iter().next()))
     });

@@ -7,7 +7,6 @@ use super::geometry::{Curve, Point, Rect, at};
 use super::logs::{self, SlotRoom};
 use super::ring;
 use super::stage::number;
-use crate::order::sort_by;
 use crate::protocol::ids::{NodeId, Peer};
 use crate::run::describe::Stage;
 use crate::scenario::file::Layout;
@@ -174,7 +173,7 @@ impl Plan {
         captions.for_each(|place| place.at.x += shift);
         let mut free = ring::MARGIN;
         let mut order: Vec<usize> = (0..moved.len()).collect();
-        sort_by(&mut order, |a, b| {
+        order.sort_by(|a, b| {
             let y = |at: &usize| self.nodes[asked[*at].index()].at.y;
             y(a).total_cmp(&y(b))
         });

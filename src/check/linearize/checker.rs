@@ -4,7 +4,6 @@ use super::attempt::{Answer, Attempt, prefix, spans};
 use super::clash::{Clash, clash};
 use super::history::{Action, History};
 use super::problem::{NEVER, Rank, Span};
-use crate::order::sort;
 
 /// The answer to "is this history linearizable?".
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -169,7 +168,7 @@ impl Checker {
 
     fn start_halving(&mut self, task: Task) {
         let mut returns: Vec<Rank> = task.spans.iter().filter_map(|span| span.returned).collect();
-        sort(&mut returns);
+        returns.sort();
         let bad = returns.len();
         assert!(bad > 0, "what nobody was told cannot be wrong");
         let doing = Doing::Halving {
@@ -308,7 +307,7 @@ impl Checker {
                 points.push((latest, key, at, index));
             }
         }
-        sort(&mut points);
+        points.sort();
         let order = points.into_iter().map(|(.., index)| index).collect();
         CheckResult::Linearizable { order }
     }

@@ -28,7 +28,6 @@ use serde::{Deserialize, Deserializer};
 use serde_json::Value as Json;
 
 use super::history::{Action, History, Model, Operation, Value};
-use crate::order::sort;
 
 /// Larger files are not read.
 pub const FILE_BYTES_MAX: usize = 256 << 20;
@@ -175,7 +174,7 @@ impl Reader {
         let mut order: Vec<i128> = Vec::new();
         if all().flatten().any(|time| i64::try_from(time).is_err()) {
             order = all().flatten().collect();
-            sort(&mut order);
+            order.sort();
             order.dedup();
         }
         let told = |time: i128| match order.binary_search(&time) {

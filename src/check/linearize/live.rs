@@ -12,7 +12,6 @@ use super::clash::{Clash, clash};
 use super::history::{Action, History, INITIAL, Model, Operation, Value};
 use super::problem::{After, Problem, Start};
 use super::search::{End, Goal, Search};
-use crate::order::sort;
 
 /// An operation, by the number it got when it was called.
 pub type Ticket = usize;
@@ -249,7 +248,7 @@ impl Followed {
             used,
         };
         self.starts = ends.into_iter().map(end).collect();
-        sort(&mut self.starts);
+        self.starts.sort();
         self.starts.dedup();
         // What was given up on may still take effect.
         self.operations.retain(|&ticket| {

@@ -7,7 +7,6 @@ use super::history::{Action, Value, Values};
 use super::kind::{Kind, Op, kind};
 use super::nodes::NONE;
 use super::states::{Seen, State, States};
-use crate::order::sort_by_key;
 
 /// Places in time: calls and returns in one order, calls before returns where times are equal.
 pub type Rank = u32;
@@ -86,7 +85,7 @@ impl Problem {
         after: After,
     ) -> Option<Problem> {
         let mut spans = spans.to_vec();
-        sort_by_key(&mut spans, |span| span.call);
+        spans.sort_by_key(|span| span.call);
         let seen = seen(&spans, after);
         let mut states = States::new(values, seen, strings);
         let mut ops = Vec::new();
@@ -163,9 +162,9 @@ impl Problem {
                 returns.push(number);
             }
         }
-        sort_by_key(&mut returns, |&op| self.op(op).returned);
+        returns.sort_by_key(|&op| self.op(op).returned);
         let mut calls = returns.clone();
-        sort_by_key(&mut calls, |&op| self.op(op).call);
+        calls.sort_by_key(|&op| self.op(op).call);
         let mut calls = calls.into_iter().peekable();
         let mut optional = 0u32;
         let mut open: Vec<u32> = Vec::new();
@@ -212,7 +211,7 @@ impl Problem {
         }
         let ops = &self.ops;
         for observers in self.observers.values_mut().chain([&mut self.all_observers]) {
-            sort_by_key(observers, |&op| ops[op as usize].returned);
+            observers.sort_by_key(|&op| ops[op as usize].returned);
         }
     }
 

@@ -6,7 +6,6 @@ use super::outlook;
 use super::place::{OpState, Place, layer_of};
 use super::problem::Problem;
 use super::states::{State, UNSEEN};
-use crate::order::sort;
 
 /// How a search ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -197,7 +196,7 @@ impl Search {
                 candidates.push((self.promise(layer.target, op), op));
             }
         }
-        sort(&mut candidates);
+        candidates.sort();
         for (_, op) in candidates {
             self.apply(node, place, op);
         }

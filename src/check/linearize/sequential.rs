@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::history::{Action, History};
-use crate::order::sort_by_key;
 
 /// The answer.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -31,7 +30,7 @@ pub fn check(history: &History, places_max: usize) -> Sequential {
     }
     let mut clients: Vec<Vec<usize>> = clients.into_values().collect();
     for operations in &mut clients {
-        sort_by_key(operations, |&index| history.operations[index].call);
+        operations.sort_by_key(|&index| history.operations[index].call);
     }
     let mut search = Search {
         history,

@@ -5,7 +5,6 @@
 //! long the strings are.
 
 use super::problem::Rank;
-use crate::order::sort;
 
 /// A beginning of some of the strings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -33,7 +32,7 @@ pub struct Stretches {
 
 impl Stretches {
     pub fn new(mut looked_at: Vec<(String, Rank)>) -> Stretches {
-        sort(&mut looked_at);
+        looked_at.sort();
         let count = looked_at.len();
         let mut latest = vec![0; count];
         latest.extend(looked_at.iter().map(|&(_, rank)| rank));

@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 use super::kind::Kind;
 use super::problem::{NEVER, Problem};
 use super::states::{State, UNSEEN};
-use crate::order::{gather, sort_by_key};
 
 /// A write and the reads that saw it. Ranks as numbers that can be added.
 struct Cluster {
@@ -94,7 +93,7 @@ fn clusters(problem: &Problem, start: State) -> Option<Option<Vec<Cluster>>> {
 }
 
 fn in_order(problem: &Problem, clusters: &mut [Cluster]) -> Result<Vec<usize>, ()> {
-    sort_by_key(clusters, |cluster| cluster.first + cluster.last);
+    clusters.sort_by_key(|cluster| cluster.first + cluster.last);
     let mut latest = i64::MIN;
     for cluster in clusters.iter() {
         if cluster.first < latest {
@@ -120,7 +119,7 @@ fn weave(problem: &Problem, order: Vec<usize>, idle: Vec<usize>) -> Vec<usize> {
     if idle.is_empty() {
         return order;
     }
-    let calls: BTreeMap<usize, u32> = gather(problem.ops.iter().map(|op| (op.index, op.call)));
+    let calls: BTreeMap<usize, u32> = problem.ops.iter().map(|op| (op.index, op.call)).collect();
     let mut woven = Vec::with_capacity(order.len() + idle.len());
     let mut idle = idle.into_iter().peekable();
     let mut latest = 0;

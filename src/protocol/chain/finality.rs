@@ -18,7 +18,6 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use super::{Block, Chain, Message, Payment, Volatile};
-use crate::order::sort_by_key;
 use crate::protocol::ids::{NodeId, NodeSet};
 use crate::protocol::{Slot, Turn};
 
@@ -100,7 +99,7 @@ impl Chain {
     /// How many votes are enough in this chain, if those with the most stake vote.
     pub fn need(&self, chain: &Finality) -> u8 {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.nodes).iter().collect();
-        sort_by_key(&mut nodes, |node| Reverse(chain.stake(*node)));
+        nodes.sort_by_key(|node| Reverse(chain.stake(*node)));
         let mut votes = NodeSet::EMPTY;
         let missing = nodes.into_iter().take_while(|node| {
             let is_missing = !self.is_enough(chain, votes);

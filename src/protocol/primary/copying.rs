@@ -1,7 +1,6 @@
 //! The primary's log, its copies, and when something is done.
 
 use super::{Entry, Log, Message, Primary, Role, Tail, Timer, Turn, What};
-use crate::order::sort_by;
 use crate::protocol::ids::NodeId;
 use crate::protocol::log::COMMITTED_MAX;
 use crate::protocol::{Note, Slot, Wait};
@@ -95,7 +94,7 @@ impl Turn<'_, Primary> {
         };
         let log = &self.durable.log;
         let mut ends: Vec<Slot> = replicas.iter().map(|replica| replica.end).collect();
-        sort_by(&mut ends, |one, other| other.cmp(one));
+        ends.sort_by(|one, other| other.cmp(one));
         let to = match self.config.waits_for {
             0 => log.end(),
             _ if *alone => log.end(),

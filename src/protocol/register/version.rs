@@ -2,7 +2,6 @@
 
 use std::cmp::{Ordering, Reverse};
 
-use crate::order::sort_by_key;
 use crate::protocol::ids::NodeId;
 
 /// Which write a value is from. Ordered by counter or clock first, then by who made it. No two
@@ -54,7 +53,7 @@ impl Copies {
             Ordering::Equal if self.0.contains(&item) => {}
             Ordering::Equal => {
                 self.0.push(item);
-                sort_by_key(&mut self.0, |held| Reverse(held.version));
+                self.0.sort_by_key(|held| Reverse(held.version));
                 self.0.truncate(SIBLINGS_MAX);
             }
         }

@@ -1,7 +1,6 @@
 //! Proposals, and when they are committed; reads that wait for it.
 
 use super::{Message, OPEN_MAX, PING, Role, Timer, Turn, What, Zab};
-use crate::order::sort_by;
 use crate::protocol::ids::NodeId;
 use crate::protocol::log::{COMMITTED_MAX, Entry};
 use crate::protocol::op::{Command, Decree, Key, RequestId, Response};
@@ -70,7 +69,7 @@ impl Turn<'_, Zab> {
         acks[from.index()] = end.max(acks[from.index()]);
         let voters = self.config.voters().len();
         let mut ends = acks[..voters.into()].to_vec();
-        sort_by(&mut ends, |one, other| other.cmp(one));
+        ends.sort_by(|one, other| other.cmp(one));
         let to = ends[usize::from(majority(voters)) - 1];
         if to > self.volatile.commit {
             self.commit_up_to(to);

@@ -3,7 +3,6 @@
 
 use super::touch::Touch;
 use super::{Probe, Repair, Together};
-use crate::order::sort_by_key;
 use crate::protocol::describe::Condition;
 use crate::protocol::ids::{ClientId, NodeId, NodeSet, Peer};
 use crate::protocol::teach::Teach;
@@ -148,7 +147,7 @@ impl<P: Teach> Probe<P> {
             losses.extend((asked != up).then_some(asked));
         }
         losses.retain(|lost| !lost.is_empty());
-        sort_by_key(&mut losses, |lost| lost.len());
+        losses.sort_by_key(|lost| lost.len());
         losses.dedup();
         losses
     }
@@ -207,7 +206,7 @@ fn smallest(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<NodeSet>
     };
     let starts = (0..listed.len()).step_by(listed.len().div_ceil(ORDERS).max(1));
     let mut sets: Vec<NodeSet> = starts.map(without_some).collect();
-    sort_by_key(&mut sets, |set| (set.len(), *set));
+    sets.sort_by_key(|set| (set.len(), *set));
     sets.dedup();
     sets
 }

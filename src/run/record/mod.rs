@@ -10,7 +10,6 @@ use std::cell::Cell;
 use std::collections::VecDeque;
 
 use crate::check::clients::Judge;
-use crate::order::sort_by_key;
 use crate::protocol::describe::Tone;
 use crate::protocol::ids::{Micros, NodeId, NodeSet};
 use crate::protocol::op::{Command, RequestId, Response};
@@ -322,7 +321,7 @@ impl<P: Protocol> Record<P> {
                 order.push((operation.answered_in, false, operation));
             }
         }
-        sort_by_key(&mut order, |&(step, asks, _)| (step, asks));
+        order.sort_by_key(|&(step, asks, _)| (step, asks));
         for (step, asks, operation) in order {
             match operation.answered {
                 _ if asks => judge.asked(operation.id, operation.command),

@@ -1,7 +1,6 @@
 //! What happens in a run that is worth telling, each in a sentence.
 
 use super::TOGETHER;
-use crate::order::sort_by_key;
 use crate::protocol::Note;
 use crate::protocol::ids::{ClientId, Micros, NodeId, NodeSet};
 use crate::protocol::op::{Command, RequestId, Response};
@@ -73,7 +72,7 @@ impl<P: Teach> Run<P> {
             }
         }
         news.extend(self.waits());
-        sort_by_key(&mut news, |one| one.at);
+        news.sort_by_key(|one| one.at);
         news
     }
 

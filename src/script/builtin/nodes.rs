@@ -1,7 +1,6 @@
 //! What Python has not: other nodes, time, and guarantees.
 
 use super::Given;
-use crate::order::sort;
 use crate::say;
 use crate::script::machine::{Checked, Effect, Machine};
 use crate::script::value::{Obj, Val};
@@ -82,7 +81,7 @@ fn in_order(m: &Machine<'_>, pairs: &[(Val, Val)]) -> Checked<String> {
         ))
     };
     let mut pairs: Vec<String> = pairs.iter().map(written).collect::<Checked<_>>()?;
-    sort(&mut pairs);
+    pairs.sort();
     Ok(format!("{{{}}}", pairs.join(", ")))
 }
 

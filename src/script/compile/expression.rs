@@ -4,7 +4,6 @@ use super::Compiler;
 use super::body::Body;
 use super::names::names_used;
 use super::similar::with_guess;
-use crate::order::sort;
 use crate::say;
 use crate::script::builtin::{self, Function};
 use crate::script::code::Op;
@@ -213,7 +212,7 @@ impl Compiler {
         let mut caught = Vec::new();
         names_used(expr, &mut caught);
         caught.retain(|name| self.body.find(name).is_some() && !takes.iter().any(|it| it == name));
-        sort(&mut caught);
+        caught.sort();
         caught.dedup();
         for name in &caught {
             self.load(at, name)?;

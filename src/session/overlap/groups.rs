@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use super::OverlapIntent;
 use super::trial::{Trial, have_it};
-use crate::order::sort_by_key;
 use crate::protocol::describe::Spec;
 use crate::protocol::ids::{NodeId, NodeSet};
 use crate::protocol::overlap::Overlap;
@@ -188,9 +187,7 @@ impl Groups {
                 .collect(),
             _ => Vec::new(),
         };
-        sort_by_key(&mut all, |group| {
-            group.iter().map(|node| node.0).collect::<Vec<_>>()
-        });
+        all.sort_by_key(|group| group.iter().map(|node| node.0).collect::<Vec<_>>());
         all
     }
 

@@ -3,7 +3,6 @@
 use yew::prelude::*;
 
 use crate::library::{Operation, Outcome, Recorded};
-use crate::order::sort;
 use crate::protocol::op::Command;
 use crate::run::Run;
 use crate::say;
@@ -59,7 +58,7 @@ pub fn RealLanes(props: &RealProps) -> Html {
     );
     let lines = sheet.lines();
     let mut clients: Vec<_> = recorded.saw.iter().map(|it| it.client).collect();
-    sort(&mut clients);
+    clients.sort();
     clients.dedup();
     let (wide, high) = (sheet.room.0, PITCH * clients.len() as f64 + 2.0);
     let lane = |(row, client)| {

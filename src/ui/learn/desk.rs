@@ -9,7 +9,6 @@ use super::{called, name_of};
 use crate::lesson::check::{CARD_MAX, LINE_MAX, NOTES_MAX};
 use crate::lesson::lecture::{Lecture, Moment, Shows};
 use crate::lesson::{Beat, Choice};
-use crate::order::sort_by_key;
 use crate::protocol::ids::Micros;
 use crate::protocol::say::Say;
 use crate::say;
@@ -259,7 +258,7 @@ impl Form {
         let row = |(at, caption): (usize, &Caption)| {
             let on_time = self.change(move |moment, ms: u32| {
                 moment.captions[at].at = Micros::from_millis(ms.into());
-                sort_by_key(&mut moment.captions, |caption| caption.at);
+                moment.captions.sort_by_key(|caption| caption.at);
             });
             let on_text = self.change(move |moment, event: Event| {
                 let caption = &mut moment.captions[at];

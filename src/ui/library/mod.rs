@@ -8,7 +8,6 @@ use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
 
-use crate::order::sort_by_key;
 use crate::session::offers::{Offer, Offers, found, said};
 
 use crate::lesson::Place;
@@ -225,7 +224,7 @@ fn lessons(props: &LibraryProps, wanted: &str, page: &Page) -> Vec<Html> {
         .filter(|one| wanted(one))
         .map(|one| (one.number, coming(one)));
     let mut all: Vec<(u8, Html)> = there.chain(coming).collect();
-    sort_by_key(&mut all, |(number, _)| *number);
+    all.sort_by_key(|(number, _)| *number);
     all.into_iter().map(|(_, lesson)| lesson).collect()
 }
 

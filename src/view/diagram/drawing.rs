@@ -1,7 +1,6 @@
 //! How a diagram is drawn: lines, bands, arrows, marks, and words where there is room.
 
 use super::{Drawn, Sheet, Wanted};
-use crate::order::sort_by_key;
 use crate::protocol::ids::{Micros, Peer};
 use crate::protocol::say::Say;
 use crate::run::describe::{Band, Mark, MarkKind, Reign};
@@ -179,7 +178,7 @@ impl Drawing<'_> {
                 }
             })
             .collect();
-        sort_by_key(&mut strokes, |(weight, ink, _)| (*weight, *ink));
+        strokes.sort_by_key(|(weight, ink, _)| (*weight, *ink));
         for (weight, ink, drawn) in &strokes {
             let wide = [0.9, 1.6, 2.2, 2.2][usize::from(*weight)];
             // Not by colour alone: what led there is drawn through, what followed is dashed.

@@ -2,7 +2,6 @@
 
 use super::ease::glide;
 use super::{FOLLOWS_MS, Motion, PARTS_MS, Room};
-use crate::order::sort_by;
 use crate::protocol::ids::{NodeId, NodeSet};
 use crate::view::geometry::{Point, at};
 
@@ -124,9 +123,7 @@ impl Motion {
     fn block(&self, group: NodeSet, middle: Point, homes: &[Point]) -> Vec<(NodeId, Point)> {
         let r = self.radius();
         let mut group: Vec<NodeId> = group.iter().collect();
-        sort_by(&mut group, |a, b| {
-            homes[a.index()].y.total_cmp(&homes[b.index()].y)
-        });
+        group.sort_by(|a, b| homes[a.index()].y.total_cmp(&homes[b.index()].y));
         let tall = ((self.room.h * 0.8 / (r * 2.55)) as usize).max(3);
         let columns = group.len().div_ceil(tall).max(1);
         let rows = group.len().div_ceil(columns).max(1);

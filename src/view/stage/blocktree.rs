@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use super::{Group, Kind, Owner};
-use crate::order::gather;
 use crate::protocol::blocktree::{BlockFace, BlockName};
 use crate::protocol::ids::NodeId;
 use crate::protocol::op::RequestId;
@@ -79,15 +78,17 @@ pub(super) struct Drawing<'a> {
 impl<'a> Drawing<'a> {
     fn new(plan: &'a Plan, places: &'a TreePlan, tree: &'a Blocktree, lang: Lang) -> Self {
         let sites = tree.sites.iter().filter(|site| !site.is_secret);
-        let ends: BTreeSet<BlockName> = gather(sites.map(|site| site.end));
+        let ends: BTreeSet<BlockName> = sites.map(|site| site.end).collect();
         let blocks = || ends.iter().flat_map(|end| tree.back_from(*end));
         Drawing {
             plan,
             places,
             tree,
             lang,
-            public: gather(blocks().map(|block| block.name)),
-            paid: gather(blocks().filter_map(|block| Some(block.payment?.0))),
+            public: blocks().map(|block| block.name).collect(),
+            paid: blocks()
+                .filter_map(|block| Some(block.payment?.0))
+                .collect(),
             public_ends: ends.clone(),
         }
     }

@@ -1,7 +1,6 @@
 //! The links: sound ones as one faint path, and on top each with which something is wrong.
 
 use super::{Group, Kind, Owner, split};
-use crate::order::sort;
 use crate::protocol::describe::Tone;
 use crate::protocol::ids::{NodeId, NodeSet, Peer};
 use crate::run::describe::{LinkFault, Outcome, Stage};
@@ -86,7 +85,7 @@ impl Net {
     pub fn links(&self, plan: &Plan) -> Vec<Pair> {
         let wrongs = self.wrongs.iter().map(|(pair, _)| *pair);
         let mut links: Vec<Pair> = mesh(plan).chain(self.asked.clone()).chain(wrongs).collect();
-        sort(&mut links);
+        links.sort();
         links.dedup();
         links
     }

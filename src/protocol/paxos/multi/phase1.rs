@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use super::{Message, MultiPaxos, Timer, Turn, Volatile};
-use crate::order::gather;
 use crate::protocol::ids::{NodeId, NodeSet};
 use crate::protocol::op::Decree;
 use crate::protocol::paxos::SILENCE_MAX;
@@ -34,7 +33,7 @@ impl Turn<'_, MultiPaxos> {
             ballot,
             yes: NodeSet::EMPTY.with(self.me),
             no: NodeSet::EMPTY,
-            told: gather(told),
+            told: told.collect(),
         };
         self.out.cancel_timer(Timer::Heartbeat);
         self.out.cancel_timer(Timer::Again);
