@@ -1,16 +1,13 @@
 //! The page: mounts the user interface into the document, or the speaker's window. In a worker the same
 //! program searches for how a run can break.
 
-#![forbid(unsafe_code)]
-
-use quorate::ui::app::App;
-use quorate::ui::crash;
-use quorate::ui::hunt::at_work;
-use quorate::ui::speaker;
+use quorate_app::app::App;
+use quorate_app::browser::crash;
+use quorate_app::{speaker, worker};
 
 fn main() {
-    if at_work::is_worker() {
-        return at_work::work();
+    if worker::is_worker() {
+        return worker::work();
     }
     crash::install();
     // Not the body: mounting there would wipe whatever else lives in it.

@@ -9,20 +9,16 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::utils::document;
-use quorate::text::Lang;
-use quorate::ui::app::App;
-use quorate::ui::number::NumberField;
-use quorate::ui::page::Page;
+use quorate_app::app::App;
+use quorate_app::context::Page;
+use quorate_app::widgets::number_field::NumberField;
+use quorate_core::i18n::Lang;
+use quorate_test_support::{golden, golden_links, malformed_files};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use web_sys::Element;
 use yew::platform::time::sleep;
 use yew::prelude::*;
-
-mod golden;
-mod hostile_files;
-#[path = "golden/links.rs"]
-mod links;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
@@ -45,12 +41,12 @@ async fn settle() {
 /// The program in a browser refuses what the native one refuses, in the same words.
 #[wasm_bindgen_test]
 fn hostile_files_are_refused_by_name() {
-    for (file, names) in hostile_files::files() {
-        let refused = quorate::scenario::read::scenario_file(file.as_bytes())
-            .and_then(|read| quorate::run::open(&read.scenario()))
+    for (file, names) in malformed_files::files() {
+        let refused = quorate_sim::scenario::parse::scenario_file(file.as_bytes())
+            .and_then(|read| quorate_run::open(&read.scenario()))
             .err();
         let short: String = file.chars().take(200).collect();
-        let said = quorate::text::render(&refused.expect("it is refused"), Lang::En);
+        let said = quorate_core::i18n::render(&refused.expect("it is refused"), Lang::En);
         assert!(said.contains(&names), "{short}: {said}");
     }
 }
@@ -172,7 +168,7 @@ async fn the_page_leaves_with_its_animation() {
 #[wasm_bindgen_test]
 fn runs_are_the_same_as_natively() {
     for (name, scenario, until, hash) in golden::runs() {
-        let mut player = quorate::run::open(&scenario).expect("the scenario is sound");
+        let mut player = quorate_run::open(&scenario).expect("the scenario is sound");
         player.advance_to(until);
         assert_eq!(player.hash(), hash, "{name}");
     }
@@ -181,5 +177,5 @@ fn runs_are_the_same_as_natively() {
 /// And so are links, old ones and broken ones.
 #[wasm_bindgen_test]
 fn links_are_answered_as_natively() {
-    links::hold_all();
+    golden_links::hold_all();
 }

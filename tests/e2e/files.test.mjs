@@ -117,7 +117,7 @@ pageTest("a file is opened and saved with the browser's own keys, or dropped any
 
 // A piece that is there many times is written once, with how often.
 const pieces = (file) => (Array.isArray(file) ? file : [file]).map((piece) => (Array.isArray(piece) ? piece[0].repeat(piece[1]) : piece));
-const hostile = (await readFile(new URL("../hostile_files/files.jsonl", import.meta.url), "utf8"))
+const hostile = (await readFile(new URL("../fixtures/malformed_files.jsonl", import.meta.url), "utf8"))
   .trim()
   .split("\n")
   .map((line) => JSON.parse(line))

@@ -1,0 +1,172 @@
+//! From a scenario to a model: its protocol, its clients with what they are planned to ask, and
+//! the promises that its protocol makes. What else is planned is left out: the explorer chooses.
+
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key, Order};
+use quorate_protocols::inspect::Teach;
+use quorate_protocols::view_model::PromiseKind;
+use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
+
+use super::budgets::{Budgets, Cost};
+use super::scripted_clients::Planned;
+use super::{Cluster, STEADY, UNDISTURBED};
+use crate::model_checker::{Kind, Promise};
+use crate::monitor::{ANSWERED, CONVERGES, LINEARIZABLE};
+
+/// More planned orders than this are left out.
+const ORDERS_MAX: usize = 32;
+
+/// What the explorer may do if nobody says: enough for what goes wrong with one node.
+pub fn usual_budgets() -> Budgets {
+    Budgets::NONE
+        .with(Cost::Timeout, 2)
+        .with(Cost::Kill, 1)
+        .with(Cost::Restart, 1)
+        .with(Cost::Order, 2)
+        .with(Cost::Tick, 4)
+}
+
+/// Promises that no protocol makes in all circumstances, and that one may ask about all the same.
+const ASKED_FOR: [&str; 4] = [ANSWERED, CONVERGES, STEADY, UNDISTURBED];
+
+/// A cluster as a scenario has it, with the promises that its protocol makes.
+pub fn model<P: Teach>(protocol: P, scenario: &Scenario, budgets: Budgets) -> Cluster<P, Planned> {
+    let promises = promises(&protocol);
+    model_with(protocol, scenario, budgets, &promises, None)
+}
+
+/// The same, where only these promises matter. What only others are about need not be remembered,
+/// which makes for fewer states.
+pub fn model_about<P: Teach>(
+    protocol: P,
+    scenario: &Scenario,
+    budgets: Budgets,
+    about: &[&str],
+) -> Cluster<P, Planned> {
+    let promises = promises_about(&protocol, about);
+    model_with(protocol, scenario, budgets, &promises, None)
+}
+
+/// The same from a moment on: with everything as it is then, and with what is planned for later
+/// whenever it may be. Without a word about promises, those that the protocol makes matter.
+pub fn model_from<P: Teach>(
+    protocol: P,
+    scenario: &Scenario,
+    from: Micros,
+    budgets: Budgets,
+    about: Option<&[&str]>,
+) -> Cluster<P, Planned> {
+    let promises = match about {
+        Some(about) => promises_about(&protocol, about),
+        None => promises(&protocol),
+    };
+    model_with(protocol, scenario, budgets, &promises, Some(from))
+}
+
+fn promises_about(protocol: &impl Teach, about: &[&str]) -> Vec<Promise> {
+    let mut promises = askable(protocol);
+    promises.retain(|promise| about.contains(&promise.id));
+    promises
+}
+
+/// All that one may ask about.
+pub fn askable(protocol: &impl Teach) -> Vec<Promise> {
+    let mut promises = promises(protocol);
+    for id in ASKED_FOR {
+        if promises.iter().all(|promise| promise.id != id) {
+            let kind = Kind::Eventually;
+            promises.push(Promise { id, kind });
+        }
+    }
+    promises
+}
+
+fn promises(protocol: &impl Teach) -> Vec<Promise> {
+    let kind = |kind| match kind {
+        PromiseKind::Always => Some(Kind::Always),
+        PromiseKind::Eventually => Some(Kind::Eventually),
+        PromiseKind::Sometimes => Some(Kind::Sometimes),
+        PromiseKind::NotMade => None,
+    };
+    // Where replicas converge by luck, it would be the first finding of all searches.
+    let promises = protocol.spec().promises.into_iter();
+    let promises = promises.filter(|promise| promise.id != CONVERGES);
+    let promises = promises.filter_map(|promise| {
+        let (id, kind) = (promise.id, kind(promise.kind)?);
+        Some(Promise { id, kind })
+    });
+    promises.collect()
+}
+
+fn model_with<P: Teach>(
+    protocol: P,
+    scenario: &Scenario,
+    budgets: Budgets,
+    promises: &[Promise],
+    from: Option<Micros>,
+) -> Cluster<P, Planned> {
+    // What is planned until then has been done, and what names somebody who is not there is passed over.
+    let (nodes, count) = (protocol.size(), scenario.clients.count.into());
+    let plan = scenario.plan.iter().filter(|planned| {
+        from.is_none_or(|from| planned.at > from) && planned.action.is_among(nodes, count)
+    });
+    let later = Scenario {
+        plan: plan.copied().collect(),
+        ..scenario.clone()
+    };
+    let clients = Planned {
+        nodes: protocol.size(),
+        contacts: (0..scenario.clients.count)
+            .map(|client| protocol.first_contact(ClientId(client)))
+            .collect(),
+        answers_needed: protocol.answers_needed(),
+        refuses_for_all: protocol.refuses_for_all(),
+        may_double: budgets.of(Cost::Duplicate) > 0,
+        scripts: scripts(&later, from.is_none()),
+        choose_when: promises.iter().any(|promise| promise.id == LINEARIZABLE),
+    };
+    let cluster = Cluster::new(protocol, clients, budgets, promises).with_orders(orders(&later));
+    match from {
+        None => cluster,
+        Some(from) => cluster.beginning_at(scenario, from),
+    }
+}
+
+/// What an administrator is planned to order.
+fn orders(scenario: &Scenario) -> Vec<(NodeId, Order)> {
+    let orders = scenario
+        .plan
+        .iter()
+        .filter_map(|planned| match planned.action {
+            Action::Order { node, order } => Some((node, order)),
+            _ => None,
+        });
+    orders.take(ORDERS_MAX).collect()
+}
+
+/// What each client asks. Where nothing is planned each writes one value.
+fn scripts(scenario: &Scenario, something: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
+    let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
+    for planned in &scenario.plan {
+        if let Action::Request {
+            client,
+            node,
+            command,
+        } = planned.action
+            && let Some(script) = scripts.get_mut(client.index())
+        {
+            script.push((command, node));
+        }
+    }
+    if something && scripts.iter().all(Vec::is_empty) {
+        for (client, script) in (1..).zip(&mut scripts) {
+            let write = Command::Write {
+                key: Key(0),
+                value: client,
+            };
+            script.push((write, None));
+        }
+    }
+    scripts
+}

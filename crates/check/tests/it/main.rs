@@ -1,0 +1,5 @@
+//! Integration tests of `quorate-check`.
+
+mod consistency_monitor;
+mod paxos_exhaustive;
+mod register_exhaustive;

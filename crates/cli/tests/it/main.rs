@@ -1,0 +1,3 @@
+//! Integration tests of `quorate-cli`.
+
+mod commands;

@@ -1,0 +1,45 @@
+//! Compiles the locale files into the message catalog.
+//!
+//! The build fails if the languages disagree on their keys or on the placeholders of a message.
+
+use std::collections::BTreeMap;
+use std::error::Error;
+use std::path::Path;
+use std::{env, fs};
+
+#[path = "src/i18n/format.rs"]
+mod format;
+
+const ENGLISH: &str = "../../static/locales/en.txt";
+const CHINESE: &str = "../../static/locales/zh.txt";
+
+type Locale = BTreeMap<String, String>;
+
+fn main() -> Result<(), Box<dyn Error>> {
+    let english = read(ENGLISH)?;
+    let chinese = read(CHINESE)?;
+
+    let mut messages = Vec::new();
+    for (key, en) in &english {
+        match chinese.get(key) {
+            None => println!("cargo::error={key} is missing from {CHINESE}"),
+            Some(zh) if format::gaps(en) != format::gaps(zh) => {
+                println!("cargo::error={key} has different placeholders in {CHINESE}");
+            }
+            Some(zh) => messages.push((key, [en, zh])),
+        }
+    }
+    for key in chinese.keys().filter(|key| !english.contains_key(*key)) {
+        println!("cargo::error={key} is missing from {ENGLISH}");
+    }
+
+    let out = Path::new(&env::var("OUT_DIR")?).join("catalog.rs");
+    Ok(fs::write(out, format!("&{messages:?}"))?)
+}
+
+fn read(path: &str) -> Result<Locale, Box<dyn Error>> {
+    println!("cargo::rerun-if-changed={path}");
+    let messages = format::read_file(&fs::read_to_string(path)?);
+    let messages = messages.map_err(|error| format!("{path}: {error}"))?;
+    Ok(messages.into_iter().collect())
+}

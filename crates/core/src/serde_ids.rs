@@ -1,0 +1,182 @@
+//! How ids are spelt in files that people write: nodes from 1, clients by letter, keys by name.
+//! Packed in links they are bare numbers from 0. What is wanted instead of a name of nobody is said
+//! by the key of a text, for whoever can put it in words.
+
+use std::fmt;
+
+use serde::de::{Error, Unexpected, Visitor};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::ids::{ClientId, Micros, NODES_MAX, NodeId};
+use crate::op::Key;
+
+impl Serialize for NodeId {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        if to.is_human_readable() {
+            to.serialize_u32(self.label())
+        } else {
+            to.serialize_u8(self.0)
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for NodeId {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        if !from.is_human_readable() {
+            return u8::deserialize(from).map(NodeId);
+        }
+        // What is no number is no node either.
+        match u64::deserialize(from).unwrap_or_default() {
+            label @ 1.. if label <= NODES_MAX.into() => Ok(NodeId((label - 1) as u8)),
+            label => Err(D::Error::invalid_value(
+                Unexpected::Unsigned(label),
+                &"file.node",
+            )),
+        }
+    }
+}
+
+impl Serialize for ClientId {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        if to.is_human_readable() {
+            to.serialize_char(self.letter())
+        } else {
+            to.serialize_u8(self.0)
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for ClientId {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        if !from.is_human_readable() {
+            return u8::deserialize(from).map(ClientId);
+        }
+        match char::deserialize(from)? {
+            letter @ 'A'..='Z' => Ok(ClientId(letter as u8 - b'A')),
+            other => Err(D::Error::invalid_value(
+                Unexpected::Char(other),
+                &"file.client",
+            )),
+        }
+    }
+}
+
+impl Serialize for Key {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        if to.is_human_readable() {
+            to.serialize_char(self.letter())
+        } else {
+            to.serialize_u8(self.0)
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Key {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        if !from.is_human_readable() {
+            return u8::deserialize(from).map(Key);
+        }
+        let letter = char::deserialize(from)?;
+        let found = (0..Key::COUNT).map(Key).find(|key| key.letter() == letter);
+        found.ok_or_else(|| D::Error::invalid_value(Unexpected::Char(letter), &"file.key"))
+    }
+}
+
+/// People may write `"620ms"` or `"2.6s"` for a time; a bare number is microseconds.
+impl<'de> Deserialize<'de> for Micros {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        if from.is_human_readable() {
+            from.deserialize_any(Time)
+        } else {
+            u64::deserialize(from).map(Micros)
+        }
+    }
+}
+
+struct Time;
+
+impl Visitor<'_> for Time {
+    type Value = Micros;
+
+    fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        to.write_str("file.time")
+    }
+
+    fn visit_u64<E: Error>(self, micros: u64) -> Result<Micros, E> {
+        Ok(Micros(micros))
+    }
+
+    fn visit_str<E: Error>(self, text: &str) -> Result<Micros, E> {
+        let micros = micros_of(text).map(Micros);
+        micros.ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
+    }
+}
+
+/// Digit by digit, so that no time is ever rounded.
+pub fn micros_of(text: &str) -> Option<u64> {
+    let (number, places) = match text.strip_suffix("ms") {
+        Some(millis) => (millis, 3),
+        None => (text.strip_suffix('s')?, 6),
+    };
+    let number = number.strip_suffix(' ').unwrap_or(number);
+    let (whole, part) = number.split_once('.').unwrap_or((number, "0"));
+    let digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
+    let fits = digits(whole) && digits(part) && part.len() <= places;
+    fits.then(|| format!("{whole}{part:0<places$}").parse().ok())?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn people_count_from_one_and_links_from_zero() {
+        let named = serde_json::to_string(&(NodeId(0), ClientId(1), Key(2))).expect("it is plain");
+        assert_eq!(named, r#"[1,"B","z"]"#);
+        let read: (NodeId, ClientId, Key) = serde_json::from_str(&named).expect("just written");
+        assert_eq!(read, (NodeId(0), ClientId(1), Key(2)));
+        let packed = postcard::to_allocvec(&(NodeId(0), ClientId(1), Key(2))).expect("plain");
+        assert_eq!(packed, [0, 1, 2]);
+    }
+
+    #[test]
+    fn names_of_nobody_are_refused() {
+        for text in ["0", "102", "-1", "1.5", "4294967296", "\"1\""] {
+            assert!(serde_json::from_str::<NodeId>(text).is_err(), "{text}");
+        }
+        assert!(serde_json::from_str::<ClientId>("\"a\"").is_err());
+        assert!(serde_json::from_str::<Key>("\"q\"").is_err());
+    }
+
+    #[test]
+    fn times_may_have_units() {
+        for (text, micros) in [
+            ("620000", 620_000),
+            ("\"620ms\"", 620_000),
+            ("\"2.6s\"", 2_600_000),
+            ("\"0.5ms\"", 500),
+            ("\"250 ms\"", 250_000),
+            ("\"1.000001s\"", 1_000_001),
+        ] {
+            let read: Micros = serde_json::from_str(text).expect(text);
+            assert_eq!(read, Micros(micros), "{text}");
+        }
+        for text in [
+            "-1",
+            "1.5",
+            "\"5\"",
+            "\"s\"",
+            "\".5s\"",
+            "\"5.s\"",
+            "\"-5s\"",
+            "\"1  s\"",
+            "\"1m\"",
+            "\"0.0001ms\"",
+            "\"99999999999999999999s\"",
+        ] {
+            assert!(serde_json::from_str::<Micros>(text).is_err(), "{text}");
+        }
+        let packed = postcard::to_allocvec(&Micros(5)).expect("plain");
+        assert_eq!(postcard::from_bytes(&packed), Ok(Micros(5)));
+    }
+}

@@ -1,0 +1,311 @@
+//! Whether a program does what its task asks.
+
+use quorate_check::monitor::{AGREEMENT, ANSWERED};
+use quorate_core::ids::Micros;
+use quorate_core::localized::Say;
+use quorate_core::say;
+use quorate_protocols::params::ParamValue;
+use quorate_python::bytecode::place;
+use quorate_python::compiler::compile;
+use quorate_run::expect::unmet;
+use quorate_run::search::{Finding, Hunt, Job, MEGABYTE, Only};
+use quorate_run::{first_broken, open};
+use quorate_sim::delay::Delay;
+use quorate_sim::scenario::validate::PATIENCE;
+use quorate_sim::scenario::{Scenario, permalink};
+
+use super::{Attempt, ProgramTask, Search};
+
+/// Each search has so many states: a few seconds.
+const STATES: u32 = 300_000;
+const BYTES: u64 = 300 * MEGABYTE;
+
+/// So many at a time, when nobody waits in between.
+const SLICE: u64 = 1_000;
+
+/// So often one looks how long nodes wait.
+const STRIDE: Micros = Micros::from_millis(50);
+
+/// The setting that has clients ask again.
+const REPEAT: &str = "repeat";
+
+/// What came of a program.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Outcome {
+    /// The run comes out as it should, and no search has found anything.
+    Solved,
+    /// It cannot run: why, and which line is to blame.
+    Mistake { line: u32, why: Say },
+    /// The run breaks a promise; or if none is named, it does not come out as the task wants.
+    Fails {
+        promise: Option<&'static str>,
+        why: Say,
+        /// The line that led to it.
+        line: Option<u32>,
+        /// So long each message takes, if it shows only when they are slower than in the task.
+        delay: Option<Micros>,
+    },
+    /// A search, counted from 0, has found a way to break a promise. `why` is what comes of it.
+    Breaks {
+        search: usize,
+        finding: Finding,
+        why: Say,
+    },
+}
+
+impl ProgramTask {
+    /// Judges a program, which takes some seconds. Whoever cannot wait does the same in parts: first
+    /// `judge_run`, and if that finds nothing, the `jobs`.
+    pub fn judge(&self, program: &str) -> Outcome {
+        if let Some(wrong) = self.judge_run(program) {
+            return wrong;
+        }
+        for (search, job) in self.jobs(program).into_iter().enumerate() {
+            match found(job) {
+                Ok(None) => {}
+                Ok(Some((finding, why))) => {
+                    return Outcome::Breaks {
+                        search,
+                        finding,
+                        why,
+                    };
+                }
+                Err(why) => return Outcome::Mistake { line: 1, why },
+            }
+        }
+        Outcome::Solved
+    }
+
+    /// What is wrong with a program as far as the run shows it, in no time.
+    pub fn judge_run(&self, program: &str) -> Option<Outcome> {
+        let compiled = match compile(program) {
+            Ok(compiled) => compiled,
+            Err(wrong) => {
+                let (line, _) = place(program, wrong.at.0);
+                let (line, why) = (line as u32, wrong.why);
+                return Some(Outcome::Mistake { line, why });
+            }
+        };
+        let fails = |why| Outcome::Fails {
+            promise: None,
+            why,
+            line: None,
+            delay: None,
+        };
+        // Whoever decides nothing breaks nothing.
+        if self.expect.promises.contains_key(AGREEMENT) && !compiled.uses("decide") {
+            return Some(fails(say!("task.undecided")));
+        }
+        let mut run = match open(&self.scenario(program)) {
+            Ok(run) => run,
+            Err(why) => return Some(Outcome::Mistake { line: 1, why }),
+        };
+        if !run.run_on(self.expect.until) {
+            return Some(fails(say!("task.too_much")));
+        }
+        let unmet = unmet(&mut run, &self.expect).into_iter().next();
+        let promises = run.promises();
+        if let Some(state) = first_broken(&[], &promises) {
+            return Some(Outcome::Fails {
+                promise: Some(state.promise.id),
+                why: state.why.clone(),
+                line: state.broken_at.and_then(|at| run.line_to_mend(at)),
+                delay: None,
+            });
+        }
+        // Chance is excused: it may take long.
+        if unmet.is_some() || !self.slower || compiled.uses("random") {
+            return unmet.map(fails);
+        }
+        self.judge_slower(program)
+    }
+
+    /// The run with messages slower than any pause that the program makes in it. Whoever counts on time gets
+    /// nowhere then.
+    fn judge_slower(&self, program: &str) -> Option<Outcome> {
+        let pause = longest_pause(&self.scenario(program), self.expect.until)?;
+        let delay = pause.plus(STRIDE);
+        let mut run = open(&self.slowed(program, delay)).ok()?;
+        run.run_on(PATIENCE.1);
+        let is_answered = run
+            .history(usize::MAX)
+            .iter()
+            .any(|seen| seen.answered.is_some());
+        (!is_answered).then(|| Outcome::Fails {
+            promise: None,
+            why: say!("task.slower", delay = delay),
+            line: None,
+            delay: Some(delay),
+        })
+    }
+
+    /// The run of the task with messages that take so long, and clients that wait for them.
+    pub fn slowed(&self, program: &str, delay: Micros) -> Scenario {
+        let mut scenario = self.scenario(program);
+        scenario.network.delay = Delay::Fixed(delay);
+        scenario.clients.patience = PATIENCE.1;
+        scenario
+    }
+
+    /// The searches for a program. It does what is asked if the run shows nothing, and none of these finds
+    /// anything.
+    pub fn jobs(&self, program: &str) -> Vec<Job> {
+        let searches = self.searches.iter();
+        searches
+            .map(|search| search.job(self.scenario(program)))
+            .collect()
+    }
+
+    /// Everything in the file that its programs do not bear out.
+    pub fn unproven(&self) -> Vec<Say> {
+        let mut programs = vec![
+            ("/solution".to_owned(), &self.solution, "solved".to_owned()),
+            ("/begin".to_owned(), &self.begin.program, self.begin.shown()),
+        ];
+        for (at, wrong) in self.wrong.iter().enumerate() {
+            programs.push((format!("/wrong/{at}"), &wrong.program, wrong.shown()));
+        }
+        let mut unproven = Vec::new();
+        for (what, program, expected) in programs {
+            let outcome = self.judge(program);
+            let found = outcome.shown();
+            if found == expected {
+                continue;
+            }
+            let is_good = expected == "solved";
+            unproven.push(match outcome.why() {
+                None => say!("error.param", field = what, why = say!("task.already")),
+                Some(why) if is_good || matches!(outcome, Outcome::Mistake { .. }) => {
+                    say!("error.param", field = what, why = why)
+                }
+                Some(_) => say!(
+                    "file.unmet.other",
+                    what = what,
+                    expected = expected,
+                    found = found
+                ),
+            });
+        }
+        unproven
+    }
+}
+
+/// How long a node waits at most, by itself or for answers; `None` if none ever does. What goes on for longer than
+/// the run is no pause in it.
+fn longest_pause(scenario: &Scenario, until: Micros) -> Option<Micros> {
+    let mut run = open(scenario).ok()?;
+    let mut longest = None;
+    let mut now = Micros::ZERO;
+    while now < until {
+        now = now.plus(STRIDE);
+        run.advance_to(now);
+        let nodes = run.stage().nodes;
+        let due = nodes
+            .iter()
+            .flat_map(|node| &node.timers)
+            .map(|timer| timer.1.minus(now))
+            .filter(|wait| *wait < until);
+        longest = longest.max(due.max());
+    }
+    longest
+}
+
+impl Attempt {
+    fn shown(&self) -> String {
+        shown(self.search, self.promise.as_deref())
+    }
+}
+
+impl Outcome {
+    /// The line to be changed, where the run shows it.
+    pub fn line(&self) -> Option<u32> {
+        match self {
+            Outcome::Mistake { line, .. } => Some(*line),
+            Outcome::Fails { line, .. } => *line,
+            Outcome::Solved | Outcome::Breaks { .. } => None,
+        }
+    }
+
+    /// How slow messages must be for it to show, if not as in the task.
+    pub fn delay(&self) -> Option<Micros> {
+        match self {
+            Outcome::Fails { delay, .. } => *delay,
+            _ => None,
+        }
+    }
+
+    /// What goes wrong, in a sentence.
+    pub fn why(&self) -> Option<Say> {
+        match self {
+            Outcome::Solved => None,
+            Outcome::Mistake { line, why } => {
+                Some(say!("own.fault", line = *line, why = why.clone()))
+            }
+            Outcome::Fails { why, .. } | Outcome::Breaks { why, .. } => Some(why.clone()),
+        }
+    }
+
+    fn shown(&self) -> String {
+        match self {
+            Outcome::Solved => "solved".to_owned(),
+            Outcome::Mistake { line, .. } => format!("line {line}"),
+            Outcome::Fails { promise, .. } => shown(None, *promise),
+            Outcome::Breaks {
+                search, finding, ..
+            } => shown(Some(search + 1), Some(&finding.promise)),
+        }
+    }
+}
+
+/// What shows a mistake, in the words of the file.
+fn shown(search: Option<usize>, promise: Option<&str>) -> String {
+    let promise = promise.unwrap_or("expect");
+    match search {
+        Some(search) => format!("search {search}, {promise}"),
+        None => promise.to_owned(),
+    }
+}
+
+/// What a search finds first, and what comes of it.
+fn found(job: Job) -> Result<Option<(Finding, Say)>, Say> {
+    let scenario = job.scenario()?;
+    let mut hunt = Hunt::new(job)?;
+    while !hunt.is_done() {
+        if let Some(finding) = hunt.run_for(SLICE).into_iter().next() {
+            let broken = finding.played(scenario);
+            let why = broken.map_or_else(
+                || say!("hunt.found.said", promise = finding.promise.as_str()),
+                |broken| broken.why,
+            );
+            return Ok(Some((finding, why)));
+        }
+    }
+    Ok(None)
+}
+
+impl Search {
+    fn job(&self, mut scenario: Scenario) -> Job {
+        if let Some(plan) = &self.plan {
+            scenario.plan.clone_from(plan);
+        }
+        // Only whoever asks again notices that nobody answers.
+        let ahead = self.about.iter().any(|id| id == ANSWERED);
+        if ahead {
+            let again = ParamValue::switch(true);
+            scenario.params.insert(REPEAT.to_owned(), again);
+        }
+        Job {
+            link: permalink::encode(&scenario),
+            from: Micros::ZERO,
+            budgets: self.budgets(),
+            requests: 0,
+            ahead,
+            states: STATES,
+            bytes: BYTES,
+            only: Some(Only {
+                about: self.about.clone(),
+                way: self.way,
+            }),
+        }
+    }
+}

@@ -1,0 +1,434 @@
+//! Questions that take more than one run: a formula, and many runs of the very system that it speaks of.
+
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key};
+use quorate_protocols::common::quorum::majority;
+use quorate_protocols::params::ParamValue;
+use quorate_run::sweep::{Summary, Sweep};
+use quorate_sim::action::{Action, Intervention};
+use quorate_sim::delay::Delay;
+use quorate_sim::scenario::{Scenario, catalog};
+
+use crate::formulas::{chains, quorums};
+
+/// A question, what it depends on, and the ways to answer it.
+pub struct Question {
+    pub id: &'static str,
+    /// Keys of texts: the question, and what runs along the picture and up.
+    pub asks: &'static str,
+    pub across: &'static str,
+    pub up: &'static str,
+    pub unit: Unit,
+    pub knobs: &'static [Knob],
+    /// The numbers across, with these settings, as far from each other as the first two.
+    pub range: fn(&[u32]) -> Vec<u32>,
+    pub curves: &'static [Curve],
+    pub runs: Runs,
+}
+
+/// What the numbers up are.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Unit {
+    /// Parts of one, shown in percent.
+    Percent,
+    /// The same where little is missing: 90 %, 99 % and 99.9 % are as far from each other.
+    Nines,
+    Plain,
+}
+
+/// A setting with a slider.
+pub struct Knob {
+    pub id: &'static str,
+    pub name: &'static str,
+    pub from: u32,
+    pub to: u32,
+    pub usual: u32,
+}
+
+/// What a curve is worth.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Worth {
+    /// Exact for what runs here.
+    Exact,
+    /// Exact for something a little simpler, or nearly so.
+    Near,
+    /// What one of the source documents says.
+    Claimed,
+}
+
+pub struct Curve {
+    pub worth: Worth,
+    pub name: &'static str,
+    pub of: fn(&[u32], u32) -> f64,
+}
+
+/// The same by runs: what is run, and what is read off it.
+pub struct Runs {
+    pub sweep: fn(&[u32], u32) -> Sweep,
+    pub measured: fn(&Summary) -> Measured,
+}
+
+/// A value and its standard error.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Measured {
+    pub value: f64,
+    pub error: f64,
+}
+
+const fn knob(id: &'static str, name: &'static str, range: (u32, u32), usual: u32) -> Knob {
+    Knob {
+        id,
+        name,
+        from: range.0,
+        to: range.1,
+        usual,
+    }
+}
+
+const NODES: Knob = knob("nodes", "numbers.knob.nodes", (1, 15), 5);
+
+/// Delays in the runs have this mean.
+const DELAY: Micros = Micros::from_millis(40);
+
+pub const QUESTIONS: [Question; 7] = [
+    Question {
+        id: "availability",
+        asks: "numbers.availability",
+        across: "numbers.nodes",
+        up: "numbers.availability.up",
+        unit: Unit::Nines,
+        knobs: &[knob("up", "numbers.knob.up", (50, 99), 90)],
+        range: |_| (1..=11).collect(),
+        curves: &[
+            Curve {
+                worth: Worth::Exact,
+                name: "numbers.availability.exact",
+                of: |set, nodes| quorums::availability(nodes, nodes / 2 + 1, part(set[0])),
+            },
+            Curve {
+                worth: Worth::Claimed,
+                name: "numbers.availability.claimed",
+                of: |_, nodes| {
+                    let need = nodes / 2 + 1;
+                    quorums::choose(nodes, need) / libm::pow(2.0, nodes.into())
+                },
+            },
+        ],
+        runs: Runs {
+            sweep: |set, nodes| {
+                let scenario = register(nodes, &[], Delay::Fixed(DELAY), &[read(100)]);
+                Sweep {
+                    up_permille: set[0] as u16 * 10,
+                    ..Sweep::new(scenario, Micros::from_millis(10_000))
+                }
+            },
+            measured: |all| share(all.served, all.runs),
+        },
+    },
+    Question {
+        id: "wait",
+        asks: "numbers.wait",
+        across: "numbers.wait.across",
+        up: "numbers.wait.up",
+        unit: Unit::Plain,
+        knobs: &[NODES],
+        range: |set| (1..=set[0]).collect(),
+        curves: &[
+            Curve {
+                worth: Worth::Exact,
+                name: "numbers.wait.exact",
+                of: |set, need| 2.0 + quorums::wait_for_round_trips(set[0] - 1, need - 1),
+            },
+            Curve {
+                worth: Worth::Near,
+                name: "numbers.wait.near",
+                of: |set, need| quorums::wait(set[0], need),
+            },
+            Curve {
+                worth: Worth::Claimed,
+                name: "numbers.wait.claimed",
+                of: |set, _| {
+                    let nodes = f64::from(set[0]);
+                    let p = 0.5 + 0.5 * 0.1 / (nodes - 1.0).max(1.0);
+                    nodes * 0.5 * p * (1.0 - p)
+                },
+            },
+        ],
+        runs: Runs {
+            sweep: |set, need| {
+                let quorums = [("write", need), ("read", 1)];
+                let delay = Delay::Exponential {
+                    min: Micros::ZERO,
+                    mean: DELAY,
+                };
+                let mut scenario = register(set[0], &quorums, delay, &[write(100)]);
+                // Nobody asks twice.
+                let patience = ParamValue::Number(10_000);
+                scenario.params.insert("patience_ms".to_owned(), patience);
+                scenario.clients.patience = Micros::from_millis(60_000);
+                Sweep::new(scenario, Micros::from_millis(9_000))
+            },
+            measured: |all| Measured {
+                value: all.mean.0 as f64 / DELAY.0 as f64,
+                error: all.deviation.0 as f64
+                    / DELAY.0 as f64
+                    / libm::sqrt(all.answered.max(1) as f64),
+            },
+        },
+    },
+    Question {
+        id: "staleness",
+        asks: "numbers.staleness",
+        across: "numbers.staleness.across",
+        up: "numbers.staleness.up",
+        unit: Unit::Percent,
+        knobs: &[
+            knob("nodes", "numbers.knob.nodes", (1, 9), 5),
+            knob("write", "numbers.knob.write", (1, 9), 2),
+        ],
+        range: |set| (1..=set[0]).collect(),
+        curves: &[Curve {
+            worth: Worth::Exact,
+            name: "numbers.staleness.exact",
+            of: |set, read| 1.0 - quorums::staleness(set[0], read, set[1].min(set[0]), 1),
+        }],
+        runs: Runs {
+            sweep: |set, asked| {
+                let quorums = [("write", set[1].min(set[0])), ("read", asked)];
+                let asks = [write(100), read(2_000)];
+                let mut scenario = register(set[0], &quorums, Delay::Fixed(DELAY), &asks);
+                let by_lot = ParamValue::Word("random".to_owned());
+                scenario.params.insert("choice".to_owned(), by_lot);
+                Sweep::new(scenario, Micros::from_millis(4_000))
+            },
+            measured: |all| share(all.stale, all.reads),
+        },
+    },
+    Question {
+        id: "messages",
+        asks: "numbers.messages",
+        across: "numbers.nodes",
+        up: "numbers.messages.up",
+        unit: Unit::Plain,
+        knobs: &[],
+        range: |_| (1..=15).collect(),
+        curves: &[
+            Curve {
+                worth: Worth::Exact,
+                name: "numbers.messages.peers",
+                of: |_, nodes| quorums::messages_among_peers(nodes).into(),
+            },
+            Curve {
+                worth: Worth::Near,
+                name: "numbers.messages.leader",
+                of: |_, nodes| quorums::messages_with_leader(nodes).into(),
+            },
+            Curve {
+                worth: Worth::Claimed,
+                name: "numbers.messages.claimed",
+                of: |_, _| quorums::messages_among_peers(3).into(),
+            },
+        ],
+        runs: Runs {
+            sweep: |_, nodes| {
+                let mut scenario = catalog::vote("peer", nodes);
+                scenario.plan = vec![asks(write(500))];
+                scenario.network.delay = Delay::Fixed(DELAY);
+                Sweep {
+                    from: Micros::from_millis(450),
+                    ..Sweep::new(scenario, Micros::from_millis(700))
+                }
+            },
+            measured: |all| Measured {
+                value: all.messages,
+                error: 0.0,
+            },
+        },
+    },
+    Question {
+        id: "double-spend",
+        asks: "numbers.double_spend",
+        across: "numbers.double_spend.across",
+        up: "numbers.double_spend.up",
+        unit: Unit::Percent,
+        knobs: &[knob("share", "numbers.knob.share", (1, 49), 30)],
+        range: |_| (1..=10).collect(),
+        curves: &[
+            Curve {
+                worth: Worth::Exact,
+                name: "numbers.double_spend.exact",
+                of: |set, depth| chains::double_spend(part(set[0]), depth, 0),
+            },
+            Curve {
+                worth: Worth::Near,
+                name: "numbers.double_spend.near",
+                of: |set, depth| chains::double_spend_by_poisson(part(set[0]), depth),
+            },
+        ],
+        runs: Runs {
+            sweep: |set, depth| {
+                let every = 1_000;
+                let params = [("share", set[0]), ("depth", depth), ("every_ms", every)];
+                let mut scenario = Scenario {
+                    plan: vec![asks(write(100))],
+                    ..with("chain", &params)
+                };
+                let attack = ParamValue::Word("double_spend".to_owned());
+                scenario.params.insert("attack".to_owned(), attack);
+                scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
+                scenario.clients.patience = Micros::from_millis(60_000);
+                Sweep::new(scenario, Micros::from_millis(400_000))
+            },
+            measured: |all| share(all.lost, all.runs),
+        },
+    },
+    Question {
+        id: "selfish-mining",
+        asks: "numbers.selfish",
+        across: "numbers.selfish.across",
+        up: "numbers.selfish.up",
+        unit: Unit::Percent,
+        knobs: &[],
+        range: |_| (5..=45).step_by(5).collect(),
+        curves: &[
+            Curve {
+                worth: Worth::Exact,
+                name: "numbers.selfish.exact",
+                of: |_, share| chains::selfish_mining(part(share), 0.0),
+            },
+            Curve {
+                worth: Worth::Near,
+                name: "numbers.selfish.fair",
+                of: |_, share| part(share),
+            },
+        ],
+        runs: Runs {
+            sweep: |_, share| {
+                let mut scenario = with("chain", &[("share", share), ("every_ms", 1_000)]);
+                let attack = ParamValue::Word("withhold".to_owned());
+                scenario.params.insert("attack".to_owned(), attack);
+                scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
+                scenario.plan.clear();
+                Sweep::new(scenario, Micros::from_millis(80_000))
+            },
+            measured: |all| share(all.mined, all.blocks),
+        },
+    },
+    Question {
+        id: "split-vote",
+        asks: "numbers.split_vote",
+        across: "numbers.split_vote.across",
+        up: "numbers.split_vote.up",
+        unit: Unit::Percent,
+        knobs: &[NODES],
+        range: |_| (2..=20).collect(),
+        curves: &[Curve {
+            worth: Worth::Exact,
+            name: "numbers.split_vote.exact",
+            of: |set, spread| quorums::split_vote(set[0], 0, spread.into()),
+        }],
+        runs: Runs {
+            sweep: |set, spread| {
+                let mut scenario = with("raft", &[("nodes", set[0]), ("patience_ms", 250)]);
+                scenario.plan.clear();
+                // Time-outs lie between four and eight times the patience.
+                let message = Micros::from_millis(1_000).0 / u64::from(spread);
+                scenario.network.delay = Delay::Fixed(Micros(message));
+                Sweep::new(scenario, Micros::from_millis(20_000))
+            },
+            measured: |all| share(all.split, all.runs),
+        },
+    },
+];
+
+fn part(percent: u32) -> f64 {
+    f64::from(percent) / 100.0
+}
+
+/// So many of so many.
+fn share(some: u64, all: u64) -> Measured {
+    let all = all.max(1) as f64;
+    let value = some as f64 / all;
+    Measured {
+        value,
+        // Even where nothing was seen, something may be.
+        error: libm::sqrt((value * (1.0 - value)).max(1.0 / (4.0 * all)) / all),
+    }
+}
+
+const fn write(at_ms: u64) -> (u64, Command) {
+    let key = Key(0);
+    (at_ms, Command::Write { key, value: 4 })
+}
+
+const fn read(at_ms: u64) -> (u64, Command) {
+    (at_ms, Command::Read { key: Key(0) })
+}
+
+fn asks((at_ms, command): (u64, Command)) -> Intervention {
+    Intervention {
+        at: Micros::from_millis(at_ms),
+        action: Action::Request {
+            client: ClientId(0),
+            node: Some(NodeId(0)),
+            command,
+        },
+    }
+}
+
+fn with(protocol: &str, params: &[(&str, u32)]) -> Scenario {
+    let params = params.iter();
+    let params = params.map(|(id, value)| ((*id).to_owned(), ParamValue::Number(*value)));
+    Scenario {
+        params: params.into_iter().collect(),
+        ..catalog::plain(protocol)
+    }
+}
+
+/// A register that does what formulas speak of: a write is sent at once, and a read only reads.
+fn register(nodes: u32, params: &[(&str, u32)], delay: Delay, all: &[(u64, Command)]) -> Scenario {
+    let need = majority(nodes as u8).into();
+    let usual = [("nodes", nodes), ("read", need), ("write", need)];
+    let all_params: Vec<(&str, u32)> = usual.iter().chain(params).copied().collect();
+    let mut scenario = with("register", &all_params);
+    for off in ["ask_first", "write_back"] {
+        let off = (off.to_owned(), ParamValue::switch(false));
+        scenario.params.extend([off]);
+    }
+    scenario.network.delay = delay;
+    scenario.clients.patience = Micros::from_millis(500);
+    scenario.plan = all.iter().copied().map(asks).collect();
+    scenario
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// What runs come to is what the formula says, within the error of so many runs.
+    #[test]
+    fn each_formula_is_met_by_runs_of_its_own_model() {
+        let mut wrong = Vec::new();
+        for question in &QUESTIONS {
+            let set: Vec<u32> = question.knobs.iter().map(|knob| knob.usual).collect();
+            let exact = &question.curves[0];
+            assert_eq!(exact.worth, Worth::Exact);
+            for at in (question.range)(&set).into_iter().step_by(3) {
+                let sweep = (question.runs.sweep)(&set, at);
+                let run = |seed| sweep.run(seed).expect("the scenario is sound");
+                let outcomes: Vec<_> = (1..=500).map(run).collect();
+                let Measured { value, error } = (question.runs.measured)(&Summary::of(&outcomes));
+                let wanted = (exact.of)(&set, at);
+                let far = (value - wanted).abs();
+                let name = question.id;
+                println!("{name} {at}: {value:.4} ± {error:.4}, {wanted:.4}");
+                if far > 4.5 * error + 1e-9 {
+                    wrong.push(format!(
+                        "{name} {at}: {value:.4} ± {error:.4}, not {wanted:.4}"
+                    ));
+                }
+            }
+        }
+        assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    }
+}

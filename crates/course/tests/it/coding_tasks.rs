@@ -1,0 +1,120 @@
+//! Every task in which somebody writes a protocol: its solution does it, and each mistake is found out as its
+//! file says.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::localized::Say;
+use quorate_course::exercise::coding::{self, Outcome, ProgramTask};
+
+fn in_english(says: &[Say]) -> Vec<String> {
+    says.iter().map(|say| render(say, Lang::En)).collect()
+}
+
+/// The files themselves, so that nothing is built anew for a text.
+fn files() -> Vec<(String, ProgramTask)> {
+    let folder = format!(
+        "{}/static/tasks",
+        concat!(env!("CARGO_MANIFEST_DIR"), "/../..")
+    );
+    let entries = std::fs::read_dir(folder).expect("the folder is there");
+    let paths = entries.map(|entry| entry.expect("it can be listed").path());
+    let mut paths: Vec<_> = paths.collect();
+    paths.sort();
+    let read = paths.iter().map(|path| {
+        let name = path.file_stem().expect("it has a name").to_string_lossy();
+        let task = coding::parse(&std::fs::read(path).expect("it can be read"));
+        let task = task.unwrap_or_else(|why| panic!("{name}: {}", render(&why, Lang::En)));
+        (name.into_owned(), task)
+    });
+    read.collect()
+}
+
+#[test]
+fn every_program_comes_out_as_its_file_says() {
+    let files = files();
+    std::thread::scope(|scope| {
+        for (name, task) in &files {
+            scope.spawn(move || {
+                let unproven = in_english(&task.unproven());
+                assert!(unproven.is_empty(), "{name}: {unproven:#?}");
+            });
+        }
+    });
+}
+
+#[test]
+fn the_program_has_every_task_in_order() {
+    let files = files();
+    assert!(files.len() >= 10, "there are tasks");
+    for (at, (name, task)) in files.iter().enumerate() {
+        assert_eq!(*name, format!("{:02}-{}", at + 1, task.id));
+    }
+    let without_answers = |(_, mut task): (String, ProgramTask)| {
+        task.solution.clear();
+        task.wrong.clear();
+        task
+    };
+    let tasks: Vec<_> = files.into_iter().map(without_answers).collect();
+    assert_eq!(coding::all(), tasks);
+}
+
+/// The example in the documentation.
+fn documented() -> &'static str {
+    let text = include_str!("../../../../docs/task-format.md");
+    let example = text.split("```json\n").nth(1).expect("there is an example");
+    example.split("```").next().expect("it ends")
+}
+
+#[test]
+fn the_documented_example_is_its_own_test() {
+    let task = coding::parse(documented().as_bytes());
+    let task = task.unwrap_or_else(|why| panic!("{}", render(&why, Lang::En)));
+    assert_eq!(in_english(&task.unproven()), [""; 0]);
+}
+
+#[test]
+fn what_is_wrong_is_named() {
+    for (from, to, names) in [
+        ("\"first-come\"", "\"First come\"", "/id: "),
+        ("\"story\"", "\"tale\"", "/tale: "),
+        ("\"nodes\": 1", "\"nodes\": 0", "/run/params/nodes: "),
+        ("\"until\": \"2s\"", "\"until\": 2.5", "/expect/until: "),
+        ("[\"agreement\",", "[\"agrement\",", "/searches/0/about: "),
+        ("\"kills\"", "\"deaths\"", "/searches/0/budgets: "),
+        ("\"search\": 1", "\"search\": 2", "/begin/search: "),
+        ("if key in self", "if key on self", "/solution: "),
+    ] {
+        let changed = documented().replacen(from, to, 1);
+        assert_ne!(changed, documented(), "{from} is there");
+        let why = coding::parse(changed.as_bytes()).expect_err("this is not sound");
+        let why = render(&why, Lang::En);
+        assert!(why.starts_with(names), "{names}{why}");
+    }
+}
+
+/// What students do besides: each is told what is wrong in a sentence.
+#[test]
+fn whoever_is_wrong_is_told_why() {
+    let task = coding::parse(documented().as_bytes()).expect("it is sound");
+    let why = |program: &str| {
+        let outcome = task.judge(program);
+        outcome.why().map(|why| render(&why, Lang::En))
+    };
+    assert_eq!(task.judge(&task.solution), Outcome::Solved);
+    let write = "class Node:\n    def write(self, key, value):\n        ";
+    for (body, said) in [
+        ("retrun True", "Line 3: "),
+        ("return self.x", "Line 3: "),
+        ("return True", "The program has to say what it decides."),
+        (
+            "decide(key, 4)",
+            "At 2000 ms: A has never been told “done”.",
+        ),
+        (
+            "decide(key, value)\n        return True",
+            "Node 1 decided 4 about “x”, and node 1 decided 7.",
+        ),
+    ] {
+        let why = why(&format!("{write}{body}\n")).unwrap_or_default();
+        assert!(why.starts_with(said), "{body}: {why}");
+    }
+}

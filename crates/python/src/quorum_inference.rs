@@ -1,0 +1,390 @@
+//! How many answers a loop waits for, as far as a program says so plainly.
+//!
+//! ```python
+//! for answer in ask(nodes).store(key, value):
+//!     have += 1
+//!     if have > len(nodes) / 2:
+//!         return True
+//! ```
+//!
+//! This loop ends when `have` is more than half of the nodes. What it counts is in the node's memory, so that at
+//! any moment one can say how many are missing. Where a loop is not of such a form, nothing is said.
+
+use crate::ast::{At, Call, Comparison, Expr, ExprKind, For, Operator, Stmt, StmtKind};
+use crate::compiler::names::{each_part, names_used};
+use crate::value::Val;
+
+#[derive(Clone, PartialEq, Debug)]
+pub enum Enough {
+    /// The loop ends when all have answered.
+    All,
+    /// The first answer that is true ends it.
+    One,
+    /// It ends when something that grows by one with an answer is large enough.
+    Count {
+        counter: Kept,
+        comparison: Comparison,
+        of: Size,
+    },
+}
+
+/// Which answers a loop counts.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Counts {
+    All,
+    /// Those that are true: it asks `if answer`, or the like.
+    True,
+    /// Nobody says it: all but a plain no. A method that returns nothing has not refused.
+    NoRefusal,
+}
+
+impl Counts {
+    pub fn has(self, answer: &Val, is_true: bool) -> bool {
+        match self {
+            Counts::All => true,
+            Counts::True => is_true,
+            Counts::NoRefusal => is_true || *answer == Val::None,
+        }
+    }
+}
+
+/// What is known of a loop that goes through answers.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Looked {
+    /// Its `Next`.
+    pub at: u32,
+    pub enough: Option<Enough>,
+    pub counts: Counts,
+}
+
+/// A number that a function keeps, or the length of a list; by the slot.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Kept {
+    Number(u16),
+    List(u16),
+}
+
+/// A number that does not change while a loop waits.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Size {
+    Number(i64),
+    Nodes,
+    Others,
+    Majority,
+    Kept(Kept),
+    Calculated(Box<Size>, Operator, Box<Size>),
+}
+
+impl Size {
+    fn of(&self, nodes: u8, kept: &impl Fn(Kept) -> Option<i64>) -> Option<f64> {
+        Some(match self {
+            Size::Number(number) => *number as f64,
+            Size::Nodes => f64::from(nodes),
+            Size::Others => f64::from(nodes) - 1.0,
+            Size::Majority => f64::from(nodes / 2 + 1),
+            Size::Kept(it) => kept(*it)? as f64,
+            Size::Calculated(a, operator, b) => {
+                let (a, b) = (a.of(nodes, kept)?, b.of(nodes, kept)?);
+                match operator {
+                    Operator::Add => a + b,
+                    Operator::Subtract => a - b,
+                    Operator::Multiply => a * b,
+                    Operator::DivideWhole => (a / b).floor(),
+                    _ => a / b,
+                }
+            }
+        })
+    }
+}
+
+impl Enough {
+    /// How many more answers of those that are still open it takes, if they all count. `kept` is what the function
+    /// has in its slots.
+    pub fn missing(&self, open: u32, nodes: u8, kept: impl Fn(Kept) -> Option<i64>) -> Option<u32> {
+        match self {
+            Enough::All => Some(open),
+            Enough::One => Some(1),
+            Enough::Count {
+                counter,
+                comparison,
+                of,
+            } => {
+                let (have, need) = (kept(*counter)?, of.of(nodes, &kept)?);
+                let is_enough = |more: &u32| {
+                    let have = have as f64 + f64::from(*more);
+                    match comparison {
+                        Comparison::Greater => have > need,
+                        Comparison::GreaterOrEqual => have >= need,
+                        _ => have == need,
+                    }
+                };
+                // Whoever has enough and still waits does so for something else.
+                (0..=open).find(is_enough).filter(|more| *more > 0)
+            }
+        }
+    }
+}
+
+/// What the names of a program stand for where a loop is.
+pub trait Names {
+    /// The slot of a name that belongs to the function.
+    fn slot(&self, name: &str) -> Option<u16>;
+    /// Whether the program gives this name another meaning than the language.
+    fn is_taken(&self, name: &str) -> bool;
+}
+
+/// When a loop ends, if that is plain to see.
+pub fn enough(over: &For, names: &impl Names) -> Option<Enough> {
+    if leaves_at_once(&over.body) {
+        return Some(Enough::One);
+    }
+    let mut exits = Vec::new();
+    find_exits(&over.body, &over.target, &mut exits)?;
+    match exits[..] {
+        [] => Some(Enough::All),
+        [condition] if is_same_name(condition, &over.target) => Some(Enough::One),
+        [condition] => counted(condition, &over.body, names),
+        _ => None,
+    }
+}
+
+/// Which answers count: an `if` that looks at the answer before anything is counted chooses some of them.
+pub fn counts(answer: &Expr, body: &[Stmt]) -> Counts {
+    let mut names = Vec::new();
+    each_part(answer, &mut |name| names_used(name, &mut names));
+    for stmt in body {
+        match &stmt.kind {
+            StmtKind::If(cases, _) => {
+                let looks =
+                    |(condition, _): &&(Expr, _)| names.iter().any(|it| uses(condition, it));
+                match cases.iter().find(looks) {
+                    Some((condition, _)) if is_false(condition) => return Counts::NoRefusal,
+                    Some(_) => return Counts::True,
+                    None => {}
+                }
+            }
+            StmtKind::Update(..) | StmtKind::Expr(_) => break,
+            _ => {}
+        }
+    }
+    Counts::All
+}
+
+/// `answer is False`
+fn is_false(condition: &Expr) -> bool {
+    let ExprKind::Compare(_, rest) = &condition.kind else {
+        return false;
+    };
+    let [(Comparison::Is | Comparison::Equal, than)] = &rest[..] else {
+        return false;
+    };
+    matches!(than.kind, ExprKind::Value(Val::Bool(false)))
+}
+
+/// The conditions under which a body ends its loop. `if not answer` is none of them: a loop that gives up at the
+/// first no waits for all the others. `None` if it is not plain to see what the conditions are.
+fn find_exits<'a>(body: &'a [Stmt], answer: &Expr, exits: &mut Vec<&'a Expr>) -> Option<()> {
+    for stmt in body {
+        match &stmt.kind {
+            StmtKind::If(cases, otherwise) => {
+                let is_plain = cases.len() == 1 && otherwise.is_empty();
+                for (condition, block) in cases {
+                    match leaves_at_once(block) {
+                        false => find_exits(block, answer, exits)?,
+                        true if !is_plain => return None,
+                        true if is_no(condition, answer) => {}
+                        true => exits.push(condition),
+                    }
+                }
+                if leaves_at_once(otherwise) {
+                    return None;
+                }
+                find_exits(otherwise, answer, exits)?;
+            }
+            StmtKind::While(..) | StmtKind::For(_) if leaves(std::slice::from_ref(stmt)) => {
+                return None;
+            }
+            _ => {}
+        }
+    }
+    Some(())
+}
+
+/// Whether a block ends the loop around it whatever happens.
+fn leaves_at_once(block: &[Stmt]) -> bool {
+    let leaves = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Break | StmtKind::Return(_));
+    block.iter().any(leaves)
+}
+
+/// Whether something in an inner loop may end more than that. Its own `break` does not, but is taken for it.
+fn leaves(block: &[Stmt]) -> bool {
+    let within = |stmt: &Stmt| match &stmt.kind {
+        StmtKind::If(cases, otherwise) => {
+            cases.iter().any(|(_, block)| leaves(block)) || leaves(otherwise)
+        }
+        StmtKind::While(_, block, otherwise) => leaves(block) || leaves(otherwise),
+        StmtKind::For(inner) => leaves(&inner.body) || leaves(&inner.otherwise),
+        _ => false,
+    };
+    leaves_at_once(block) || block.iter().any(within)
+}
+
+/// `not answer`, `answer is None` and the like.
+fn is_no(condition: &Expr, answer: &Expr) -> bool {
+    match &condition.kind {
+        ExprKind::Not(of) => is_same_name(of, answer),
+        ExprKind::Compare(of, rest) => match &rest[..] {
+            [(Comparison::Is | Comparison::Equal, no)] => {
+                let is_no = matches!(no.kind, ExprKind::Value(Val::None | Val::Bool(false)));
+                is_no && is_same_name(of, answer)
+            }
+            _ => false,
+        },
+        _ => false,
+    }
+}
+
+fn is_same_name(a: &Expr, b: &Expr) -> bool {
+    matches!(&b.kind, ExprKind::Name(name) if is_name(a, name))
+}
+
+fn is_name(expr: &Expr, name: &str) -> bool {
+    matches!(&expr.kind, ExprKind::Name(it) if it == name)
+}
+
+/// `have > len(nodes) / 2`, perhaps together with something else.
+fn counted(condition: &Expr, body: &[Stmt], names: &impl Names) -> Option<Enough> {
+    if let ExprKind::And(parts) = &condition.kind {
+        return parts.iter().find_map(|part| counted(part, body, names));
+    }
+    let ExprKind::Compare(counter, rest) = &condition.kind else {
+        return None;
+    };
+    let [(comparison, of)] = &rest[..] else {
+        return None;
+    };
+    let grows = matches!(
+        comparison,
+        Comparison::Greater | Comparison::GreaterOrEqual | Comparison::Equal
+    );
+    let name = match &counter.kind {
+        ExprKind::Name(name) => name,
+        _ => length_of(counter, names)?,
+    };
+    let mut grown = Vec::new();
+    growth(body, name, &mut grown)?;
+    // Whoever looks before counting waits for one more.
+    if !grows || grown.len() != 1 || grown[0].0 > condition.at.0 {
+        return None;
+    }
+    Some(Enough::Count {
+        counter: kept(counter, names)?,
+        comparison: *comparison,
+        of: size(of, body, names)?,
+    })
+}
+
+/// `have` or `len(have)`, if it belongs to the function.
+fn kept(expr: &Expr, names: &impl Names) -> Option<Kept> {
+    match &expr.kind {
+        ExprKind::Name(name) => names.slot(name).map(Kept::Number),
+        _ => names.slot(length_of(expr, names)?).map(Kept::List),
+    }
+}
+
+/// The name in `len(name)`.
+fn length_of<'a>(expr: &'a Expr, names: &impl Names) -> Option<&'a String> {
+    let ExprKind::Call(call) = &expr.kind else {
+        return None;
+    };
+    let Call { function, args, .. } = &**call;
+    match &args[..] {
+        [
+            Expr {
+                kind: ExprKind::Name(name),
+                ..
+            },
+        ] if is_name(function, "len") && !names.is_taken("len") => Some(name),
+        _ => None,
+    }
+}
+
+/// Where a body adds one to a name. `None` if it does anything else that could change it.
+fn growth(body: &[Stmt], name: &str, grown: &mut Vec<At>) -> Option<()> {
+    for stmt in body {
+        match &stmt.kind {
+            StmtKind::Update(target, operator, by) if is_name(target, name) => {
+                let is_one = matches!(by.kind, ExprKind::Value(Val::Int(1)));
+                if *operator != Operator::Add || !is_one {
+                    return None;
+                }
+                grown.push(stmt.at);
+            }
+            StmtKind::Expr(expr) if appends_to(expr, name) => grown.push(stmt.at),
+            StmtKind::Expr(expr) | StmtKind::Delete(expr) if uses(expr, name) => return None,
+            StmtKind::If(cases, otherwise) => {
+                for (_, block) in cases {
+                    growth(block, name, grown)?;
+                }
+                growth(otherwise, name, grown)?;
+            }
+            StmtKind::Assign(targets, _) if targets.iter().any(|it| uses(it, name)) => return None,
+            StmtKind::While(..) | StmtKind::For(_) => return None,
+            _ => {}
+        }
+    }
+    Some(())
+}
+
+fn uses(expr: &Expr, name: &str) -> bool {
+    let mut used = Vec::new();
+    names_used(expr, &mut used);
+    used.contains(&name)
+}
+
+fn appends_to(expr: &Expr, name: &str) -> bool {
+    let ExprKind::Call(call) = &expr.kind else {
+        return false;
+    };
+    match &call.function.kind {
+        ExprKind::Attribute(of, method) => is_name(of, name) && method == "append",
+        _ => false,
+    }
+}
+
+fn size(expr: &Expr, body: &[Stmt], names: &impl Names) -> Option<Size> {
+    let given = |name: &str| match name {
+        _ if names.is_taken(name) => None,
+        "nodes" => Some(Size::Nodes),
+        "others" => Some(Size::Others),
+        "majority" => Some(Size::Majority),
+        _ => None,
+    };
+    let name = match &expr.kind {
+        ExprKind::Value(Val::Int(number)) => return Some(Size::Number(*number)),
+        ExprKind::Calculate(first, rest) => {
+            let first = size(first, body, names)?;
+            return rest.iter().try_fold(first, |all, (_, operator, next)| {
+                let next = Box::new(size(next, body, names)?);
+                is_plain(*operator).then(|| Size::Calculated(Box::new(all), *operator, next))
+            });
+        }
+        ExprKind::Name(name) => name,
+        _ => length_of(expr, names)?,
+    };
+    let mut grown = Vec::new();
+    growth(body, name, &mut grown)?;
+    let kept = kept(expr, names).filter(|_| grown.is_empty());
+    given(name).or(kept.map(Size::Kept))
+}
+
+fn is_plain(operator: Operator) -> bool {
+    matches!(
+        operator,
+        Operator::Add
+            | Operator::Subtract
+            | Operator::Multiply
+            | Operator::Divide
+            | Operator::DivideWhole
+    )
+}

@@ -1,0 +1,35 @@
+//! What travels to other nodes: a copy, so that no two nodes ever share anything.
+
+use super::gc::{Mover, each_place};
+use super::{Checked, Machine};
+use crate::value::{Obj, Packet, Val, weight};
+
+impl Machine<'_> {
+    /// Packs values for so many nodes.
+    pub(super) fn pack(&self, mut vals: Vec<Val>, nodes: usize) -> Checked<Packet> {
+        let mut mover = Mover::new(self.heap.len(), |at| match &self.heap[at as usize] {
+            // Whoever gets them can wait for no more.
+            Obj::Answers(answers) => Obj::List(answers.came.clone()),
+            obj => obj.clone(),
+        });
+        vals.iter_mut().for_each(|val| mover.go(val));
+        mover.follow(0);
+        let mut heap = mover.new;
+        let mut size = 0;
+        let mut count = |val: &mut Val| size += weight(val, usize::MAX);
+        heap.iter_mut().for_each(|obj| obj.each(&mut count));
+        vals.iter_mut().for_each(count);
+        self.count_copies(size * nodes)?;
+        Ok(Packet { heap, vals })
+    }
+
+    pub(super) fn unpack(&mut self, packet: Packet) -> Vec<Val> {
+        let Packet { mut heap, mut vals } = packet;
+        let first = self.heap.len() as u32;
+        let mut go = |val: &mut Val| each_place(val, &mut |at| first + at);
+        heap.iter_mut().for_each(|obj| obj.each(&mut go));
+        vals.iter_mut().for_each(go);
+        self.heap.append(&mut heap);
+        vals
+    }
+}

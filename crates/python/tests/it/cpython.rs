@@ -1,0 +1,29 @@
+//! Whatever is there as in Python does the same as there.
+//!
+//! `python/record.py` has written down what CPython prints for the programs beside it.
+
+use super::Cluster;
+use std::fs;
+use std::path::Path;
+
+#[test]
+fn programs_do_the_same_as_in_python() {
+    for name in ["numbers", "texts", "lists", "dicts_and_sets", "functions"] {
+        let path = Path::new("tests/cpython").join(name);
+        let read = |ending| fs::read_to_string(path.with_extension(ending)).expect("it is there");
+        let program = format!("{}\nclass Node:\n    def start(self): pass\n", read("py"));
+        let cluster = Cluster::start(&program, 1);
+        let mut printed: String = cluster
+            .heard
+            .iter()
+            .map(|line| format!("{line}\n"))
+            .collect();
+        if let Some((line, _)) = cluster.fault(1) {
+            printed.push_str(&format!("stops in line {line}\n"));
+        }
+        for (ours, theirs) in printed.lines().zip(read("txt").lines()) {
+            assert_eq!(ours, theirs, "in {name}.py");
+        }
+        assert_eq!(printed, read("txt"), "in {name}.py");
+    }
+}

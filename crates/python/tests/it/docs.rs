@@ -1,0 +1,43 @@
+//! `docs/own-protocol.md` says what is so.
+
+use quorate_core::i18n::{Lang, render};
+
+use super::Cluster;
+use super::faults::fault;
+
+const DOCS: &str = include_str!("../../../../docs/own-protocol.md");
+
+#[test]
+fn its_programs_run() {
+    let blocks = DOCS.split("```").skip(1).step_by(2);
+    let programs: Vec<&str> = blocks
+        .filter_map(|block| block.strip_prefix("python\n"))
+        .collect();
+    assert!(programs.len() > 1, "the programs were not found");
+    for program in programs {
+        let mut cluster = Cluster::start(program, 3);
+        cluster.run_until(5_000);
+        assert_eq!(cluster.fault(1), None, "{program}");
+        if program.contains("lead(") {
+            assert_eq!(cluster.heard, ["1 leads 1"], "one election is enough");
+        }
+    }
+}
+
+#[test]
+fn it_quotes_what_the_page_says() {
+    let (_, table) = DOCS
+        .split_once("| the page says |")
+        .expect("there is a table");
+    let rows = table
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `")?.strip_suffix(" |"));
+    let mut count = 0;
+    for (code, says) in rows.filter_map(|row| row.split_once("` | ")) {
+        let program = format!("class Node:\n    def start(self):\n        {code}\n");
+        let (_, why, _) = fault(&program).unwrap_or_else(|| panic!("nothing is wrong with {code}"));
+        assert_eq!(render(&why, Lang::En), says);
+        count += 1;
+    }
+    assert!(count > 5, "the rows were not found");
+}

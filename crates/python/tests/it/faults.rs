@@ -1,0 +1,234 @@
+//! Every text that tells somebody what is wrong with their program, once each, and the line it names.
+
+use std::collections::BTreeSet;
+
+use quorate_core::i18n;
+use quorate_core::localized::{Arg, Say};
+use quorate_python::bytecode::place;
+use quorate_python::compiler::compile;
+
+use super::Cluster;
+
+/// A program, the line, and the key of the text. Without a class it is what a node does when it starts.
+const FAULTS: &[(&str, usize, &str)] = &[
+    // The class
+    ("x = 1", 1, "no_class"),
+    ("class Node: pass", 1, "no_class"),
+    (
+        "class A:\n def start(self): pass\nclass B:\n pass",
+        3,
+        "one_class",
+    ),
+    ("class Node:\n votes = 0", 2, "class_body"),
+    (
+        "class Node:\n def write(key, value):\n  return True",
+        2,
+        "no_self",
+    ),
+    (
+        "class Node:\n def a(self): pass\n def a(self): pass",
+        3,
+        "twice",
+    ),
+    ("class Node:\n def a(self, x=[]): pass", 2, "usual"),
+    ("class Node:\n def a(self, x=1, y): pass", 2, "usual_last"),
+    // Signs and lines
+    ("if True:\n        a = 1\n    b = 1", 3, "indent.odd"),
+    ("a = 1\n  b = 2", 2, "indent.none"),
+    ("if True:\na = 1", 2, "indent.missing"),
+    ("print((1 + 2)\na = 1", 1, "bracket.open"),
+    ("print(f'{1')", 1, "bracket.open"),
+    ("a = 1)", 1, "bracket.none"),
+    ("a = [1)", 1, "bracket.other"),
+    ("a = 1 ? 2", 1, "sign.odd"),
+    ("if 1 && 2: pass", 1, "sign.foreign"),
+    ("a = 1\na++\na = 2", 2, "sign.foreign"),
+    ("if 1: pass\nelse if 2: pass", 2, "sign.foreign"),
+    ("a = 99999999999999999999", 1, "number"),
+    ("a = 9999999999 * 9999999999", 1, "number"),
+    ("a = 'x", 1, "text.open"),
+    ("while True\n    pass", 1, "missing"),
+    ("for 3 i in 4: pass", 1, "missing"),
+    ("def", 1, "missing.name"),
+    ("a = 1 +", 1, "missing.value"),
+    ("a = [*nodes]", 1, "no_stars"),
+    ("retrun 3", 1, "did_you_mean"),
+    ("if {'ok': 1}.ok: pass", 1, "has_no"),
+    ("fro node in nodes: pass", 1, "did_you_mean"),
+    ("a = 3 'x'", 1, "line_goes_on"),
+    ("a = 'x' 3", 1, "line_goes_on"),
+    ("a = 1\nif a = 1: pass", 2, "equals"),
+    ("class = 1", 1, "missing.name"),
+    ("a = in", 1, "keyword"),
+    ("a = 1\na == 2", 2, "only_compares"),
+    ("self.start", 1, "not_called"),
+    ("1 = 2", 1, "no_target"),
+    ("a = 1\ndel a", 2, "delete"),
+    ("def f(): pass", 1, "inner"),
+    ("break", 1, "no_loop"),
+    (
+        "return 1\nclass Node:\n def a(self): pass",
+        1,
+        "no_function",
+    ),
+    ("a = 1\nelse: a = 2", 2, "no_if"),
+    ("try:\n    pass", 1, "no_errors"),
+    ("with nodes: pass", 1, "not_here"),
+    ("global a", 1, "no_global"),
+    ("import time", 1, "no_import"),
+    ("print(*nodes)", 1, "no_stars"),
+    ("a = {1: 2, 3}", 1, "half_a_dict"),
+    ("a = nodes[]", 1, "empty_index"),
+    (
+        "a = ((((((((((((((((((((((((((((((((((((((((((1))))))))))))))))))))))))))))))))))))))))))",
+        1,
+        "deep",
+    ),
+    // Names
+    ("if 2 > majorty: pass", 1, "did_you_mean"),
+    ("a = something", 1, "unknown"),
+    ("self.a = 1\na = a + self.a\na = b", 3, "unknown"),
+    ("self.a = 1\nprint(a)", 2, "write_self"),
+    ("print(self.abc)", 1, "never_set"),
+    ("print(self.nodes)", 1, "without_self"),
+    ("self.push(1)", 1, "no_method"),
+    ("a = '{}'.format(1)", 1, "use_f_string"),
+    ("a = random.randint(1, 2)", 1, "use_random"),
+    ("self.disk = {}", 1, "disk"),
+    ("self.id = 3", 1, "id"),
+    ("sleep()", 1, "sleep"),
+    ("if False: a = 1\nprint(a)", 2, "no_value"),
+    ("self.count += 1", 1, "not_set"),
+    ("print(others[0].disk)", 1, "others_memory"),
+    ("a = 1\na.b = 2", 2, "no_attributes"),
+    // Calls
+    ("self.start(3)", 1, "takes_nothing"),
+    (
+        "class Node:\n def start(self):\n  self.a(1)\n def a(self, x, y): pass",
+        3,
+        "takes",
+    ),
+    ("len()", 1, "too_few"),
+    ("len([], [])", 1, "too_many"),
+    ("sorted([], by=len)", 1, "no_such_argument"),
+    ("a = {}\na.append(1)", 2, "has_no"),
+    ("nodes.start()", 1, "ask_several"),
+    ("ask(nodes, timeout=300).start()", 1, "did_you_mean"),
+    ("a = 3\na()", 2, "not_a_function"),
+    ("ask([1, 2]).start()", 1, "ask_nodes"),
+    ("sleep(random(-1, 30))", 1, "time"),
+    ("sleep(1)", 1, "time"),
+    ("sleep(random(3, 1))", 1, "random"),
+    ("lead(-1)", 1, "term"),
+    (
+        "max([1], key=lambda it: others[0].start())",
+        1,
+        "cannot_wait",
+    ),
+    // Values
+    ("a = range('3')", 1, "whole"),
+    ("a = float([])", 1, "no_float"),
+    ("a = int('three')", 1, "no_number"),
+    ("a = 'x'.join([1])", 1, "no_text"),
+    ("a = 'x'.split('')", 1, "empty_text"),
+    ("for a in 3: pass", 1, "not_several"),
+    ("a, b = 1, 2, 3", 1, "unpack"),
+    ("a = [1][1]", 1, "no_place"),
+    ("a = 3[1]", 1, "no_places"),
+    ("a = (1, 2)\na[0] = 3", 2, "fixed"),
+    ("a = {}\nprint(a['y'])", 2, "no_key"),
+    ("[1].remove(2)", 1, "not_in"),
+    ("a = max([])", 1, "of_nothing"),
+    ("a = dict([1, 2])", 1, "not_several"),
+    ("a = dict([[1, 2, 3]])", 1, "no_pair"),
+    ("a = {[1]: 2}", 1, "changing_key"),
+    ("print(max([3, None]))", 1, "no_order"),
+    ("a = [1] - 2.5", 1, "no_operator"),
+    ("print('a' + 1)", 1, "add_text"),
+    ("a = 1 / 0", 1, "divided_by_0"),
+    ("a = range(1, 2, 0)", 1, "no_step"),
+    ("a = f'{3:x}'", 1, "format"),
+    // Bounds
+    ("while True: pass", 1, "endless"),
+    ("self.start()", 1, "recursion"),
+    ("while True: ask(self).start()", 1, "many_tasks"),
+    ("while True: ask(others).start()", 1, "many_messages"),
+    (
+        "a = [0] * 9000\nself.a = [list(a), list(a), list(a), list(a)]",
+        2,
+        "full",
+    ),
+    ("a = 'ab' * 9000", 1, "too_large"),
+    ("a = tuple(range(2000))", 1, "large_tuple"),
+    // Guarantees
+    ("a = 2\nassert a < 2, f'{a} is too much'", 2, "said"),
+    ("a = 2\nassert a < 2  # or not", 2, "not_so"),
+];
+
+/// What is wrong with a program: the line, the reason, and whether it is an `assert`.
+pub fn fault(text: &str) -> Option<(usize, Say, bool)> {
+    if let Err(wrong) = compile(text) {
+        return Some((place(text, wrong.at.0).0, wrong.why, false));
+    }
+    let cluster = Cluster::start(text, 3);
+    let fault = cluster.disks[0].fault.clone()?;
+    Some((place(text, fault.at.0).0, fault.why, fault.asserted))
+}
+
+fn keys(say: &Say, found: &mut BTreeSet<&str>) {
+    found.insert(say.key);
+    for (_, arg) in &say.args {
+        if let Arg::Say(inner) = arg {
+            keys(inner, found);
+        }
+    }
+}
+
+#[test]
+fn each_fault_is_told_where_it_is() {
+    let mut found = BTreeSet::from(["script.long"]);
+    let mut wrong = Vec::new();
+    for (program, line, key) in FAULTS {
+        let is_whole = program.contains("class ") || *key == "no_class";
+        let (text, before) = match is_whole {
+            true => ((*program).to_owned(), 0),
+            false => {
+                let body = program.replace('\n', "\n        ");
+                (
+                    format!("class Node:\n    def start(self):\n        {body}\n"),
+                    2,
+                )
+            }
+        };
+        let key = format!("script.{key}");
+        let Some((at, why, asserted)) = fault(&text) else {
+            wrong.push(format!("nothing is wrong with {program:?}: {key}"));
+            continue;
+        };
+        if at != line + before
+            || why.key != key
+            || asserted != (key == "script.said" || key == "script.not_so")
+        {
+            let at = at as i64 - before as i64;
+            wrong.push(format!(
+                "{program:?}: {} in line {at}, not {key} in line {line}",
+                why.key
+            ));
+        }
+        keys(&why, &mut found);
+    }
+    let known = i18n::keys().filter(|key| key.starts_with("script."));
+    let missing = known.filter(|key| !found.contains(key) && !key.starts_with("script.kind."));
+    wrong.extend(missing.map(|key| format!("no program shows {key}")));
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn a_program_has_a_length() {
+    let comment = "多".repeat(20_000 - 36);
+    let program = format!("class Node:\n def start(self): pass\n#{comment}");
+    assert_eq!(program.chars().count(), 20_000);
+    assert!(compile(&program).is_ok());
+    let wrong = compile(&format!("{program}多")).unwrap_err();
+    assert_eq!(wrong.why.key, "script.long");
+}

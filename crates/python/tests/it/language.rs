@@ -1,0 +1,85 @@
+//! What the language has that Python has not.
+
+use quorate_python::value::{Val, text};
+
+use super::Cluster;
+
+pub const WRITE: &str = "
+class Node:
+    def write(self, key, value):
+        have = 0
+        for answer in ask(nodes).store(key, value):
+            have += 1
+            if have >= majority:
+                return True
+
+    def read(self, key):
+        return self.disk.get(key)
+
+    def store(self, key, value):
+        self.disk[key] = value
+        return True
+";
+
+fn write() -> Vec<Val> {
+    vec![text("x"), Val::Int(4)]
+}
+
+#[test]
+fn a_majority_is_enough() {
+    let mut cluster = Cluster::start(WRITE, 3);
+    cluster.down = vec![1];
+    cluster
+        .call(1, "write", write())
+        .call(3, "read", vec![text("x")]);
+    assert_eq!(cluster.heard, ["True", "4"]);
+    cluster.down = vec![1, 2];
+    cluster.call(1, "write", write());
+    assert_eq!(cluster.heard.len(), 2, "node 1 alone is no majority");
+}
+
+/// What people tried who had read one page about the language.
+#[test]
+fn natural_guesses_work() {
+    let program = "
+class Node:
+    def start(self):
+        self.wishes = {1: 'tea', 2: 'coffee', 3: 'tea'}
+    def wish(self):
+        return self.wishes[self.id]
+    def write(self, key, value):
+        votes = ask(nodes, within=500).wish()
+        print(max(votes), len(votes), votes.count('tea'), votes[0], 'coffee' in votes)
+        decide('drink', max(votes, key=votes.count))
+        lead(3)
+        ask(others).wish()
+        return len(votes) >= majority
+";
+    let mut cluster = Cluster::start(program, 3);
+    cluster.call(1, "write", write());
+    let heard = ["tea 3 2 tea True", "drink: tea", "1 leads 3", "True"];
+    assert_eq!(cluster.heard, heard);
+    cluster.heard.clear();
+    cluster.down = vec![2];
+    cluster.call(2, "write", write());
+    assert_eq!(
+        cluster.heard[0], "tea 2 1 coffee True",
+        "after 500 ms it goes on"
+    );
+}
+
+#[test]
+fn chinese_punctuation_is_understood() {
+    let program = "
+class Node：
+　　def write（self，键，value）：
+　　　　票数 ＝ 0
+　　　　if value ＞＝ 4 and 键 ！＝ “y”：
+　　　　　　票数 += 1
+　　　　print（“好的，“， f‘{票数}：{键}’）
+　　　　return 【票数】[0] == 1
+";
+    let mut cluster = Cluster::start(program, 1);
+    cluster.call(1, "write", write());
+    assert_eq!(cluster.heard, ["好的， 1：x", "True"]);
+}

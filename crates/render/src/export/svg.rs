@@ -1,0 +1,128 @@
+//! Pictures as SVG. Colours and sizes stand in the picture itself, so that it looks the same
+//! wherever it is opened.
+
+use std::fmt::Write;
+
+use crate::geometry::Point;
+use crate::geometry::outline::Outline;
+use crate::picture::{Ink, Paint, Picture, Shape, TextStyle, Theme};
+
+/// The fonts that a picture asks for, those of Chinese among them.
+pub const FONTS: &str = "Inter, 'Segoe UI', Roboto, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
+
+pub fn write(picture: &Picture, theme: Theme) -> String {
+    let mut out = String::new();
+    let (width, height) = (number(picture.width), number(picture.height));
+    let _ = write!(
+        out,
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" \
+         height=\"{height}\" role=\"img\" font-family=\"{FONTS}\" stroke-linejoin=\"round\">\n\
+         <title>{}</title>\n<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>\n",
+        escaped(&picture.title),
+        Ink::Paper.hex(theme)
+    );
+    for shape in &picture.shapes {
+        // Writing to a string cannot fail.
+        let _ = match shape {
+            Shape::Drawn(outline, paint) => write_path(&mut out, outline, *paint, theme),
+            Shape::Text { at, text, style } => write_text(&mut out, *at, text, *style, theme),
+        };
+    }
+    out.push_str("</svg>\n");
+    out
+}
+
+fn write_path(out: &mut String, outline: &Outline, paint: Paint, theme: Theme) -> std::fmt::Result {
+    let fill = paint.fill.hex(theme);
+    write!(out, "<path d=\"{}\" fill=\"{fill}\"", outline.path())?;
+    if paint.stroke != Ink::None {
+        let (ink, width) = (paint.stroke.hex(theme), number(paint.width));
+        write!(out, " stroke=\"{ink}\" stroke-width=\"{width}\"")?;
+    }
+    if !paint.dashes.is_empty() {
+        write!(out, " stroke-dasharray=\"{}\"", paint.dash_array())?;
+    }
+    if paint.round {
+        out.push_str(" stroke-linecap=\"round\"");
+    }
+    write_opacity(out, paint.opacity)?;
+    out.write_str("/>\n")
+}
+
+fn write_text(
+    out: &mut String,
+    at: Point,
+    text: &str,
+    style: TextStyle,
+    theme: Theme,
+) -> std::fmt::Result {
+    let (x, y, size) = (number(at.x), number(at.y), number(style.size));
+    let (anchor, ink) = (style.anchor.name(), style.ink.hex(theme));
+    write!(
+        out,
+        "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" text-anchor=\"{anchor}\" fill=\"{ink}\""
+    )?;
+    if style.bold {
+        out.push_str(" font-weight=\"600\"");
+    }
+    if style.halo > 0.0 {
+        let (paper, width) = (Ink::Paper.hex(theme), number(style.halo));
+        write!(
+            out,
+            " paint-order=\"stroke\" stroke=\"{paper}\" stroke-width=\"{width}\""
+        )?;
+    }
+    write_opacity(out, style.opacity)?;
+    writeln!(out, ">{}</text>", escaped(text))
+}
+
+fn write_opacity(out: &mut String, opacity: f64) -> std::fmt::Result {
+    if opacity < 1.0 {
+        write!(out, " opacity=\"{opacity:.2}\"")?;
+    }
+    Ok(())
+}
+
+/// A length with at most one digit after the point; never more than a picture can show.
+fn number(value: f64) -> String {
+    let tenths = (value * 10.0).round() as i64;
+    let (whole, rest) = (tenths / 10, (tenths % 10).abs());
+    let sign = if tenths < 0 && whole == 0 { "-" } else { "" };
+    match rest {
+        0 => format!("{sign}{whole}"),
+        rest => format!("{sign}{whole}.{rest}"),
+    }
+}
+
+/// Text between tags.
+fn escaped(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    for letter in text.chars() {
+        match letter {
+            '<' => out.push_str("&lt;"),
+            '>' => out.push_str("&gt;"),
+            '&' => out.push_str("&amp;"),
+            // XML has no way to write control characters at all.
+            control if control < ' ' => out.push(' '),
+            _ => out.push(letter),
+        }
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_are_short() {
+        for (value, text) in [(1.0, "1"), (-0.26, "-0.3"), (12.34, "12.3"), (-3.0, "-3")] {
+            assert_eq!(number(value), text);
+        }
+    }
+
+    #[test]
+    fn text_cannot_become_markup() {
+        assert_eq!(escaped("<b>&\u{7}"), "&lt;b&gt;&amp; ");
+    }
+}

@@ -1,0 +1,6 @@
+//! Geometry of user input: hit testing, cut gestures and keyboard navigation.
+
+pub mod cut;
+pub mod hit;
+pub mod keyboard_nav;
+pub mod toolbar_placement;

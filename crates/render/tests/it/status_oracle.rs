@@ -1,0 +1,129 @@
+//! What is said of a run is what one finds by looking at its nodes and links, one by one: in random runs of every
+//! protocol, at their end.
+
+use proptest::prelude::*;
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_protocols::view_model::Condition;
+use quorate_protocols::{Held, Protocol};
+use quorate_render::layout::logs::{ShownSlot, SlotState};
+use quorate_run::probe::advice_on;
+use quorate_run::view_model::{Band, Fate, MessageNo, NodeDetail, PromiseState, Stage, Standing};
+use quorate_run::{PROTOCOLS, Run, open};
+use quorate_sim::action::Action;
+use quorate_test_support::any_action::any_action;
+use quorate_test_support::any_scenario::any_scenario;
+
+/// The protocol of this number, with any settings.
+fn opened(number: usize, seed: u64) -> Run {
+    let (protocol, ..) = PROTOCOLS[number];
+    let mut scenario = any_scenario(protocol, seed, &[]);
+    scenario.clients.busy_every = Some(Micros::from_millis(100));
+    scenario.network.loss_permille = 50;
+    open(&scenario).expect("it is sound")
+}
+
+/// What the timeline says is still wrong.
+fn lasting(run: &Run) -> Vec<Band> {
+    let bands = run.timeline(Micros::ZERO, run.end().at).bands.into_iter();
+    bands.filter(|band| band.to.is_none()).collect()
+}
+
+fn is_wrong(bands: &[Band], node: Option<NodeId>, what: &[&str]) -> bool {
+    let is_it = |band: &Band| band.peer == node.map(Into::into) && what.contains(&band.what.key);
+    bands.iter().any(is_it)
+}
+
+/// Entries that the picture of the logs gets wrong: a node knows what is committed in their slots.
+fn wrong_signs(stage: &Stage) -> Vec<ShownSlot> {
+    let logs = || stage.nodes.iter().filter_map(|node| node.face.log.as_ref());
+    let wrong = |shown: &ShownSlot| {
+        let mut knowing = logs().filter(|log| log.commit > shown.slot);
+        let Some(decided) = knowing.find_map(|log| log.get(shown.slot)) else {
+            return false;
+        };
+        let same = decided.command == shown.command;
+        match shown.state {
+            SlotState::Committed | SlotState::Coming => !same,
+            SlotState::Doomed => same && decided.attempt == shown.attempt,
+            SlotState::Open => false,
+        }
+    };
+    let shown = quorate_render::layout::logs::logs(stage, 32)
+        .slots
+        .into_iter();
+    shown.filter(wrong).collect()
+}
+
+/// Whose disks hold what was decided last.
+fn holders(run: &Run) -> Option<(NodeSet, NodeSet)> {
+    let here = run.here();
+    let last = here.monitor.last(&here.world)?;
+    let slot = last.slot?;
+    let holds = |(_, node): &(NodeId, &_)| {
+        let node: &quorate_sim::world::NodeSlot<_> = node;
+        match here.world.protocol.held(&node.durable, slot) {
+            Held::Nothing => false,
+            Held::Value(decree) => decree == last.decree,
+            Held::Forgotten => true,
+        }
+    };
+    let nodes = (0..).map(NodeId).zip(&here.world.nodes);
+    Some((
+        last.holders,
+        nodes.filter(holds).map(|(id, _)| id).collect(),
+    ))
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 600, ..ProptestConfig::default() })]
+
+    #[test]
+    fn what_is_said_is_so(
+        number in 0..PROTOCOLS.len() - 1,
+        seed in 0u64..1_000,
+        deeds in proptest::collection::vec((any_action(), 0u64..400), 1..12),
+    ) {
+        let mut run = opened(number, seed);
+        for (action, millis) in deeds {
+            run.advance_to(run.moment().at.plus(Micros::from_millis(millis)));
+            let _ = run.act(action);
+        }
+        let (bands, stage) = (lasting(&run), run.stage());
+        for NodeDetail { id, condition, .. } in &stage.nodes {
+            let (id, condition) = (*id, *condition);
+            let down = is_wrong(&bands, Some(id), &["did.kill", "did.lose_disk"]);
+            prop_assert_eq!(down, condition == Condition::Down, "{:?}: {:?}", id, bands);
+            let paused = is_wrong(&bands, Some(id), &["did.pause"]);
+            prop_assert_eq!(paused, condition == Condition::Paused, "{:?}: {:?}", id, bands);
+        }
+        let cuts = ["did.cut", "did.cut_one_way", "did.split", "did.isolate"];
+        let cut = stage.faults.iter().any(|fault| fault.cut);
+        prop_assert_eq!(is_wrong(&bands, None, &cuts), cut, "{:?}", bands);
+        let agree = |it: &PromiseState| it.promise.id == "agreement" && it.standing == Standing::Holds;
+        if run.promises().iter().any(agree) && stage.blocktree.is_none() {
+            prop_assert_eq!(wrong_signs(&stage), []);
+        }
+        if let Some((said, found)) = holders(&run) {
+            prop_assert_eq!(said, found);
+        }
+        // What is said to arrive can be dropped.
+        let numbers = (0..run.messages_sent()).map(MessageNo);
+        let under_way = numbers.filter_map(|no| run.message(no).filter(|it| it.fate == Fate::UnderWay));
+        if let Some(message) = under_way.last() {
+            prop_assert!(run.act(Action::Drop(message.key)).is_ok());
+        }
+    }
+}
+
+/// Some messages are lost now and then. Whoever asks once more is answered.
+#[test]
+fn a_lossy_network_blocks_nobody() {
+    for protocol in ["register", "broadcast"] {
+        let number = PROTOCOLS.iter().position(|(id, ..)| *id == protocol);
+        for seed in 0..30 {
+            let mut run = opened(number.expect("it is there"), seed);
+            run.advance_to(Micros::from_millis(1_000));
+            assert!(!advice_on(&run).blocked, "{protocol}, seed {seed}");
+        }
+    }
+}

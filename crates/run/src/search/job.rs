@@ -1,0 +1,249 @@
+//! What is to be searched: a run as it is at a moment, what may go wrong from there on, and how far
+//! to look.
+
+use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::cluster::scenario::usual_budgets;
+use quorate_core::ids::{ClientId, Micros};
+use quorate_core::localized::Say;
+use quorate_core::op::{Command, Key};
+use quorate_core::say;
+use quorate_protocols::Protocol;
+use quorate_protocols::any::AnyProtocol;
+use quorate_protocols::inspect::Teach;
+use quorate_sim::action::{Action, Intervention};
+use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::permalink::{self, LINK_MAX};
+use serde::{Deserialize, Serialize};
+
+use super::passes::Way;
+use crate::protocol_of;
+
+pub const MEGABYTE: u64 = 1 << 20;
+
+/// The default limit on distinct states of each search: a few seconds, and tens of
+/// megabytes.
+const STATES: u32 = 1_000_000;
+
+/// The default limit on memory for the whole hunt.
+const BYTES: u64 = 600 * MEGABYTE;
+
+/// Two requests at least: most of what can go wrong takes two that meet.
+const REQUESTS: usize = 2;
+
+/// A search that somebody wants.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Job {
+    /// The scenario with everything that was done in the run, as in a link to it.
+    pub link: String,
+    /// It begins when everything until then has happened.
+    pub from: Micros,
+    pub budgets: Budgets,
+    /// How many requests each client makes besides the planned ones.
+    pub requests: u8,
+    /// Whether to check, too, that everybody is answered once things calm down.
+    pub ahead: bool,
+    /// The most distinct states of each search.
+    pub states: u32,
+    /// The most memory, in bytes.
+    pub bytes: u64,
+    /// This search alone, instead of all that there are for the protocol.
+    pub only: Option<Only>,
+}
+
+/// A search for somebody who knows what to look for.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Only {
+    /// The names of the promises that matter.
+    pub about: Vec<String>,
+    pub way: Way,
+}
+
+impl Job {
+    /// What a run suggests at a moment: enough for what goes wrong with one node, and whatever its
+    /// broken rules need to show.
+    pub fn about(scenario: &Scenario, from: Micros) -> Result<Job, Say> {
+        let protocol = protocol_of(scenario)?;
+        let link = permalink::encode(scenario);
+        if link.len() > LINK_MAX {
+            return Err(say!("hunt.too_long"));
+        }
+        let mut job = Job {
+            link,
+            from,
+            budgets: Budgets::NONE,
+            requests: 0,
+            ahead: true,
+            states: STATES,
+            bytes: BYTES,
+            only: None,
+        };
+        let usual = usual_budgets();
+        for cost in Cost::ALL {
+            if job.offers(cost, scenario, &protocol) {
+                job.budgets = job.budgets.with(cost, usual.of(cost));
+            }
+        }
+        job.budgets = job.budgets.with(Cost::Lie, protocol.bears_liars());
+        for rule in &scenario.broken_rules {
+            for (cost, least) in needs(rule) {
+                let most = job.budgets.of(*cost).max(*least);
+                job.budgets = job.budgets.with(*cost, most);
+            }
+        }
+        let asked = later(scenario, from).filter(|p| matches!(p.action, Action::Request { .. }));
+        let short = REQUESTS.saturating_sub(asked.count());
+        job.requests = short.div_ceil(usize::from(scenario.clients.count)) as u8;
+        Ok(job)
+    }
+
+    /// Whether there is anything to spend it on.
+    pub fn offers(&self, cost: Cost, scenario: &Scenario, protocol: &AnyProtocol) -> bool {
+        match cost {
+            Cost::Order => later(scenario, self.from)
+                .any(|planned| matches!(planned.action, Action::Order { .. })),
+            Cost::Tick | Cost::Skew => protocol.time_unit().is_some(),
+            _ => true,
+        }
+    }
+
+    /// The broken rules that cannot show within these budgets, and what there is too little of.
+    pub fn lacking(&self, scenario: &Scenario) -> Vec<(String, Cost)> {
+        let mut lacking = Vec::new();
+        for rule in &scenario.broken_rules {
+            let short = needs(rule).iter();
+            let short = short.filter(|(cost, least)| self.budgets.of(*cost) < *least);
+            lacking.extend(short.map(|(cost, _)| (rule.clone(), *cost)));
+        }
+        lacking
+    }
+
+    /// The scenario of the run.
+    pub fn scenario(&self) -> Result<Scenario, Say> {
+        permalink::decode(&self.link)
+    }
+
+    /// The scenario with what clients ask for besides, and its protocol.
+    pub(super) fn opened(&self) -> Result<(Scenario, AnyProtocol), Say> {
+        let mut scenario = self.scenario()?;
+        let protocol = protocol_of(&scenario)?;
+        let reads = protocol.spec().reads;
+        let mut value = scenario.plan.iter().filter_map(written).max().unwrap_or(0);
+        let place = scenario.plan.partition_point(|p| p.at <= self.from);
+        // Behind what is planned, in the order of their turns; when it is has no meaning here.
+        let at = scenario.plan.last().map_or(self.from, |last| last.at);
+        let mut more = scenario.plan.split_off(place);
+        for turn in 0..self.requests {
+            for client in (0..scenario.clients.count).map(ClientId) {
+                let key = Key(0);
+                // One writes and the others read: two that read can contradict each other.
+                let writer = turn % scenario.clients.count.max(2);
+                let command = if reads && client.0 != writer {
+                    Command::Read { key }
+                } else {
+                    value = value.saturating_add(1);
+                    Command::Write { key, value }
+                };
+                let action = Action::Request {
+                    client,
+                    node: None,
+                    command,
+                };
+                let at = at.max(self.from.plus(Micros(1)));
+                more.push(Intervention { at, action });
+            }
+        }
+        scenario.plan.extend(more);
+        Ok((scenario, protocol))
+    }
+}
+
+/// What is planned for after a moment.
+pub(super) fn later(scenario: &Scenario, from: Micros) -> impl Iterator<Item = &Intervention> {
+    scenario
+        .plan
+        .iter()
+        .filter(move |planned| planned.at > from)
+}
+
+fn written(planned: &Intervention) -> Option<u32> {
+    match planned.action {
+        Action::Request {
+            command: Command::Write { value, .. },
+            ..
+        } => Some(value),
+        _ => None,
+    }
+}
+
+/// What has to happen, and how often, before a broken rule can show.
+fn needs(rule: &str) -> &'static [(Cost, u8)] {
+    match rule {
+        "believe_leaders" | "no_log_check" | "count_old_terms" | "partial_failed" => {
+            &[(Cost::Timeout, 1)]
+        }
+        "forget_on_restart" | "forget_promise" => &[(Cost::Kill, 1), (Cost::Restart, 1)],
+        "forget_vote" => &[(Cost::Timeout, 1), (Cost::Kill, 1), (Cost::Restart, 1)],
+        "change_uncommitted" => &[(Cost::Timeout, 1), (Cost::Order, 1)],
+        "trust_lease" => &[(Cost::Timeout, 1), (Cost::Tick, 1), (Cost::Skew, 1)],
+        "no_check" => &[(Cost::Duplicate, 1)],
+        // Two leaders must be found gone: the third has lost what the first had done.
+        "cut_at_commit" => &[(Cost::Timeout, 2)],
+        // A follower must be struck off, and then its leader found gone.
+        "unclean" => &[(Cost::Timeout, 4)],
+        _ => &[],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_sim::scenario::catalog;
+    use quorate_sim::scenario::validate::PLAN_MAX;
+
+    use super::*;
+
+    #[test]
+    fn what_is_suggested_is_enough_for_the_broken_rules() {
+        for entry in catalog::ENTRIES {
+            let scenario = entry.scenario();
+            let job = Job::about(&scenario, Micros::ZERO).expect("it is sound");
+            assert_eq!(job.lacking(&scenario), [], "{}", entry.id);
+        }
+        let mut scenario = catalog::opening();
+        scenario.broken_rules.push("forget_on_restart".to_owned());
+        let mut job = Job::about(&scenario, Micros::ZERO).expect("it is sound");
+        job.budgets = job.budgets.with(Cost::Restart, 0);
+        let lacking = [("forget_on_restart".to_owned(), Cost::Restart)];
+        assert_eq!(job.lacking(&scenario), lacking);
+    }
+
+    #[test]
+    fn a_run_that_would_not_fit_into_a_job_is_refused_at_once() {
+        let mut scenario = catalog::opening();
+        let mut last = scenario.plan[0];
+        for turn in 0..(PLAN_MAX - scenario.plan.len()) as u32 {
+            last.at = last.at.plus(Micros::from_millis(100));
+            let value = u32::MAX - turn;
+            if let Action::Request { command, .. } = &mut last.action {
+                *command = Command::Write { key: Key(0), value };
+            }
+            scenario.plan.push(last);
+        }
+        scenario.plan.sort_by_key(|planned| planned.at);
+        scenario.check().expect("it may be in a file");
+        assert!(permalink::decode(&permalink::encode(&scenario)).is_err());
+        let refused = Job::about(&scenario, Micros::ZERO).expect_err("no worker could read it");
+        assert_eq!(refused.key, "hunt.too_long");
+    }
+
+    #[test]
+    fn clients_ask_for_what_is_missing_to_two_requests() {
+        let job = Job::about(&catalog::opening(), Micros::ZERO).expect("it is sound");
+        assert_eq!(job.requests, 1, "one is planned");
+        let late = Micros::from_millis(1_000);
+        let job = Job::about(&catalog::opening(), late).expect("it is sound");
+        assert_eq!(job.requests, 2, "none is");
+        let (scenario, _) = job.opened().expect("it is sound");
+        let values: Vec<u32> = later(&scenario, late).filter_map(written).collect();
+        assert_eq!(values, [8, 9]);
+    }
+}

@@ -1,0 +1,183 @@
+//! What a program of one's own is tried with. Each search has requests of its own, since what goes wrong shows
+//! only to somebody who asks at the right node.
+
+use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::monitor::{AGREEMENT, ANSWERED, ASSERTED, LINEARIZABLE, ONE_LEADER};
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::localized::Say;
+use quorate_core::op::{Command, Key};
+use quorate_protocols::Protocol as _;
+use quorate_protocols::inspect::Teach;
+use quorate_protocols::params::ParamValue;
+use quorate_sim::action::{Action, Intervention};
+use quorate_sim::scenario::{Scenario, permalink};
+
+use super::job::{Job, MEGABYTE, Only};
+use super::passes::Way;
+use crate::protocol_of;
+
+/// Each search has so many states: a second or two.
+const STATES: u32 = 200_000;
+
+const X: Key = Key(0);
+
+/// The setting that has clients ask again.
+const REPEAT: &str = "repeat";
+
+/// Who asks what, and which node.
+type Asks = [(u8, u8, Command)];
+
+/// The searches for a program, the quickest first.
+pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
+    let protocol = protocol_of(scenario)?;
+    let last = protocol.size() - 1;
+    // A node beside the first, if there is one.
+    let second = last.min(1);
+    let write = |value| Command::Write { key: X, value };
+    let read = Command::Read { key: X };
+    let slow = Budgets::NONE.with(Cost::Timeout, 1);
+    let pauses = Budgets::NONE.with(Cost::Timeout, 50);
+    let restart = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Restart, 1);
+    let spec = protocol.spec();
+    // Only who reads can notice a wrong value.
+    let with_reads = |asks: &[(u8, u8, Command)]| {
+        let kept = asks.iter().filter(|ask| spec.reads || ask.2 != read);
+        kept.copied().collect::<Vec<_>>()
+    };
+    let mut all = Vec::new();
+    let swap = |to| Command::Swap {
+        key: X,
+        from: None,
+        to,
+    };
+    let append = |digit| Command::Append { key: X, digit };
+    for (is_there, one, other) in [
+        (spec.swaps, swap(4), swap(7)),
+        (spec.appends, append(4), append(7)),
+    ] {
+        let asks = with_reads(&[(0, 0, one), (1, last, other), (0, 0, read)]);
+        all.extend(is_there.then(|| job(scenario, &asks, slow)));
+    }
+    if !protocol.takes_writes() {
+        // Elections take time, and go wrong where somebody forgets.
+        all.push(job(scenario, &[], restart.with(Cost::Timeout, 4)));
+        all.push(far(scenario, &[], pauses));
+        return Ok(all);
+    }
+    if spec.reads {
+        all.extend([
+            // A new value, and then perhaps the old one.
+            job(
+                scenario,
+                &[(0, 0, write(4)), (1, second, read), (1, last, read)],
+                slow,
+            ),
+            // Whoever has written reads as well, and two write at once.
+            job(
+                scenario,
+                &[
+                    (0, 0, write(7)),
+                    (1, second, write(4)),
+                    (0, 0, read),
+                    (1, last, read),
+                ],
+                Budgets::NONE,
+            ),
+            // Somebody misses a write, or forgets it.
+            job(
+                scenario,
+                &[(0, 0, write(4)), (0, 0, write(7)), (1, second, read)],
+                restart,
+            ),
+        ]);
+    }
+    let rivals = [(0, 0, write(4)), (1, last, write(7)), (1, second, read)];
+    all.push(job(scenario, &rivals[..2], restart.with(Cost::Timeout, 2)));
+    all.push(patient(
+        scenario,
+        &with_reads(&[(0, 0, write(4)), (1, second, read)]),
+    ));
+    // For whoever waits for a while, however often, and then takes it that all messages have arrived.
+    all.push(far(scenario, &with_reads(&rivals), pauses));
+    // At one node, where methods take turns.
+    let together = [
+        (0, 0, write(4)),
+        (1, 0, write(7)),
+        (0, second, read),
+        (1, last, read),
+    ];
+    let forgets = restart.with(Cost::Timeout, 2);
+    all.push(far(scenario, &with_reads(&together), forgets));
+    if spec.reads {
+        // Whoever leads next may not know what was done.
+        let leaderless = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Timeout, 4);
+        let asks = [(0, 0, write(4)), (0, second, read), (1, last, read)];
+        all.push(far(scenario, &asks[..2], leaderless));
+        all.push(far(scenario, &asks, pauses));
+    }
+    Ok(all)
+}
+
+/// Goes deep, where it takes many steps until something is wrong.
+fn far(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
+    let about = [LINEARIZABLE, AGREEMENT, ONE_LEADER, ASSERTED];
+    Job {
+        only: Some(Only {
+            about: about.map(str::to_owned).to_vec(),
+            way: Way::Far,
+        }),
+        ..job(scenario, asks, budgets)
+    }
+}
+
+/// Whether clients are answered when a node is down. Only who asks again notices that nobody answers; all else is
+/// judged without that, as a write that is asked for twice is two writes.
+fn patient(scenario: &Scenario, asks: &Asks) -> Job {
+    let mut scenario = scenario.clone();
+    let again = ParamValue::switch(true);
+    scenario.params.insert(REPEAT.to_owned(), again);
+    Job {
+        ahead: true,
+        only: Some(Only {
+            about: vec![ANSWERED.to_owned()],
+            way: Way::Near,
+        }),
+        ..asked(&scenario, asks, Budgets::NONE.with(Cost::Kill, 1))
+    }
+}
+
+/// With clients that ask once.
+fn job(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
+    let mut scenario = scenario.clone();
+    scenario.params.remove(REPEAT);
+    asked(&scenario, asks, budgets)
+}
+
+fn asked(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
+    let clients = scenario.clients.count.max(1);
+    let plan = asks
+        .iter()
+        .zip(1..)
+        .map(|((client, node, command), turn)| Intervention {
+            at: Micros::from_millis(turn),
+            action: Action::Request {
+                client: ClientId(client % clients),
+                node: Some(NodeId(*node)),
+                command: *command,
+            },
+        });
+    let scenario = Scenario {
+        plan: plan.collect(),
+        ..scenario.clone()
+    };
+    Job {
+        link: permalink::encode(&scenario),
+        from: Micros::ZERO,
+        budgets,
+        requests: 0,
+        ahead: false,
+        states: STATES,
+        bytes: 300 * MEGABYTE,
+        only: None,
+    }
+}

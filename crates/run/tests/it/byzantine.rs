@@ -1,0 +1,151 @@
+//! Nodes that lie. One liar breaks every protocol that counts majorities, and the search finds out how;
+//! with enough honest nodes it finds nothing.
+
+use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::cluster::scenario;
+use quorate_check::model_checker::search::{Explorer, Limits, Order};
+use quorate_check::models::broadcast;
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key};
+use quorate_protocols::bracha::Broken;
+use quorate_protocols::params::ParamValue;
+use quorate_run::protocol_of;
+use quorate_run::search::{Finding, Hunt, Job};
+use quorate_sim::action::{Action, Intervention};
+use quorate_sim::scenario::{Scenario, catalog};
+
+/// Two clients ask, each at an end of the cluster, half a second after the start.
+fn two_ask(protocol: &str, nodes: u32, params: &[(&str, &str)], then: [Command; 2]) -> Scenario {
+    let mut scenario = catalog::plain(protocol);
+    let nodes_of = ParamValue::Number(nodes);
+    scenario.params.insert("nodes".to_owned(), nodes_of);
+    for (key, word) in params {
+        let word = match word.parse() {
+            Ok(number) => ParamValue::Number(number),
+            Err(_) => ParamValue::Word((*word).to_owned()),
+        };
+        scenario.params.insert((*key).to_owned(), word);
+    }
+    scenario.clients.count = 2;
+    let ask = |client: u8, node: u8, command| Intervention {
+        at: Micros::from_millis(500),
+        action: Action::Request {
+            client: ClientId(client),
+            node: Some(NodeId(node)),
+            command,
+        },
+    };
+    scenario.plan = vec![ask(0, 0, then[0]), ask(1, nodes as u8 - 1, then[1])];
+    scenario
+}
+
+const fn write(value: u32) -> Command {
+    Command::Write { key: Key(0), value }
+}
+
+/// What the page's search finds with so many liars and nothing else going wrong but time-outs.
+fn hunted(scenario: &Scenario, liars: u8) -> Vec<Finding> {
+    let from = Micros::from_millis(400);
+    let job = Job {
+        budgets: Budgets::NONE.with(Cost::Lie, liars).with(Cost::Timeout, 1),
+        states: 400_000,
+        ahead: false,
+        ..Job::about(scenario, from).expect("the scenario is sound")
+    };
+    let mut hunt = Hunt::new(job).expect("the job is sound");
+    let mut findings = Vec::new();
+    while !hunt.is_done() {
+        findings.extend(hunt.run_for(1_000));
+    }
+    findings
+}
+
+/// The way for Raft is longer; it is in the library.
+#[test]
+fn one_liar_breaks_every_majority_protocol() {
+    let writes = [write(4), write(9)];
+    let cases = [
+        (
+            two_ask("vote", 3, &[("mode", "coordinator")], writes),
+            "agreement",
+        ),
+        (two_ask("vote", 3, &[("mode", "peer")], writes), "agreement"),
+        (
+            two_ask("vote", 3, &[("mode", "leaderless")], writes),
+            "agreement",
+        ),
+        (
+            two_ask("paxos", 3, &[("mode", "single")], writes),
+            "agreement",
+        ),
+        (
+            two_ask("paxos", 3, &[("mode", "multi")], writes),
+            "agreement",
+        ),
+        (
+            two_ask(
+                "register",
+                3,
+                &[],
+                [write(4), Command::Read { key: Key(0) }],
+            ),
+            "linearizable",
+        ),
+    ];
+    for (scenario, promise) in cases {
+        let name = format!("{} {:?}", scenario.protocol, scenario.params);
+        let honest = hunted(&scenario, 0);
+        assert!(honest.is_empty(), "{name}: {honest:?}");
+        let findings = hunted(&scenario, 1);
+        let found = findings.iter().find(|finding| finding.promise == promise);
+        let found = found.unwrap_or_else(|| panic!("{name}: only {findings:?}"));
+        assert!(found.schedule.is_some(), "{name}: it plays");
+    }
+}
+
+/// The smallest sizes, with whatever can happen soonest: three nodes of which one lies can decide
+/// differently, and four cannot.
+#[test]
+fn four_nodes_bear_a_liar_and_three_do_not() {
+    for (nodes, votes, liars, holds) in [(3, "2", 1, false), (4, "3", 1, true)] {
+        let params = [("mode", "peer"), ("threshold", "number"), ("votes", votes)];
+        let scenario = two_ask("vote", nodes, &params, [write(4), write(7)]);
+        let protocol = protocol_of(&scenario).expect("it is sound");
+        let budgets = Budgets::NONE.with(Cost::Lie, liars);
+        let model = scenario::model_about(protocol, &scenario, budgets, &["agreement"]);
+        let limits = Limits {
+            first: true,
+            states: 1_500_000,
+            ..Limits::NONE
+        };
+        let mut explorer = Explorer::new(model, Order::Breadth, limits);
+        explorer.run(u64::MAX);
+        assert_eq!(
+            explorer.findings().is_empty(),
+            holds,
+            "{nodes} nodes, {votes} votes"
+        );
+    }
+}
+
+/// One node says anything to anybody, whenever it likes: this is gone through to the last state.
+#[test]
+fn a_broadcast_bears_whatever_one_of_four_says() {
+    let search = |broken, liar| {
+        let model = broadcast::model(broken, NodeId(liar));
+        let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
+        let progress = explorer.run(u64::MAX);
+        assert!(progress.complete, "nothing was left out");
+        let findings = explorer.findings().iter();
+        let findings: Vec<_> = findings.map(|finding| finding.promise.id).collect();
+        (progress.unique, findings)
+    };
+    let kept = Broken::default();
+    assert_eq!(search(kept, 0), (244_337, vec![]), "the sender");
+    assert_eq!(search(kept, 1), (591_906, vec![]), "another node");
+    let too_few = Broken {
+        too_few: true,
+        ..kept
+    };
+    assert_eq!(search(too_few, 0).1, ["agreement", "converges"]);
+}

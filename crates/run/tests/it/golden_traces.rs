@@ -1,0 +1,113 @@
+//! Who sent when to whom, whose timers rang and what was answered, pinned for every protocol and most
+//! of its options, in runs that are treated badly. Writing a protocol anew must change none of it.
+//! With QUORATE_BLESS=1 the table is written anew: say why in the commit.
+
+use std::fmt::Write as _;
+
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_protocols::params::{ParamKind, ParamValue};
+use quorate_run::{PROTOCOLS, open, spec_of};
+use quorate_sim::action::{Action, Intervention};
+use quorate_sim::rng::{Draw, For};
+use quorate_sim::scenario::{Scenario, catalog};
+
+const TABLE: &str = include_str!("../../../../tests/fixtures/golden/moves.txt");
+
+/// Faults at chance, a few a second, and all mended in the end.
+fn faults(seed: u64, nodes: u8) -> Vec<Intervention> {
+    let mut draw = Draw::new(seed, For::Command, 12, 0);
+    let mut at = 300;
+    let mut plan = Vec::new();
+    while at < 5_000 {
+        let node = NodeId(draw.between(0, u64::from(nodes) - 1) as u8);
+        let other = NodeId((node.0 + 1) % nodes);
+        let action = match draw.between(0, 9) {
+            0 | 1 => Action::Kill(node),
+            2..=4 => Action::Restart(node),
+            5 => Action::Pause(node),
+            6 => Action::Resume(node),
+            7 if nodes > 2 => Action::Split(NodeSet::EMPTY.with(node).with(other)),
+            8 => Action::Skew {
+                node,
+                permille: 300,
+            },
+            _ => Action::HealAll,
+        };
+        plan.push(Intervention {
+            at: Micros::from_millis(at),
+            action,
+        });
+        at += draw.between(50, 500);
+    }
+    plan
+}
+
+/// Each protocol as it is, and with one thing changed: a choice, a switch, a rule.
+fn variants() -> Vec<(String, Scenario)> {
+    let mut all = Vec::new();
+    for (protocol, ..) in PROTOCOLS {
+        let mut plain = catalog::plain(protocol);
+        // Of these runs the moves were pinned; how patient clients are has changed since.
+        plain.version = 1;
+        plain.plan.truncate(1);
+        plain.clients.count = 3;
+        plain.clients.busy_every = Some(Micros::from_millis(70));
+        (plain.clients.read_percent, plain.clients.keys) = (30, 2);
+        plain.network.loss_permille = 10;
+        let spec = spec_of(&plain).expect("it is sound");
+        all.push((protocol.to_string(), plain.clone()));
+        for param in &spec.params {
+            let words: Vec<&str> = match &param.kind {
+                ParamKind::Choice(words) => words.iter().skip(1).map(|(word, _)| *word).collect(),
+                ParamKind::Switch => vec!["yes", "no"],
+                ParamKind::Number { .. } | ParamKind::Program => Vec::new(),
+            };
+            for word in words {
+                let mut other = plain.clone();
+                let value = ParamValue::Word(word.to_owned());
+                other.params.insert(param.id.to_owned(), value);
+                all.push((format!("{protocol}-{}-{word}", param.id), other));
+            }
+        }
+        for rule in &spec.rules {
+            let mut other = plain.clone();
+            other.broken_rules.push(rule.id.to_owned());
+            all.push((format!("{protocol}-broken-{}", rule.id), other));
+        }
+    }
+    all.retain(|(_, scenario)| open(scenario).is_ok());
+    all
+}
+
+/// One number for a few runs of a scenario.
+fn digest(scenario: &Scenario) -> u64 {
+    (1..=6).fold(0, |sum: u64, seed| {
+        let mut scenario = scenario.clone();
+        scenario.seed = seed;
+        let nodes = open(&scenario).expect("it is sound").stage().nodes.len();
+        scenario.plan.extend(faults(seed, nodes as u8));
+        let mut player = open(&scenario).expect("it is sound");
+        player.advance_to(Micros::from_millis(6_000));
+        sum.rotate_left(9) ^ player.hash()
+    })
+}
+
+#[test]
+fn every_protocol_makes_the_moves_that_it_made() {
+    let mut table = String::new();
+    for (name, scenario) in variants() {
+        writeln!(table, "{name} {:016x}", digest(&scenario)).expect("a string takes it all");
+    }
+    if std::env::var_os("QUORATE_BLESS").is_some() {
+        let path = concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../tests/fixtures/golden/moves.txt"
+        );
+        std::fs::write(path, table).expect("the table can be written");
+        return;
+    }
+    // Compared line by line, so that a protocol can be added without a word here.
+    for line in TABLE.lines() {
+        assert!(table.lines().any(|now| now == line), "no longer so: {line}");
+    }
+}

@@ -1,0 +1,54 @@
+//! The known failures of quorum systems, each found anew by a search from its rule switch, by a way
+//! whose number of steps is pinned; and the same searches with every rule on, which find nothing.
+
+mod bracha;
+mod correct_protocols;
+mod fenced_lock;
+mod harness;
+mod kafka_isr;
+mod nakamoto;
+mod paxos;
+mod pbft;
+mod primary_backup;
+mod queue;
+mod raft;
+mod register;
+mod scripted;
+mod vote;
+mod zab;
+
+use quorate_core::i18n;
+use quorate_sim::scenario::catalog::ENTRIES;
+
+/// Each protocol has a file here, and each of its rules a search that finds out when it is broken: by its
+/// name, or in a scenario of the catalogue that breaks it.
+#[test]
+fn every_rule_is_found_out() {
+    let files = [
+        ("broadcast", include_str!("bracha.rs")),
+        ("chain", include_str!("nakamoto.rs")),
+        ("insync", include_str!("kafka_isr.rs")),
+        ("lock", include_str!("fenced_lock.rs")),
+        ("paxos", include_str!("paxos.rs")),
+        ("primary", include_str!("primary_backup.rs")),
+        ("pbft", include_str!("pbft.rs")),
+        ("queue", include_str!("queue.rs")),
+        ("raft", include_str!("raft.rs")),
+        ("register", include_str!("register.rs")),
+        ("vote", include_str!("vote.rs")),
+        ("zab", include_str!("zab.rs")),
+    ];
+    let keys = i18n::keys().filter(|key| !key.ends_with(".hint"));
+    let rules: Vec<_> = keys.filter_map(|key| key.split_once(".rule.")).collect();
+    assert!(rules.len() > files.len(), "the rules were not found");
+    for (protocol, rule) in rules {
+        let file = files.iter().find(|(name, _)| *name == protocol);
+        let (_, searches) = file.unwrap_or_else(|| panic!("{protocol} has no file"));
+        let in_a_story = ENTRIES.iter().any(|entry| {
+            let breaks = || entry.scenario().broken_rules.iter().any(|it| it == rule);
+            searches.contains(&format!("of_catalogue(\"{}\"", entry.id)) && breaks()
+        });
+        let by_name = searches.contains(&format!("breaking(\"{rule}\")"));
+        assert!(by_name || in_a_story, "no search for {protocol}: {rule}");
+    }
+}

@@ -1,0 +1,9 @@
+//! The explorer: that it goes everywhere, and nowhere else.
+
+mod counts;
+mod differential;
+mod disabled_rules;
+mod orders;
+mod replay;
+mod speed;
+mod symmetry;

@@ -1,0 +1,10 @@
+//! Lessons, lectures and exercises in progress.
+
+pub mod challenge;
+pub mod coding;
+pub mod lecture;
+pub mod lecture_store;
+pub mod lesson;
+pub mod position;
+pub mod progress;
+pub mod review_quiz;

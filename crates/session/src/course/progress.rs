@@ -1,0 +1,41 @@
+//! Which lessons a visitor has been through and which tasks are solved, kept on this device.
+
+use std::collections::BTreeSet;
+
+use crate::Storage;
+
+pub const LESSONS: &str = "quorate-lessons";
+/// Those in which one writes a program.
+pub const TASKS: &str = "quorate-tasks";
+
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Progress {
+    kept_as: &'static str,
+    done: BTreeSet<String>,
+}
+
+impl Progress {
+    pub fn kept(kept_as: &'static str, storage: &dyn Storage) -> Progress {
+        let kept = storage.get(kept_as).unwrap_or_default();
+        let done = kept.split(' ').filter(|id| !id.is_empty());
+        Progress {
+            kept_as,
+            done: done.map(str::to_owned).collect(),
+        }
+    }
+
+    pub fn has(&self, id: &str) -> bool {
+        self.done.contains(id)
+    }
+
+    pub fn count(&self) -> usize {
+        self.done.len()
+    }
+
+    pub fn add(&mut self, id: &str, storage: &dyn Storage) {
+        if self.done.insert(id.to_owned()) {
+            let all: Vec<&str> = self.done.iter().map(String::as_str).collect();
+            storage.set(self.kept_as, &all.join(" "));
+        }
+    }
+}

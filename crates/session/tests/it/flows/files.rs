@@ -1,0 +1,120 @@
+//! Files of one's own: runs, lessons and whole courses, and what their authors are told.
+
+use std::rc::Rc;
+
+use quorate_core::ids::Micros;
+use quorate_course::lesson::{self, Place};
+use quorate_session::files::FilesIntent;
+use quorate_session::{Effect, Intent, LearnIntent, View};
+use quorate_sim::scenario::catalog;
+
+use crate::flows::WALL;
+use crate::flows::user::{Visitor, Way, asked};
+
+/// Students, who come by a link, do not.
+#[test]
+fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
+    let _alone = WALL.lock();
+    let file = include_str!("../../../../../static/lessons/02-majority.json");
+    let at = file.find("\"ask_at\": ").expect("it asks") + "\"ask_at\": ".len();
+    let end = at + file[at..].find(',').expect("there is more");
+    let file = format!("{}420{}", &file[..at], &file[end..]);
+    for (query, notice) in [
+        (&[][..], Some("file.micros")),
+        (&[("lesson", "course/week-2.json")], None),
+    ] {
+        let mut visitor = asked(query);
+        visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+        assert_eq!(
+            visitor.notice().filter(|it| it.starts_with("file.")),
+            notice
+        );
+    }
+}
+
+/// An address may name a beat that is not there, and the next file lies in the same folder.
+#[test]
+fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
+    let _alone = WALL.lock();
+    let file = include_str!("../../../../../static/lessons/02-majority.json");
+    let file = file.replacen("\"number\"", "\"next\": \"week-3.json\", \"number\"", 1);
+    let wrong = file.replacen("\"committed\"", "\"blocked\"", 1);
+    assert_ne!(file, wrong);
+    for (file, is_true) in [(file, true), (wrong, false)] {
+        let mut visitor = asked(&[("lesson", "course/week-2.json"), ("beat", "99")]);
+        visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+        let place = visitor.session.stage.learning.place;
+        let lesson = lesson::get(place.lesson).expect("it was opened");
+        assert_eq!(place.beat, lesson.beats.len() - 1);
+        assert_eq!(lesson.next.as_deref(), Some("course/week-3.json"));
+        assert_eq!(visitor.session.untrue_in_lesson().is_empty(), is_true);
+    }
+}
+
+#[test]
+fn a_lesson_of_ones_own_comes_whole_by_a_link() {
+    let _alone = WALL.lock();
+    let file = include_str!("../../../../../static/lessons/02-majority.json");
+    let file = file.replacen("majority", "week-2", 1);
+    let reads = |visitor: &mut Visitor| {
+        let fetch = Effect::Fetch("course/week-2.json".to_owned());
+        assert!(visitor.effects.contains(&fetch));
+        visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+    };
+    let lesson = ("lesson", "course/week-2.json");
+    let mut student = asked(&[lesson]);
+    reads(&mut student);
+    let place = student.session.stage.learning.place;
+    student.learns(LearnIntent::GoTo(Place { beat: 1, ..place }));
+    let link = student.session.link();
+    assert!(
+        link.contains("?lesson=course/week-2.json&beat=2#"),
+        "{link}"
+    );
+
+    let mut other = Way {
+        query: &[lesson, ("beat", "2")],
+        link: Some(&link),
+        ..Way::default()
+    }
+    .comes();
+    reads(&mut other);
+    assert_eq!(other.session.stage.learning.place.beat, 1);
+
+    // From elsewhere nobody is led to it.
+    other.wants(Intent::Reopen(Rc::new(catalog::opening())));
+    assert!(!other.session.link().contains("lesson="));
+}
+
+#[test]
+fn a_file_is_opened_and_what_it_says_is_shared() {
+    let file = r#"{"version": 2, "protocol": "register", "title": {"en": "Mine"},
+        "captions": [{"at": "200ms", "en": "Look"}, {"at": "400ms", "en": "There"}]}"#;
+    let mut visitor = asked(&[("view", "explore")]);
+    let read = FilesIntent::Read(file.as_bytes().into());
+    visitor.wants(Intent::Files(read));
+    assert_eq!(visitor.session.run_name(), "Mine");
+    // From caption to caption, one click each.
+    visitor.wants(Intent::View(View::Present));
+    for at in [200, 400] {
+        visitor.wants(Intent::Learn(LearnIntent::Forward));
+        visitor.waits("the caption", |session| !session.stage.playing);
+        assert!(visitor.at() >= Micros::from_millis(at));
+    }
+    let link = visitor.link();
+    let there = Way {
+        link: Some(&link),
+        ..Way::default()
+    };
+    assert_eq!(there.comes().session.run_name(), "Mine");
+    // What is wrong is told, and changes nothing.
+    let before = visitor.hash();
+    let broken = FilesIntent::Read(
+        b"{\"version\": 2, \"protocol\": \"rafft\"}"
+            .as_slice()
+            .into(),
+    );
+    visitor.wants(Intent::Files(broken));
+    assert_eq!(visitor.notice(), Some("file.refused"));
+    assert_eq!(visitor.hash(), before);
+}

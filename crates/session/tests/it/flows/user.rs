@@ -1,0 +1,150 @@
+//! A visitor, for whom time passes in frames as on a screen.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use quorate_core::i18n::Lang;
+use quorate_core::ids::Micros;
+use quorate_protocols::view_model::Condition;
+use quorate_session::share::embed::Frame;
+use quorate_session::share::url::Address;
+use quorate_session::startup::{Arrival, Query};
+use quorate_session::{Effect, Intent, LearnIntent, Left, Session, Storage, Theme};
+
+const FRAME_MS: f64 = 16.0;
+
+thread_local! {
+    static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
+}
+
+/// A device that keeps everything, until it is full.
+#[derive(Default)]
+pub struct Device {
+    pub kept: RefCell<BTreeMap<String, String>>,
+    pub full: Cell<bool>,
+}
+
+impl Storage for Device {
+    fn get(&self, name: &str) -> Option<String> {
+        self.kept.borrow().get(name).cloned()
+    }
+
+    fn set(&self, name: &str, text: &str) -> bool {
+        if self.full.get() {
+            return false;
+        }
+        let text = text.to_owned();
+        self.kept.borrow_mut().insert(name.to_owned(), text);
+        true
+    }
+}
+
+pub struct Visitor {
+    pub session: Session,
+    /// What the browser was to do since the last look.
+    pub effects: Vec<Effect>,
+}
+
+/// How somebody comes to the page.
+#[derive(Default)]
+pub struct Way<'a> {
+    pub query: &'a [(&'a str, &'a str)],
+    pub link: Option<&'a str>,
+    pub embedded: Option<Frame>,
+    pub left: Option<Left>,
+    pub device: Rc<Device>,
+}
+
+impl Way<'_> {
+    pub fn comes(self) -> Visitor {
+        let page = "https://quorate.example/";
+        let mut query = self.query.iter();
+        let lesson = query.find(|(name, _)| *name == "lesson");
+        let page = lesson.map_or(page.to_owned(), |(_, file)| format!("{page}?lesson={file}"));
+        let query = self.query.iter();
+        let query: Query = query
+            .map(|(name, word)| ((*name).into(), (*word).into()))
+            .collect();
+        let (session, effects) = Session::begin(Arrival {
+            page,
+            link: self.link.and_then(fragment),
+            query,
+            embedded: self.embedded,
+            left: self.left,
+            lang: Lang::En,
+            theme: Theme::Auto,
+            reduced_motion: false,
+            cores: 2,
+            storage: self.device,
+            clock: || NOW_MS.get(),
+        });
+        Visitor { session, effects }
+    }
+}
+
+pub fn fragment(link: &str) -> Option<Address> {
+    Address::parse(link.split_once('#')?.1)
+}
+
+pub fn asked(query: &[(&str, &str)]) -> Visitor {
+    Way {
+        query,
+        ..Way::default()
+    }
+    .comes()
+}
+
+impl Visitor {
+    pub fn wants(&mut self, intent: Intent) {
+        self.effects.extend(self.session.update(intent));
+    }
+
+    pub fn learns(&mut self, intent: LearnIntent) {
+        self.wants(Intent::Learn(intent));
+    }
+
+    pub fn presses(&mut self, keys: &[&str]) {
+        for key in keys {
+            let shift = key.starts_with('⇧');
+            let key = key.trim_start_matches('⇧');
+            self.effects.extend(self.session.press(key, shift));
+        }
+    }
+
+    /// Lets frames pass until something is so.
+    pub fn waits(&mut self, what: &str, until: impl Fn(&Session) -> bool) {
+        for _ in 0..20_000 {
+            if until(&self.session) {
+                return;
+            }
+            NOW_MS.set(NOW_MS.get() + FRAME_MS);
+            self.session.frame(FRAME_MS);
+        }
+        panic!("waited in vain for: {what}");
+    }
+
+    pub fn at(&self) -> Micros {
+        self.session.stage.run.borrow().moment().at
+    }
+
+    pub fn hash(&self) -> u64 {
+        self.session.stage.run.borrow().hash()
+    }
+
+    pub fn link(&self) -> String {
+        self.session.link()
+    }
+
+    pub fn notice(&self) -> Option<&'static str> {
+        Some(self.session.toasts.latest()?.text.key)
+    }
+
+    pub fn condition(&self, node: u8) -> Condition {
+        self.session.stage.shown.stage.nodes[usize::from(node)].condition
+    }
+
+    pub fn beat(&self) -> usize {
+        self.session.stage.learning.place.beat
+    }
+}

@@ -1,0 +1,109 @@
+//! Looks at every question of every lesson and its answer, every moment of the ready lecture and every system of
+//! the library, as the stage draws them in windows of several sizes and in both languages: no words lie on
+//! words or on a node, nothing is cut off, and the headline speaks of the values that the card speaks of.
+
+mod bounds;
+mod screens;
+
+use std::collections::BTreeMap;
+
+use bounds::Drawn;
+use quorate_core::i18n::Lang;
+use quorate_session::View;
+use screens::{Sight, visit_all};
+
+/// What the page leaves of a window for the stage, in its three views.
+struct Window {
+    name: &'static str,
+    height: f64,
+    learn: (f64, f64),
+    explore: (f64, f64),
+    present: (f64, f64),
+}
+
+/// As large as the browser makes them. On a phone the card takes what it needs, and the stage has the rest.
+const WINDOWS: [Window; 4] = [
+    Window {
+        name: "1366×650",
+        height: 650.0,
+        learn: (1020.0, 541.0),
+        explore: (877.0, 357.0),
+        present: (1067.0, 448.0),
+    },
+    Window {
+        name: "1920×1080",
+        height: 1080.0,
+        learn: (1568.0, 907.0),
+        explore: (1420.0, 703.0),
+        present: (1423.0, 755.0),
+    },
+    Window {
+        name: "1280×595",
+        height: 595.0,
+        learn: (934.0, 486.0),
+        explore: (791.0, 302.0),
+        present: (1006.0, 403.0),
+    },
+    Window {
+        name: "390×844",
+        height: 844.0,
+        learn: (390.0, 338.0),
+        explore: (390.0, 532.0),
+        present: (390.0, 338.0),
+    },
+];
+
+impl Window {
+    /// The size of the stage, and that of its type.
+    fn stage(&self, view: View) -> ((f64, f64), f64) {
+        match view {
+            View::Learn => (self.learn, 16.0),
+            View::Explore => (self.explore, 16.0),
+            View::Present if self.present.0 < 600.0 => (self.present, 16.0),
+            View::Present => (self.present, self.height * 0.026),
+        }
+    }
+}
+
+#[test]
+fn nothing_covers_anything_and_nothing_is_cut_off() {
+    let mut wrong: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut seen = 0;
+    visit_all(&mut |sight: &Sight| {
+        seen += 1;
+        for lang in Lang::ALL {
+            for window in &WINDOWS {
+                let drawn = Drawn::of(sight, window.stage(sight.session.view), lang);
+                for what in drawn.amiss() {
+                    let place = format!("{} {lang:?}", window.name);
+                    let places = wrong.entry(format!("{}: {what}", sight.name)).or_default();
+                    places.push(place);
+                }
+            }
+        }
+    });
+    assert!(seen > 300, "only {seen} pictures were looked at");
+    let list: Vec<String> = wrong
+        .iter()
+        .map(|(what, places)| format!("{what} ({})", places.join(", ")))
+        .collect();
+    assert!(
+        list.is_empty(),
+        "{} of them:\n{}",
+        list.len(),
+        list.join("\n")
+    );
+}
+
+#[test]
+fn headline_and_card_speak_of_the_same_values() {
+    let mut wrong = Vec::new();
+    visit_all(&mut |sight: &Sight| {
+        let others = Lang::ALL
+            .into_iter()
+            .filter_map(|lang| sight.other_values(lang));
+        // Of a double spend there are two payments by definition.
+        wrong.extend(others.filter(|_| !sight.name.starts_with("chains/2")));
+    });
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}

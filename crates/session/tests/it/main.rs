@@ -1,0 +1,4 @@
+//! Integration tests of `quorate-session`.
+
+mod flows;
+mod layout;

@@ -1,0 +1,255 @@
+//! A scenario as a file: the scenario itself, words about it, and what is to come of it. A file
+//! with expectations is its own test: `quorate run` holds the run against them.
+
+use std::collections::BTreeMap;
+
+use quorate_core::ids::Micros;
+use quorate_core::localized::Say;
+use quorate_core::localized::Words;
+use quorate_core::say;
+use quorate_protocols::params::Params;
+use serde::{Deserialize, Serialize};
+
+use super::assertions::{Facts, check_all, check_standings};
+use super::catalog::ENTRIES;
+use super::quiz::Question;
+use super::validate::{TIME_MAX, field, span};
+use super::{Clients, NetworkSettings, Scenario};
+use crate::action::Intervention;
+
+/// The most captions of a file.
+pub const CAPTIONS_MAX: usize = 500;
+/// The most characters of a title, and of what is said about a run or in it.
+const TITLE_MAX: usize = 120;
+const WORDS_MAX: usize = 600;
+/// No protocol has so many parameters, rules or promises.
+const NAMES_MAX: usize = 100;
+
+/// Everything that a file may say. What is not said has the default of [`Scenario`].
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ScenarioFile {
+    pub version: u16,
+    /// Its name, for menus.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<Words>,
+    /// Two sentences on what is to be seen.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub about: Option<Words>,
+    /// It shows a known failure, caused by a broken rule or by a choice of settings.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub known_failure: bool,
+    /// How the page lays the stage out; a ring if it is not said.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layout: Option<Layout>,
+    pub protocol: String,
+    #[serde(default)]
+    pub params: Params,
+    #[serde(default)]
+    pub broken_rules: Vec<String>,
+    #[serde(default)]
+    pub seed: u64,
+    #[serde(default)]
+    pub network: NetworkSettings,
+    #[serde(default)]
+    pub clients: Clients,
+    #[serde(default)]
+    pub plan: Vec<Intervention>,
+    /// A run that comes with the page, by its name: its setup plays the same plan beside this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub beside: Option<String>,
+    /// What to say when.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub captions: Vec<Caption>,
+    /// Where the run pauses and asks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<Question>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expect: Option<Expect>,
+}
+
+/// How the stage is laid out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Layout {
+    #[default]
+    Ring,
+    /// As the documents' charts: client over coordinator over nodes over commit.
+    Chart,
+    /// A row for each node with its log.
+    Logs,
+}
+
+impl Layout {
+    pub const ALL: [Layout; 3] = [Layout::Ring, Layout::Chart, Layout::Logs];
+
+    /// As files, addresses and commands have it.
+    pub fn word(self) -> &'static str {
+        match self {
+            Layout::Ring => "ring",
+            Layout::Chart => "chart",
+            Layout::Logs => "logs",
+        }
+    }
+
+    pub fn named(word: &str) -> Option<Layout> {
+        Layout::ALL.into_iter().find(|layout| layout.word() == word)
+    }
+}
+
+/// A sentence that is shown from a time on, until the next.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Caption {
+    pub at: Micros,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub en: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub zh: String,
+}
+
+/// What a run is expected to come to.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Expect {
+    /// How long to run.
+    pub until: Micros,
+    /// Promises by name, and the status expected: `holds`, `pending`, `waits`, `reached` or
+    /// `broken`. An always-promise that is not named must not be broken.
+    #[serde(default)]
+    pub promises: BTreeMap<String, String>,
+    /// What is to be the case at some moments.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub moments: Vec<Facts>,
+    /// How many operations are to be answered by then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answered: Option<u32>,
+    /// The hash of the run, for files that must replay bit for bit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hash: Option<String>,
+}
+
+impl ScenarioFile {
+    /// A scenario as a file that says nothing else.
+    pub fn of(scenario: Scenario) -> ScenarioFile {
+        ScenarioFile {
+            version: scenario.version,
+            title: None,
+            about: None,
+            known_failure: false,
+            layout: None,
+            protocol: scenario.protocol,
+            params: scenario.params,
+            broken_rules: scenario.broken_rules,
+            seed: scenario.seed,
+            network: scenario.network,
+            clients: scenario.clients,
+            plan: scenario.plan,
+            beside: None,
+            captions: Vec::new(),
+            question: None,
+            expect: None,
+        }
+    }
+
+    /// What a run is made from.
+    pub fn scenario(&self) -> Scenario {
+        Scenario {
+            version: self.version,
+            protocol: self.protocol.clone(),
+            params: self.params.clone(),
+            broken_rules: self.broken_rules.clone(),
+            seed: self.seed,
+            network: self.network,
+            clients: self.clients,
+            plan: self.plan.clone(),
+        }
+    }
+
+    /// Refuses words that are too long or cannot be shown, and expectations that mean nothing. The
+    /// run's own part is checked by [`Scenario::check`].
+    pub fn check(&self) -> Result<(), Say> {
+        for (name, words, most) in [
+            ("/title", &self.title, TITLE_MAX),
+            ("/about", &self.about, WORDS_MAX),
+        ] {
+            if let Some(words) = words {
+                check_words(name, &words.en, &words.zh, most)?;
+            }
+        }
+        let few = |name, count, most| {
+            field(name, count <= most, || {
+                say!("error.too_many", most = most as u32)
+            })
+        };
+        few("/params", self.params.len(), NAMES_MAX)?;
+        few("/broken_rules", self.broken_rules.len(), NAMES_MAX)?;
+        let is_known = |id: &String| ENTRIES.iter().any(|entry| entry.id == id);
+        field("/beside", self.beside.as_ref().is_none_or(is_known), || {
+            say!("file.no_run")
+        })?;
+        check_captions(&self.captions)?;
+        if let Some(question) = &self.question {
+            // The question's card shows it.
+            field("/title", self.title.is_some(), || say!("file.missing"))?;
+            question.check()?;
+        }
+        self.expect.as_ref().map_or(Ok(()), Expect::check)
+    }
+}
+
+impl Expect {
+    fn check(&self) -> Result<(), Say> {
+        span("/expect/until", self.until, Micros::ZERO, TIME_MAX)?;
+        let promises = self.promises.len() <= NAMES_MAX;
+        field("/expect/promises", promises, || {
+            say!("error.too_many", most = NAMES_MAX as u32)
+        })?;
+        check_standings("/expect/promises", &self.promises)?;
+        check_all("/expect/moments", &self.moments, self.until)?;
+        let is_hash = |hash: &String| {
+            hash.len() == 16 && hash.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
+        };
+        field(
+            "/expect/hash",
+            self.hash.as_ref().is_none_or(is_hash),
+            || say!("file.no_hash"),
+        )
+    }
+}
+
+/// Checks that captions are in order and can be shown.
+pub fn check_captions(captions: &[Caption]) -> Result<(), Say> {
+    field("/captions", captions.len() <= CAPTIONS_MAX, || {
+        say!("error.too_many", most = CAPTIONS_MAX as u32)
+    })?;
+    let late = captions.windows(2).position(|two| two[0].at > two[1].at);
+    if let Some(late) = late {
+        return field(&format!("/captions/{}/at", late + 1), false, || {
+            say!("error.not_sorted")
+        });
+    }
+    for (number, caption) in captions.iter().enumerate() {
+        let name = format!("/captions/{number}");
+        span(&format!("{name}/at"), caption.at, Micros::ZERO, TIME_MAX)?;
+        check_words(&name, &caption.en, &caption.zh, WORDS_MAX)?;
+    }
+    Ok(())
+}
+
+/// Checks words in one language or in both, and that they are not too long.
+pub fn check_words(name: &str, en: &str, zh: &str, most: usize) -> Result<(), Say> {
+    field(name, !(en.is_empty() && zh.is_empty()), || {
+        say!("file.no_words")
+    })?;
+    for words in [en, zh] {
+        let found = words.chars().count();
+        field(name, found <= most, || {
+            say!("file.long_words", most = most as u32, found = found as u32)
+        })?;
+        field(name, words.chars().all(|c| !c.is_control()), || {
+            say!("file.control")
+        })?;
+    }
+    Ok(())
+}

@@ -1,0 +1,118 @@
+//! What a file says about its run besides what the run is made from: words, and a question for which the run
+//! pauses. This part travels in a link after the run.
+
+use quorate_core::ids::Micros;
+use quorate_core::localized::{Say, Words};
+use quorate_core::say;
+use serde::{Deserialize, Serialize};
+
+use super::Scenario;
+use super::assertions::Facts;
+use super::file::{Caption, ScenarioFile, check_words};
+use super::validate::{TIME_MAX, field, span};
+
+/// A question, an answer and a reason are read at a glance.
+const LINE_MAX: usize = 120;
+const WORDS_MAX: usize = 400;
+/// They are lettered from A to D.
+pub const OPTIONS_MAX: usize = 4;
+
+/// A question on a run.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Question {
+    /// Where the run pauses and asks.
+    pub ask_at: Micros,
+    /// It plays on to here after the guess.
+    pub until: Micros,
+    pub ask: Words,
+    pub options: Vec<Choice>,
+    /// What came of it, and why.
+    pub happened: Words,
+    pub why: Words,
+}
+
+/// A possible answer.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Choice {
+    pub text: Words,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub right: bool,
+    /// What the run would have to be like for this answer to be right, where a run can tell.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub holds: Option<Facts>,
+}
+
+impl Question {
+    pub(super) fn check(&self) -> Result<(), Say> {
+        span("/question/until", self.until, Micros::ZERO, TIME_MAX)?;
+        field("/question/ask_at", self.ask_at < self.until, || {
+            say!("lesson.asks_late")
+        })?;
+        let words = |name: &str, words: &Words, most| {
+            check_words(&format!("/question/{name}"), &words.en, &words.zh, most)
+        };
+        words("ask", &self.ask, LINE_MAX)?;
+        words("happened", &self.happened, WORDS_MAX)?;
+        words("why", &self.why, WORDS_MAX)?;
+        check_options("/question/options", &self.options)?;
+        for (number, option) in self.options.iter().enumerate() {
+            words(&format!("options/{number}/text"), &option.text, LINE_MAX)?;
+            let place = format!("/question/options/{number}/holds");
+            let holds = option.holds.as_ref();
+            holds.map_or(Ok(()), |facts| facts.check(&place, self.until))?;
+        }
+        Ok(())
+    }
+}
+
+/// A few, and one of them right.
+pub fn check_options(place: &str, options: &[Choice]) -> Result<(), Say> {
+    let right = options.iter().filter(|option| option.right).count();
+    let sound = (2..=OPTIONS_MAX).contains(&options.len()) && right == 1;
+    field(place, sound, || say!("lesson.options"))
+}
+
+/// What is said about a run, as it travels in a link.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Story {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub title: Option<Words>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub about: Option<Words>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub captions: Vec<Caption>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<Question>,
+}
+
+impl Story {
+    /// What a file says. What its answers are held against is for whoever checks the file.
+    pub fn of(file: &ScenarioFile) -> Story {
+        let mut question = file.question.clone();
+        for option in question.iter_mut().flat_map(|it| &mut it.options) {
+            option.holds = None;
+        }
+        Story {
+            title: file.title.clone(),
+            about: file.about.clone(),
+            captions: file.captions.clone(),
+            question,
+        }
+    }
+
+    /// The same about a run, if it makes sense.
+    pub fn about(self, scenario: Scenario) -> Result<ScenarioFile, Say> {
+        let file = ScenarioFile {
+            title: self.title,
+            about: self.about,
+            captions: self.captions,
+            question: self.question,
+            ..ScenarioFile::of(scenario)
+        };
+        file.check()?;
+        Ok(file)
+    }
+}

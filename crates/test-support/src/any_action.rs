@@ -1,0 +1,36 @@
+//! Random actions, for tests that try whatever a person may do.
+
+use proptest::prelude::*;
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Key};
+use quorate_sim::action::Action;
+
+/// Cuts or mends a link.
+fn link(from: NodeId, to: NodeId, cuts: bool) -> Action {
+    let (from, to, both) = (from.into(), to.into(), true);
+    match cuts {
+        true => Action::Cut { from, to, both },
+        false => Action::Mend { from, to, both },
+    }
+}
+
+/// What a person may do, without knowing what is possible.
+pub fn any_action() -> impl Strategy<Value = Action> {
+    let node = || (0u8..5).prop_map(NodeId);
+    prop_oneof![
+        node().prop_map(Action::Kill),
+        node().prop_map(Action::Restart),
+        node().prop_map(Action::Pause),
+        node().prop_map(Action::Resume),
+        node().prop_map(Action::LoseDisk),
+        node().prop_map(Action::Isolate),
+        (node(), node()).prop_map(|(from, to)| link(from, to, true)),
+        (node(), node()).prop_map(|(from, to)| link(from, to, false)),
+        Just(Action::HealAll),
+        (1u32..100).prop_map(|value| Action::Request {
+            client: ClientId(0),
+            node: None,
+            command: Command::Write { key: Key(0), value },
+        }),
+    ]
+}

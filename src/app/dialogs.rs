@@ -1,0 +1,158 @@
+//! What can be opened on the page: its sheets, the large diagram, the settings; and what is said over the
+//! stage.
+
+use quorate_core::i18n::{headline, render, t};
+use quorate_core::say;
+use quorate_session::Intent;
+use quorate_session::search::state::Status;
+use quorate_session::search::{HuntIntent, labels};
+use yew::prelude::*;
+
+use super::App;
+use super::files::slips;
+use crate::context::Button;
+use crate::course::{Desk, card, moments, task_line};
+use crate::diagram::DiagramView;
+use crate::dialogs::branches::{Branches, Tree};
+use crate::dialogs::help::help_sheet;
+use crate::dialogs::share::ShareSheet;
+use crate::intersection::OverlapView;
+use crate::library::Library;
+use crate::search::dialog::hunt_sheet;
+use crate::settings::Settings;
+use crate::stage::compare::OnSide;
+
+impl App {
+    pub(super) fn has_diagram(&self) -> bool {
+        let session = &self.session;
+        session.sheets.diagram
+    }
+
+    /// The large diagram.
+    pub(super) fn diagram(&self) -> Html {
+        let session = &self.session;
+        let stage = &session.stage.shown.stage;
+        html! {
+            <DiagramView handle={self.diagram.clone()} stage={self.stage.clone()}
+                nodes={stage.nodes.len()} clients={stage.clients.len()} />
+        }
+    }
+
+    /// Two groups of nodes in place of the stage.
+    pub(super) fn overlap(&self) -> Html {
+        let session = &self.session;
+        let open = session.stage.overlap.as_ref();
+        open.map_or_else(Html::default, |overlap| {
+            let of_run = session.looked_at().shown.spec.overlaps.clone();
+            html! { <OverlapView groups={overlap.groups.clone()} {of_run} reduced_motion={session.reduced_motion}
+                is_first={session.stage.welcome.is_some()} /> }
+        })
+    }
+
+    /// The settings of the run, or of one of two.
+    pub(super) fn settings(&self) -> Html {
+        let session = &self.session;
+        let side = session.stage.beside.as_ref().map(|_| session.stage.side);
+        let spec = session.looked_at().shown.spec.clone();
+        html! {
+            <OnSide {side}>
+                <Settings scenario={session.setup()} {spec} bad={session.stage.bad.clone()} touched={session.stage.is_touched()} />
+            </OnSide>
+        }
+    }
+
+    /// The dialogs.
+    pub(super) fn sheets(&self) -> Html {
+        let session = &self.session;
+        let tree = session.sheets.branches;
+        let tree = tree.map(|sheet| Tree::of(&session.stage.run.borrow(), sheet));
+        let (lectures, page) = (&session.lectures, self.page());
+        let own = match session.sheets.library {
+            true => lectures.all().to_vec(),
+            false => Vec::new(),
+        };
+        html! {
+            <>
+                { help_sheet(session.sheets.help, session.lang) }
+                <ShareSheet sharing={session.sheets.share.clone()} />
+                <Branches {tree} />
+                { self.files_sheet() }
+                { self.hunt_sheet() }
+                { moments(session.sheets.moments, session.stage.learning, &page) }
+                <Desk open={lectures.open} lecture={lectures.first().filter(|_| lectures.open).cloned()} moment={lectures.moment}
+                    can_undo={lectures.can_undo()} only_here={lectures.only_here}
+                    refused={session.sheets.files.refused.clone().filter(|_| lectures.open)} />
+                <Library open={session.sheets.library} {own} progress={session.progress.clone()}
+                    here={session.stage.learning.place.lesson} offers={session.offers.clone()} />
+            </>
+        }
+    }
+
+    /// What is said over the stage.
+    pub(super) fn caption(&self) -> Html {
+        html! { <>{ self.task_caption() }{ self.file_caption() }{ self.hunt_caption() }</> }
+    }
+
+    /// The card of the lesson.
+    pub(super) fn card(&self) -> Html {
+        let session = &self.session;
+        html! {
+            <>
+                { card(session, &self.page()) }
+                { slips("lesson.untrue", session.untrue_in_lesson(), session.lang) }
+            </>
+        }
+    }
+
+    fn task_caption(&self) -> Html {
+        let session = &self.session;
+        let learning = session.stage.learning;
+        let (Some(task), Some(number)) = (learning.task(), learning.task) else {
+            return Html::default();
+        };
+        task_line(session, task, number, &self.page())
+    }
+
+    fn hunt_sheet(&self) -> Html {
+        let session = &self.session;
+        let desk = &session.hunting.desk;
+        let here = !desk.open || session.is_hunted();
+        hunt_sheet(desk, here, &self.page())
+    }
+
+    /// What the step shown of a finding that is watched is.
+    fn hunt_caption(&self) -> Html {
+        let session = &self.session;
+        let Some(watching) = session.watched() else {
+            return self.hunt_going_on();
+        };
+        let (head, what) = watching.caption(session.stage.shown.moment.at);
+        html! {
+            <p class="files-caption hunt-caption" data-testid="hunt-caption">
+                <b>{ render(&head, session.lang) }</b>
+                <span>{ what.map(|what| headline(&what, session.lang)) }</span>
+            </p>
+        }
+    }
+
+    /// That a search goes on while its sheet is closed.
+    fn hunt_going_on(&self) -> Html {
+        let session = &self.session;
+        let (lang, desk) = (session.lang, &session.hunting.desk);
+        let states = desk.progress.map_or(0, |progress| progress.all_states);
+        let states = labels::grouped(states);
+        let text = match desk.status {
+            Status::Starting | Status::Searching => say!("hunt.running", states = &*states),
+            Status::Paused => say!("hunt.running.paused", states = &*states),
+            // Beside another run it would speak of that.
+            Status::Found if session.is_hunted() => say!("hunt.running.found"),
+            _ => return html! { <p hidden={true} /> },
+        };
+        html! {
+            <p class="files-caption hunt-caption" data-testid="hunt-going-on" hidden={desk.open || session.is_attacking()}>
+                <span>{ render(&text, lang) }</span>
+                <Button id="hunt-look" class="small" wants={Intent::Hunt(HuntIntent::Open)}>{ t(lang, "hunt.look") }</Button>
+            </p>
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! The page on a wall, in front of people: what shows only while the pointer moves, and the line to the
+//! speaker's window.
+
+use std::borrow::Cow;
+
+use gloo::timers::callback::Timeout;
+use js_sys::Date;
+use quorate_core::i18n::render;
+use quorate_course::{lecture, lesson};
+use quorate_session::{Session, View};
+use yew::html::Scope;
+
+use super::{App, Msg, web_now};
+use crate::speaker::{self, Here, Line, Script, Word};
+
+/// While time passes the speaker's window follows so often.
+const SPEAKER_MS: f64 = 100.0;
+
+/// What begins anew whenever another view is entered.
+pub(super) struct Wall {
+    /// The pointer moved a short while ago: what is hidden on a wall is shown.
+    pub awake: bool,
+    rest: Option<Timeout>,
+    /// When it began, by the clock that all windows have.
+    pub began_ms: f64,
+    line: Option<Line>,
+    /// What the speaker's window was told, if there is one.
+    told: Option<Told>,
+}
+
+#[derive(Default)]
+struct Told {
+    script: Option<Box<Script>>,
+    here: Option<Here>,
+    at_ms: f64,
+}
+
+impl Wall {
+    pub fn begin(view: View, scope: &Scope<App>) -> Wall {
+        let scope = scope.clone();
+        let open = || Line::open(move |word| scope.send_message(Msg::Heard(word)));
+        let line = (view == View::Present).then(open).flatten();
+        if let Some(line) = &line {
+            line.say(&Word::Begins);
+        }
+        Wall {
+            awake: false,
+            rest: None,
+            began_ms: Date::now(),
+            line,
+            told: None,
+        }
+    }
+}
+
+/// What stands on the wall in place of a run.
+fn instead(session: &Session) -> Option<Vec<String>> {
+    let lang = session.lang;
+    if session.closing {
+        let lecture = lecture::held();
+        let lines = match lecture.closing.is_empty() {
+            true => std::slice::from_ref(&lecture.title),
+            false => &lecture.closing[..],
+        };
+        let lines = lines.iter().map(|words| words.in_lang(lang).to_owned());
+        return Some(lines.collect());
+    }
+    let told = session.stage.overlap.as_ref()?.groups.told();
+    let lines = [Some(told.head), told.text].into_iter().flatten();
+    Some(lines.map(|say| render(&say, lang)).collect())
+}
+
+impl App {
+    /// Another view was entered.
+    pub(super) fn enter(&mut self) {
+        self.wall = Wall::begin(self.session.view, &self.scope);
+    }
+
+    /// On a wall the controls show while the pointer moves, and a short while after.
+    pub(super) fn stir(&mut self, awake: bool) -> bool {
+        const REST_MS: u32 = 2_500;
+        if self.session.view != View::Present {
+            return false;
+        }
+        let scope = self.scope.clone();
+        self.wall.rest =
+            awake.then(|| Timeout::new(REST_MS, move || scope.send_message(Msg::Stirred(false))));
+        std::mem::replace(&mut self.wall.awake, awake) != awake
+    }
+
+    /// Keeps the speaker's window, if there is one, at what is on the wall.
+    pub(super) fn tell_speaker(&mut self) {
+        let (Some(line), Some(told)) = (&self.wall.line, &mut self.wall.told) else {
+            return;
+        };
+        let (session, now_ms) = (&self.session, web_now());
+        if session.stage.playing && now_ms - told.at_ms < SPEAKER_MS {
+            return;
+        }
+        told.at_ms = now_ms;
+        let run = session.stage.run.borrow();
+        let learning = session.stage.learning;
+        let place = learning.place;
+        let opened = lesson::get(place.lesson).filter(|_| place.name().is_none());
+        let script = Box::new(Script {
+            lecture: Cow::Borrowed(lecture::held()),
+            lesson: opened.map(Cow::Borrowed),
+            run: run.scenario(),
+        });
+        if told.script.as_ref() != Some(&script) {
+            line.say(&Word::Script(script.clone()));
+            told.script = Some(script);
+        }
+        let here = Here {
+            learning,
+            instead: instead(session),
+            at: run.moment().at,
+            black: session.black,
+            lang: session.lang,
+            began_ms: self.wall.began_ms,
+        };
+        if told.here.as_ref() != Some(&here) {
+            line.say(&Word::Here(here.clone()));
+            told.here = Some(here);
+        }
+    }
+
+    /// The speaker's window has come, or a key was pressed there.
+    pub(super) fn hear(&mut self, word: Word) -> bool {
+        match word {
+            Word::Where => self.wall.told = Some(Told::default()),
+            Word::Key(key, shift) => {
+                let intent = self.session.meaning(&key, shift);
+                let intent = intent.filter(speaker::moves_the_lecture);
+                return intent.is_some_and(|intent| self.want(intent));
+            }
+            _ => {}
+        }
+        false
+    }
+}

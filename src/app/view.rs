@@ -1,0 +1,408 @@
+//! How the page is put together: the bar, the stage with what floats over it, the verdict, and time.
+
+use quorate_core::i18n::{headline, render, t};
+use quorate_core::say;
+use quorate_protocols::view_model::VerdictKind;
+use quorate_session::active_run::presets::said;
+use quorate_session::{Intent, Panel, Selection, Shown, Side, View};
+use yew::prelude::*;
+
+use super::App;
+use super::compare::differences;
+use crate::context::{Button, Page};
+use crate::course::{closing, head, letters};
+use crate::diagram::TimelineView;
+use crate::dialogs::experiments::numbers;
+use crate::editor::Program;
+use crate::inspector::received_matrix::heard_table;
+use crate::inspector::{Inspected, inspector, properties};
+use crate::shell::{Bar, Verdict, controls, faults, intro, layouts, tools};
+use crate::stage::compare::OnSide;
+use crate::stage::{StageHandle, StageView};
+use crate::widgets::icons::{Sign, sign};
+
+/// What the root element says about the run, for tests and measurements.
+pub(super) struct RunFacts {
+    pub hash: String,
+    pub step: String,
+    pub at: String,
+    pub end: String,
+    pub in_flight: String,
+}
+
+impl App {
+    pub(super) fn draw(&self) -> Html {
+        let inside = match self.around {
+            Some(_) => self.draw_embedded(),
+            None => self.draw_page(),
+        };
+        html! { <ContextProvider<Page> context={self.page()}>{ inside }</ContextProvider<Page>> }
+    }
+
+    pub(super) fn page(&self) -> Page {
+        Page {
+            lang: self.session.lang,
+            on_intent: self.on_intent.clone(),
+        }
+    }
+
+    fn draw_page(&self) -> Html {
+        let session = &self.session;
+        let run = self.facts();
+        let view = session.view;
+        let welcome = session.stage.welcomes();
+        let class = classes!(
+            "app",
+            self.is_tall().then_some("tall"),
+            session.stage.beside.is_some().then_some("comparing"),
+            self.has_diagram().then_some("with-diagram"),
+            self.wall.awake.then_some("awake"),
+            session.black.then_some("black"),
+            session.stage.overlap.is_some().then_some("overlapping"),
+            self.program().is_some().then_some("writing"),
+            welcome.is_some().then_some("welcoming"),
+            welcome
+                .as_ref()
+                .is_some_and(|told| told.touch)
+                .then_some("touch"),
+            welcome
+                .as_ref()
+                .is_some_and(|told| told.draw)
+                .then_some("draw"),
+        );
+        html! {
+            <div {class} data-view={view.word()} data-testid="run" data-hash={run.hash} data-step={run.step}
+                data-at={run.at} data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage.playing { "yes" } else { "no" }}>
+                if view == View::Present {
+                    { head(session, &self.page()) }
+                } else {
+                    <header hidden={true} />
+                }
+                <Bar {view} theme={session.theme} promises={session.stage.shown.promises.clone()} secret={session.is_secret()} panel={session.panel} run={session.run_name()} plain={welcome.is_some()} />
+                <main class="ground" id="stage-area" tabindex="-1">
+                    <div class="captions">{ self.caption() }</div>
+                    { self.stages() }
+                    { if self.has_diagram() { self.diagram() } else { Html::default() } }
+                    if welcome.is_none() {
+                        { self.left() }
+                        { self.right() }
+                    }
+                </main>
+                if let Some(told) = welcome {
+                    { intro::welcome(session, &told, &self.page()) }
+                } else {
+                    { self.verdict_line() }
+                    { self.time() }
+                }
+                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.spoken.text }</p>
+                <p class="sr-only" aria-live="polite" data-testid="told">{ &self.told }</p>
+                if session.closing {
+                    { closing(session.public_page(), &self.page()) }
+                }
+                { self.overlap() }
+                { self.sheets() }
+            </div>
+        }
+    }
+
+    pub(super) fn facts(&self) -> RunFacts {
+        let session = &self.session;
+        let player = session.stage.run.borrow();
+        let shown = &session.stage.shown;
+        RunFacts {
+            hash: format!("{:016x}", player.hash()),
+            step: shown.moment.step.to_string(),
+            at: player.moment().at.0.to_string(),
+            end: shown.end.step.to_string(),
+            in_flight: session.stage.dots.len().to_string(),
+        }
+    }
+
+    /// The stage, or two of them side by side.
+    pub(super) fn stages(&self) -> Html {
+        let session = &self.session;
+        let Some(beside) = &session.stage.beside else {
+            return self.stage_of(&session.stage.shown, &self.stage);
+        };
+        let column = |side, shown: &Shown, other: &Shown, handle| {
+            let (first, second) = (
+                &session.stage.base.broken_rules[..],
+                &beside.stage.base.broken_rules[..],
+            );
+            let (broken, kept) = match side {
+                Side::First => (first, second),
+                Side::Second => (second, first),
+            };
+            let setup = || differences((&shown.spec, broken), (&other.spec, kept), session.lang);
+            let name = self.side_name(side).unwrap_or_else(setup);
+            let id = match side {
+                Side::First => "side-first",
+                Side::Second => "side-second",
+            };
+            html! {
+                <OnSide side={Some(side)} key={id}>
+                    <section class="side" data-testid={id}>
+                        <Button id="side" class="side-name" wants={Intent::Select(Selection::Nothing)}
+                            hint={t(session.lang, "compare.side_hint")} pressed={side == session.stage.side}>{ name }</Button>
+                        { self.stage_of(shown, handle) }
+                    </section>
+                </OnSide>
+            }
+        };
+        html! {
+            <div class="sides">
+                <p class="parting" data-testid="parting" hidden={beside.parted.is_none()}>{ self.parting_words() }</p>
+                { column(Side::First, &session.stage.shown, &beside.stage.shown, &self.stage) }
+                { column(Side::Second, &beside.stage.shown, &session.stage.shown, &self.second) }
+            </div>
+        }
+    }
+
+    fn stage_of(&self, shown: &Shown, handle: &StageHandle) -> Html {
+        let session = &self.session;
+        let advice = shown.advice.as_ref().filter(|_| !session.is_secret());
+        let able = advice.map(|advice| advice.can_go_on(shown.stage.up()));
+        html! {
+            <StageView {able} stage={shown.stage.clone()} handle={handle.clone()} layout={session.stage.layout} plain={session.stage.welcome.is_some()}
+                selection={session.stage.selection} splitting={session.stage.splitting} reduced_motion={session.reduced_motion}
+                stands_still={!session.stage.playing} />
+        }
+    }
+
+    /// The card of the lesson; where one is free to do anything, the tools.
+    fn left(&self) -> Html {
+        let session = &self.session;
+        let is_here = session.view == View::Learn;
+        // Whoever watches a trial of an exercise comes back to what they chose.
+        let is_kept = is_here || session.stage.learning.beat().is_none();
+        html! {
+            <>
+                <aside class="lesson-card float left" hidden={!is_here} aria-label={t(session.lang, "bar.learn")}>
+                    if is_kept { { self.card() } }
+                </aside>
+                { self.program().unwrap_or_default() }
+                { self.tools() }
+            </>
+        }
+    }
+
+    /// The program that the nodes run, where somebody can change it.
+    fn program(&self) -> Option<Html> {
+        let session = &self.session;
+        let stage = &session.stage;
+        let runs = stage.program().filter(|_| session.view != View::Learn)?;
+        let draft = stage.draft.as_ref();
+        let text = draft.map_or(runs, |draft| &draft.text).to_owned();
+        let nodes = stage.shown.stage.nodes.iter();
+        let at = nodes.flat_map(|node| {
+            node.lines
+                .iter()
+                .map(|(line, waits)| (node.id, *line, *waits))
+        });
+        let shelf = session
+            .offers
+            .shelves
+            .iter()
+            .find(|shelf| shelf.protocol == stage.shown.spec.id);
+        let offer = session.offers.of(&stage.base);
+        let about = offer.filter(|offer| offer.id != stage.shown.spec.id);
+        let about = about.map(|offer| said(session.lang, &offer.about).to_owned());
+        Some(html! {
+            <Program {text} exercise={stage.exercise} solved={session.solved.clone()} about={about.map(AttrValue::from)} attack={session.attack_says()} attacking={session.is_attacking()} watching={session.watched().is_some()} mend={session.line_to_mend()} wrong={draft.and_then(|draft| draft.wrong.clone())} at={at.collect::<Vec<_>>()}
+                examples={shelf.map(|shelf| shelf.stories.clone()).unwrap_or_default()} />
+        })
+    }
+
+    fn tools(&self) -> Html {
+        let session = &self.session;
+        match session.view {
+            View::Learn => Html::default(),
+            View::Explore => {
+                html! {
+                    <>
+                        { tools(session, &self.page()) }
+                        if session.stage.shown.stage.blocktree.is_none() {
+                            { layouts(session.stage.layout, session.stage.shown.stage.has_logs(), session.lang) }
+                        }
+                        <div class="faults-here" data-testid="faults-here">
+                            { faults(session) }
+                        </div>
+                    </>
+                }
+            }
+            View::Present if session.is_on_lesson() => {
+                letters(session.stage.learning, session.lang)
+            }
+            View::Present => Html::default(),
+        }
+    }
+
+    /// Whether the line of time is pulled up.
+    fn is_tall(&self) -> bool {
+        // A phone on its side has no room for it.
+        const LOW: f64 = 500.0;
+        let session = &self.session;
+        let height = gloo::utils::window().inner_height().ok();
+        let height = height.and_then(|height| height.as_f64());
+        let is_low = height.is_some_and(|height| height < LOW);
+        // Beside numbers or a program there is none for it, either.
+        let numbers = matches!(session.panel, Some(Panel::Numbers(_)));
+        let writes = session.stage.program().is_some();
+        let usual = session.view == View::Explore && !is_low && !numbers && !writes;
+        session.pulled.unwrap_or(usual)
+    }
+
+    /// What is chosen, or what was opened beside the stage.
+    fn right(&self) -> Html {
+        let session = &self.session;
+        let lang = session.lang;
+        let beside = |panel: &Panel| *panel != Panel::Menu;
+        let panel = session.panel.filter(beside);
+        if panel.is_none()
+            && (session.stage.selection == Selection::Nothing || session.stage.splitting)
+        {
+            let heard = &session.stage.shown.stage.heard;
+            if heard.is_empty() || session.view == View::Present {
+                return html! { <aside hidden={true} /> };
+            }
+            return html! {
+                <aside class="panel float right" data-panel="heard" aria-label={t(lang, "heard.title")}>
+                    { heard_table(heard, lang) }
+                </aside>
+            };
+        }
+        let (inside, id) = match panel {
+            None => (self.inspector(), "inspect"),
+            Some(Panel::Settings) => (self.settings(), "settings"),
+            Some(Panel::About) => (self.about(), "about"),
+            Some(Panel::Numbers(about)) => (numbers(about, self.is_dark(), self.page()), "numbers"),
+            Some(_) => (self.promises(), "promises"),
+        };
+        let close = match panel {
+            None => Intent::Select(Selection::Nothing),
+            Some(_) => Intent::Panel(None),
+        };
+        html! {
+            <aside class="panel float right" data-panel={id} data-testid="panel" aria-label={t(lang, "panel.right")}>
+                <Button id="panel-close" class="quiet square close" wants={close} label={t(lang, "dialog.close")}>
+                    { sign(Sign::Close) }
+                </Button>
+                { inside }
+            </aside>
+        }
+    }
+
+    fn inspector(&self) -> Html {
+        let session = &self.session;
+        let looked_at = session.looked_at();
+        let shown = &looked_at.shown;
+        let message = match session.stage.selection {
+            Selection::Message(no) => looked_at.run.borrow().message(no),
+            _ => None,
+        };
+        let inspected = Inspected {
+            selection: session.stage.selection,
+            stage: shown.stage.clone(),
+            spec: shown.spec.clone(),
+            message,
+            now: session.stage.slow_now,
+            splitting: session.stage.splitting,
+            next_value: session.stage.next_value(),
+        };
+        inspector(&inspected, &self.page())
+    }
+
+    fn promises(&self) -> Html {
+        let session = &self.session;
+        let shown = &session.looked_at().shown;
+        html! {
+            <>
+                { properties::promises(&shown.promises, session.lang) }
+                { properties::history(&shown.history, shown.stage.clients.len() > 1, session.lang) }
+            </>
+        }
+    }
+
+    /// One sentence on what is happening, or one for each of two runs, and the controls of time.
+    pub(super) fn verdict_line(&self) -> Html {
+        let session = &self.session;
+        let wall = (session.view == View::Present).then(|| match session.options() {
+            0 => "wall.think",
+            _ => "wall.hands",
+        });
+        let line = |shown: &Shown, notice, controls: Html| {
+            // What cannot go on answers most questions before they are asked.
+            let kind = shown.stage.scene.verdict.kind;
+            let tells = matches!(kind, VerdictKind::Blocked | VerdictKind::Broken);
+            let guessed = session.stage.learning.answer.is_some();
+            let waits = session.is_asking() || session.is_secret() && !guessed && tells;
+            html! {
+                <Verdict scene={shown.stage.scene.clone()} spec={shown.spec.clone()} {waits}
+                    free={session.view == View::Explore} {wall} secret={session.is_secret()} {notice}>
+                    { controls }
+                </Verdict>
+            }
+        };
+        let controls = controls(session, &self.page());
+        let notice = session.toasts.latest().cloned();
+        let lines = match &session.stage.beside {
+            None => line(&session.stage.shown, notice, controls),
+            Some(beside) => html! {
+                <>
+                    { line(&session.stage.shown, notice, Html::default()) }
+                    { controls }
+                    { line(&beside.stage.shown, None, Html::default()) }
+                </>
+            },
+        };
+        let class = classes!("verdicts", session.stage.beside.is_some().then_some("two"));
+        html! { <section {class} aria-label={t(session.lang, "verdict.label")}>{ lines }</section> }
+    }
+
+    /// The line of time, thin or pulled up.
+    fn time(&self) -> Html {
+        let session = &self.session;
+        let lang = session.lang;
+        let tall = self.is_tall();
+        let (icon, label) = match tall {
+            true => (Sign::Down, "time.less"),
+            false => (Sign::Up, "time.more"),
+        };
+        html! {
+            <footer class="time" aria-label={t(lang, "panel.time")}>
+                <span class="clock" data-testid="clock" ref={self.clock.clone()} />
+                { if tall { self.over_the_lines() } else { html! { <div hidden={true} /> } } }
+                <TimelineView handle={self.timeline.clone()} nodes={session.stage.shown.stage.nodes.len()}
+                    clients={session.stage.shown.stage.clients.len()} now={session.stage.shown.moment.at} end={session.stage.shown.end.at}
+                    thin={!tall} />
+                <Button id="pull" class="quiet square" wants={Intent::PullUp(!tall)} label={t(lang, label)} pressed={tall}>
+                    { sign(icon) }
+                </Button>
+            </footer>
+        }
+    }
+
+    /// What happened last, and the ways back.
+    fn over_the_lines(&self) -> Html {
+        let session = &self.session;
+        let lang = session.lang;
+        let shown = &session.stage.shown;
+        let count = say!(
+            "transport.event",
+            n = shown.moment.step,
+            of = shown.end.step
+        );
+        let last = shown
+            .last_event
+            .as_ref()
+            .map(|event| headline(&event.what, lang));
+        html! {
+            <div class="last">
+                <span data-testid="event-count">{ render(&count, lang) }</span>
+                <span data-testid="last-event">{ last }</span>
+                <Button id="undo" class="quiet small" wants={Intent::Undo}>{ sign(Sign::Undo) }{ t(lang, "transport.undo") }</Button>
+                <Button id="redo" class="quiet small" wants={Intent::Redo}>{ t(lang, "transport.redo") }</Button>
+            </div>
+        }
+    }
+}

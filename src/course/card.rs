@@ -1,0 +1,259 @@
+//! The card of a lesson: one thing at a time. First what is the case and a question; after a guess what
+//! happened, and why.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::localized::Words;
+use quorate_core::say;
+use quorate_course::lesson::{self, Beat, Lesson};
+use quorate_session::course::position::{Answer, Learning};
+use quorate_session::intersection::OverlapIntent;
+use quorate_session::{Intent, LearnIntent, Panel, Session, Tool, View};
+use yew::prelude::*;
+
+use super::exercise::{Settings, Sorting};
+use crate::browser::url;
+use crate::context::{Button, Page, use_page};
+use crate::widgets::icons::{Sign, sign};
+use crate::widgets::{rich, unbroken};
+
+pub fn card(session: &Session, page: &Page) -> Html {
+    let learning = session.stage.learning;
+    let place = learning.place;
+    let Some(lesson) = lesson::get(place.lesson) else {
+        return html! { <p>{ page.t("learn.none") }</p> };
+    };
+    let inside = match learning.beat() {
+        _ if !session.is_on_lesson() => astray(page),
+        Some(beat) if learning.seen => told(beat, lesson, learning, page),
+        Some(beat) => asked(beat, session, page),
+        None => html! { <End key={lesson.id.clone()} {learning} /> },
+    };
+    html! {
+        <article data-testid="card" data-lesson={lesson.id.clone()} data-beat={(place.beat + 1).to_string()}>
+            // A question that came with a link has no place in the course.
+            if lesson.number > 0 {
+                <div class="where">
+                    // Nor has a lesson of one's own.
+                    if place.lesson < lesson::all().len() {
+                        <span class="eyebrow">{ render(&say!("learn.where", n = u32::from(lesson.number), of = super::of_all()), page.lang) }</span>
+                    }
+                    { steps(lesson, place.beat) }
+                </div>
+            }
+            <h1 data-testid="lesson-title">{ lesson.title.in_lang(page.lang) }</h1>
+            { inside }
+        </article>
+    }
+}
+
+/// How far one is in the lesson.
+fn steps(lesson: &Lesson, here: usize) -> Html {
+    let step = |at: usize| {
+        let class = match at {
+            _ if at < here => "done",
+            _ if at == here => "here",
+            _ => "",
+        };
+        html! { <i key={at} {class} /> }
+    };
+    html! { <span class="steps" aria-hidden="true">{ for (0..lesson.beats.len()).map(step) }</span> }
+}
+
+fn asked(beat: &Beat, session: &Session, page: &Page) -> Html {
+    let lang = page.lang;
+    let answer = session.stage.learning.answer;
+    let aside = match answer {
+        None if session.is_asking() => {
+            html! { <>{ page.t("learn.waits") }{ " " }{ link("learn-tell", LearnIntent::Tell, page.t("learn.tell")) }</> }
+        }
+        None => {
+            html! { <>{ page.t("learn.watch") }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t("learn.skip")) }</> }
+        }
+        Some(_) => {
+            html! { <>{ page.t("learn.see") }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t("learn.skip")) }</> }
+        }
+    };
+    html! {
+        <>
+            <p data-testid="lesson-card">{ rich(beat.card.in_lang(lang)) }</p>
+            <h2 class="ask" data-testid="lesson-ask">{ unbroken(beat.ask.in_lang(lang)) }</h2>
+            { options(beat, answer, lang) }
+            <p class="aside">{ aside }</p>
+        </>
+    }
+}
+
+/// What can be answered, and what was.
+pub fn options(beat: &Beat, answer: Option<Answer>, lang: Lang) -> Html {
+    let option = |(at, choice): (usize, &lesson::Choice)| {
+        let guessed = answer == Some(Answer::Guessed(at));
+        html! {
+            <Button key={at} id={format!("option-{}", at + 1)} class="option" wants={Intent::Learn(LearnIntent::Guess(at))}
+                disabled={answer.is_some()} pressed={guessed}>
+                <kbd>{ at + 1 }</kbd><span>{ unbroken(choice.text.in_lang(lang)) }</span>
+            </Button>
+        }
+    };
+    html! { <div class="options">{ for beat.options.iter().enumerate().map(option) }</div> }
+}
+
+fn link(id: &'static str, wants: LearnIntent, words: &'static str) -> Html {
+    html! { <Button {id} class="link" wants={Intent::Learn(wants)}>{ words }</Button> }
+}
+
+fn told(beat: &Beat, lesson: &Lesson, learning: Learning, page: &Page) -> Html {
+    let lang = page.lang;
+    let next = match lesson.beats.get(learning.place.beat + 1) {
+        None => "learn.finish",
+        Some(next) if next.asks() => "learn.next_question",
+        Some(_) => "learn.next",
+    };
+    html! {
+        <>
+            <h2 class="ask">{ unbroken(beat.ask.in_lang(lang)) }</h2>
+            { outcome(beat, learning.answer, page) }
+            <div class="happened">
+                <h3>{ page.t("learn.happened") }</h3>
+                <p data-testid="lesson-happened">{ rich(beat.happened.in_lang(lang)) }</p>
+            </div>
+            <div>
+                <h3>{ page.t("learn.why") }</h3>
+                <p>{ rich(beat.why.in_lang(lang)) }</p>
+                { beat.numbers().map(|about| html! {
+                    <Button id="learn-numbers" class="link" wants={Intent::Panel(Some(Panel::Numbers(about)))}>{ page.t("learn.numbers") }</Button>
+                }) }
+            </div>
+            <Button id="learn-next" class="primary large" wants={Intent::Learn(LearnIntent::Next)}>{ page.t(next) }</Button>
+            <p class="aside middle">
+                { page.t("learn.or") }{ " " }
+                <Button id="learn-explore" class="link" wants={Intent::View(View::Explore)}>{ page.t("learn.own_way") }</Button>
+            </p>
+        </>
+    }
+}
+
+/// The right answer, and the one that was given if that is another.
+pub fn outcome(beat: &Beat, answer: Option<Answer>, page: &Page) -> Html {
+    let lang = page.lang;
+    let right = beat.options.iter().position(|choice| choice.right);
+    let guess = match answer {
+        Some(Answer::Guessed(at)) => Some(at),
+        _ => None,
+    };
+    let missed = guess
+        .filter(|at| Some(*at) != right)
+        .and_then(|at| beat.options.get(at));
+    let right = right.and_then(|at| beat.options.get(at));
+    html! {
+        <>
+            { missed.map(|missed| html! {
+                <p class="missed">{ page.t("learn.yours") }{ " " }{ unbroken(missed.text.in_lang(lang)) }</p>
+            }) }
+            { right.map(|right| html! {
+                <p class="option right" data-testid="lesson-answer">
+                    { sign(Sign::Tick) }<span>{ unbroken(right.text.in_lang(lang)) }</span>
+                    <small>{ if guess.is_some() && missed.is_none() { page.t("learn.right") } else { "" } }</small>
+                </p>
+            }) }
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct EndProps {
+    learning: Learning,
+}
+
+/// After the last beat: something to do, where the rule is at work, and what comes next.
+#[component]
+fn End(props: &EndProps) -> Html {
+    let page = use_page();
+    let lang = page.lang;
+    let working = use_state_eq(|| false);
+    let Some(lesson) = lesson::get(props.learning.place.lesson) else {
+        return Html::default();
+    };
+    let next = match (
+        &lesson.next,
+        lesson::get(props.learning.next().place.lesson),
+    ) {
+        // After one's own comes another of one's own, if any.
+        (Some(next), _) => {
+            let asks = format!("?lesson={}", js_sys::encode_uri_component(next));
+            let onclick = move |_: MouseEvent| url::go_to(&asks);
+            html! {
+                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t("learn.next_own") }</button>
+            }
+        }
+        (None, Some(next)) => html! {
+            <Button id="learn-next" class="primary large" wants={Intent::Learn(LearnIntent::Next)}>
+                { render(&say!("learn.next_lesson", title = next.title.in_lang(lang)), lang) }
+            </Button>
+        },
+        (None, None) => Html::default(),
+    };
+    if *working {
+        return html! {
+            <>
+                { lesson.choose.as_ref().map(|choose| html! { <Settings {choose} /> }) }
+                { lesson.sort.as_ref().map(|sort| html! { <Sorting {sort} /> }) }
+                { next }
+            </>
+        };
+    }
+    let task = |text: &Words, begin: Html| {
+        html! {
+            <div class="task">
+                <h3>{ page.t("task.title") }</h3>
+                <p>{ text.in_lang(lang) }</p>
+                { begin }
+            </div>
+        }
+    };
+    let on_the_stage = html! {
+        <Button id="task-begin" class="outline" wants={Intent::Learn(LearnIntent::Task(0))}>{ page.t("task.begin") }</Button>
+    };
+    let on_the_card = || {
+        let working = working.clone();
+        let onclick = move |_: MouseEvent| working.set(true);
+        html! { <button type="button" class="outline" data-testid="task-begin" {onclick}>{ page.t("task.begin") }</button> }
+    };
+    html! {
+        <>
+            <p>{ page.t("learn.end") }</p>
+            { lesson.task.as_ref().map(|it| task(&it.text, on_the_stage)) }
+            { lesson.choose.as_ref().map(|it| task(&it.text, on_the_card())) }
+            { lesson.sort.as_ref().map(|it| task(&it.text, on_the_card())) }
+            { lesson.seen_in.as_ref().map(|seen| html! {
+                <><h3>{ page.t("learn.seen_in") }</h3><p>{ rich(seen.in_lang(lang)) }</p></>
+            }) }
+            if lesson.id == "majority" {
+                <Button id="learn-overlap" class="outline" wants={Intent::Overlap(OverlapIntent::Why)}>{ page.t("overlap.why_three") }</Button>
+            }
+            { next }
+            // It asks about majorities and about splits.
+            if lesson.id != "again" && lesson.number >= 3 {
+                <p class="aside middle">
+                    <Button id="learn-again" class="link" wants={Intent::Learn(LearnIntent::Again)}>{ page.t("again.begin") }</Button>
+                </p>
+            }
+            <p class="aside middle">
+                { page.t("learn.or") }{ " " }
+                <Button id="learn-library" class="link" wants={Intent::Use(Tool::Library)}>{ page.t("learn.all") }</Button>
+            </p>
+        </>
+    }
+}
+
+fn astray(page: &Page) -> Html {
+    html! {
+        <>
+            <p>{ page.t("learn.astray") }</p>
+            <Button id="learn-return" class="primary large" wants={Intent::Learn(LearnIntent::Return)}>{ page.t("learn.return") }</Button>
+            <p class="aside middle">
+                { page.t("learn.or") }{ " " }
+                <Button id="learn-explore" class="link" wants={Intent::View(View::Explore)}>{ page.t("learn.go_on") }</Button>
+            </p>
+        </>
+    }
+}

@@ -1,0 +1,64 @@
+//! What the learner is asked to bring about, over the stage, and how far that is.
+
+use quorate_core::i18n::render;
+use quorate_core::localized::Say;
+use quorate_core::say;
+use quorate_course::exercise::challenge::{Judgement, Tool};
+use quorate_course::lesson::Task;
+use quorate_session::{Intent, LearnIntent, Session};
+use yew::prelude::*;
+
+use crate::context::{Button, Page};
+
+/// `number` says which of the lesson's tasks it is.
+pub fn task_line(session: &Session, task: &Task, number: usize, page: &Page) -> Html {
+    // The search has tried as well, and found no way.
+    let searched = task.is_in_vain() && session.found_nothing_here();
+    let (said, class, over) = match session.stage.judged.judgement {
+        Judgement::NotYet if searched => (Some(say!("task.in_vain")), Some("done"), false),
+        Judgement::NotYet => (None, None, false),
+        Judgement::Foul(tool) => (Some(foul(tool)), Some("foul"), true),
+        Judgement::Done { actions } => (Some(done(actions, task.par)), Some("done"), true),
+    };
+    let button = |id, class: &'static str, wants, words| html! { <Button {id} {class} wants={Intent::Learn(wants)}>{ page.t(words) }</Button> };
+    let then = class == Some("done") && task.then.is_some();
+    html! {
+        <p class={classes!("files-caption", "task-line", class)} data-testid="task" role="status">
+            <b>{ task.text.in_lang(page.lang) }</b>
+            <span data-testid="task-said">{ said.map(|said| render(&said, page.lang)) }</span>
+            if then {
+                { button("task-next", "small primary", LearnIntent::Task(number + 1), "task.next") }
+            }
+            if over {
+                { button("task-again", "small", LearnIntent::Task(number), "task.again") }
+            }
+            if task.is_in_vain() && !searched {
+                { button("task-search", "small", LearnIntent::GiveUp, "task.search") }
+            }
+            { button("task-leave", "small quiet", LearnIntent::Return, "task.leave") }
+        </p>
+    }
+}
+
+fn foul(tool: Tool) -> Say {
+    let key = match tool {
+        Tool::Kill => "task.foul.kill",
+        Tool::Disks => "task.foul.disks",
+        Tool::Pause => "task.foul.pause",
+        Tool::Links => "task.foul.links",
+        Tool::Messages => "task.foul.messages",
+        Tool::Clocks => "task.foul.clocks",
+        Tool::Lies => "task.foul.lies",
+        Tool::Orders => "task.foul.orders",
+    };
+    let args = Vec::new();
+    Say { key, args }
+}
+
+fn done(actions: usize, par: usize) -> Say {
+    let actions = actions as u32;
+    match actions as usize <= par {
+        true => say!("task.done", count = actions),
+        false => say!("task.over_par", count = actions, par = par as u32),
+    }
+}

@@ -1,0 +1,93 @@
+//! Dialogs, and the sheet of keys.
+
+use gloo::utils::document;
+use quorate_core::i18n::{Lang, t};
+use quorate_session::Intent;
+use quorate_session::input::keys::SHEET;
+use wasm_bindgen::JsCast as _;
+use web_sys::{HtmlDialogElement, HtmlElement};
+use yew::prelude::*;
+
+use crate::context::{Button, use_page};
+use crate::widgets::{filled_icons, rich};
+
+#[derive(PartialEq, Properties)]
+pub struct DialogProps {
+    pub id: &'static str,
+    pub open: bool,
+    pub title: AttrValue,
+    /// What closes it.
+    pub closes: Intent,
+    pub children: Html,
+}
+
+/// A modal dialog: the browser keeps the focus inside and closes it on Esc.
+#[component]
+pub fn Dialog(props: &DialogProps) -> Html {
+    let page = use_page();
+    let node = use_node_ref();
+    use_effect_with((props.open, node.clone()), |(open, node)| {
+        if let Some(dialog) = node.cast::<HtmlDialogElement>() {
+            // A dialog can refuse when it is no longer in the page; nothing is lost then.
+            match (*open, dialog.open()) {
+                (true, false) => dialog.show_modal().unwrap_or_default(),
+                (false, true) => dialog.close(),
+                _ => {}
+            }
+        }
+    });
+    let title_id = format!("{}-title", props.id);
+    let label = page.t("dialog.close");
+    // Closed by Esc, the page must hear of it, and at once, for the next key; closed by the page, it
+    // knows. A browser may close it without asking: then there is only the second event.
+    let onclose = {
+        let (open, closes) = (props.open, props.closes.clone());
+        move |_: Event| {
+            if open {
+                leave_field();
+                page.want(closes.clone());
+            }
+        }
+    };
+    html! {
+        <dialog aria-labelledby={title_id.clone()} data-testid={props.id} ref={node}
+            oncancel={onclose.clone()} {onclose}>
+            <div class="dialog-head">
+                <h2 id={title_id}>{ &props.title }</h2>
+                <Button id="close-dialog" wants={props.closes.clone()} icon={filled_icons::CLOSE} {label}
+                    class="quiet square" />
+            </div>
+            { props.children.clone() }
+        </dialog>
+    }
+}
+
+/// What is typed counts once its field is left, and that may be gone in a moment.
+fn leave_field() {
+    let active = document().active_element();
+    if let Some(field) = active.and_then(|active| active.dyn_into::<HtmlElement>().ok()) {
+        field.blur().unwrap_or_default();
+    }
+}
+
+pub fn help_sheet(open: bool, lang: Lang) -> Html {
+    html! {
+        <Dialog id="help-sheet" {open} title={t(lang, "help.title")} closes={Intent::CloseHelp}>
+          if open {
+            <p>{ rich(t(lang, "help.mouse")) }</p>
+            <dl class="keys">
+                for (keys, text) in SHEET {
+                    <div key={*text} class="field">
+                        <dt>
+                            for key in *keys {
+                                <kbd key={*key}>{ *key }</kbd>
+                            }
+                        </dt>
+                        <dd>{ t(lang, text) }</dd>
+                    </div>
+                }
+            </dl>
+          }
+        </Dialog>
+    }
+}

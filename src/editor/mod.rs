@@ -1,0 +1,198 @@
+//! A protocol of one's own: the program beside the stage on which it runs.
+
+pub mod exercise;
+pub mod highlight;
+pub mod indent;
+pub mod text_area;
+
+use std::rc::Rc;
+
+use quorate_core::i18n::render;
+use quorate_core::ids::NodeId;
+use quorate_core::localized::Say;
+use quorate_course::exercise::coding;
+use quorate_session::Intent;
+use quorate_session::active_run::presets::{Offer, said};
+use quorate_session::course::coding::{Exercise, ExerciseIntent};
+use quorate_session::course::progress::Progress;
+use quorate_session::program::lacks;
+use quorate_session::search::HuntIntent;
+use yew::prelude::*;
+
+use crate::context::{Button, Page, use_page};
+use crate::widgets::{chosen_option, rich};
+use text_area::{Editor, go_to_line};
+
+#[derive(Properties, PartialEq)]
+pub struct ProgramProps {
+    pub text: AttrValue,
+    /// What is wrong with it, and in which line.
+    pub wrong: Option<(u32, Say)>,
+    /// At which line each node is, and whether it waits there.
+    pub at: Vec<(NodeId, u32, bool)>,
+    pub examples: Vec<Offer>,
+    pub exercise: Option<Exercise>,
+    /// The tasks that are done.
+    pub solved: Progress,
+    /// What the run is about, if it came with the page.
+    pub about: Option<AttrValue>,
+    /// How far the searches have come that try to break it.
+    pub attack: Option<Say>,
+    pub attacking: bool,
+    /// What they found is on the stage.
+    pub watching: bool,
+    /// The line that led to what they found.
+    pub mend: Option<u32>,
+}
+
+/// Words that a program can have and Python does not, with what they mean.
+const WORDS: [(&str, &str); 15] = [
+    ("ask", "own.word.ask"),
+    ("nodes", "own.word.nodes"),
+    ("others", "own.word.others"),
+    ("majority", "own.word.majority"),
+    ("disk", "own.word.disk"),
+    ("self", "own.word.self"),
+    ("write", "own.word.write"),
+    ("read", "own.word.read"),
+    ("start", "own.word.start"),
+    ("sleep", "own.word.sleep"),
+    ("random", "own.word.random"),
+    ("decide", "own.word.decide"),
+    ("lead", "own.word.lead"),
+    ("assert", "own.word.assert"),
+    ("within", "own.word.within"),
+];
+
+#[component]
+pub fn Program(props: &ProgramProps) -> Html {
+    let page = use_page();
+    let lang = page.lang;
+    let word = use_state_eq(String::new);
+    // A narrow window has room for the program or the stage.
+    let is_open = use_state_eq(|| true);
+    let tab = |open: bool, key: &'static str, id: &'static str| {
+        let is_open = is_open.clone();
+        let pressed = (*is_open == open).to_string();
+        let onclick = Callback::from(move |_: MouseEvent| is_open.set(open));
+        html! { <button type="button" data-testid={id} aria-pressed={pressed} {onclick}>{ page.t(key) }</button> }
+    };
+    let on_write = page
+        .on_intent
+        .reform(|text: String| Intent::Write(text.into()));
+    let on_word = {
+        let word = word.clone();
+        Callback::from(move |found| word.set(found))
+    };
+    let (wants, does) = match (props.attacking, props.exercise) {
+        (true, _) => (HuntIntent::Stop, "own.stop"),
+        (false, Some(_)) => (HuntIntent::Attack, "own.check"),
+        (false, None) => (HuntIntent::Attack, "own.break"),
+    };
+    // What was found is to be watched.
+    {
+        let is_open = is_open.setter();
+        use_effect_with(props.watching || props.mend.is_some(), move |watching| {
+            if *watching {
+                is_open.set(false);
+            }
+        });
+    }
+    let means = WORDS.iter().find(|(known, _)| *known == *word);
+    let says = match (&props.wrong, means) {
+        (Some((line, why)), _) => {
+            let line = quorate_core::say!("own.fault", line = *line, why = why.clone());
+            html! { <p class="says wrong" data-testid="program-says">{ rich(&render(&line, lang)) }</p> }
+        }
+        (None, _) if props.attack.is_some() => html! {
+            <p class="says" data-testid="program-says">
+                { props.attack.as_ref().map(|say| rich(&render(say, lang))) }
+                if let Some(line) = props.mend {
+                    { " " }
+                    <button type="button" class="link" data-testid="program-mend" onclick={move |_: MouseEvent| go_to_line(line)}>
+                        { page.t("own.mend") }
+                    </button>
+                }
+            </p>
+        },
+        (None, Some((word, key))) => html! {
+            <p class="says" data-testid="program-says"><code>{ *word }</code>{ " " }{ rich(page.t(key)) }</p>
+        },
+        (None, None) => {
+            let about = lacks(&props.text).map(|key| page.t(key));
+            let about = about.or(props.about.as_deref());
+            html! {
+                <div class="says" data-testid="program-says">
+                    { rich(about.unwrap_or(page.t("own.type"))) }{ " " }
+                    <details class="words">
+                        <summary>{ page.t("own.words") }</summary>
+                        <dl>
+                            for (word, means) in WORDS {
+                                <dt key={word}><code>{ word }</code></dt>
+                                <dd>{ rich(page.t(means)) }</dd>
+                            }
+                        </dl>
+                    </details>
+                </div>
+            }
+        }
+    };
+    html! {
+        <aside class={classes!("program", "float", "left", is_open.then_some("open"))} aria-label={page.t("own.param.program")} data-testid="program-panel">
+            <div class="views tabs" role="group">
+                { tab(true, "own.param.program", "tab-program") }
+                { tab(false, "own.stage", "tab-stage") }
+            </div>
+            <div class="examples">
+                { examples(&props.examples, &page) }
+                { tasks(&props.solved, &page) }
+                <Button id="program-break" class={classes!((!props.attacking).then_some("primary"))} disabled={props.wrong.is_some()}
+                    wants={Intent::Hunt(wants)}>{ page.t(does) }</Button>
+            </div>
+            { props.exercise.map(|exercise| exercise::card(exercise, &page)) }
+            <Editor text={props.text.clone()} label={page.t("own.param.program")}
+                wrong={props.wrong.as_ref().map(|(line, _)| *line)} at={props.at.clone()} {on_write} {on_word} />
+            <div role="status">{ says }</div>
+        </aside>
+    }
+}
+
+/// Programs to begin with, each with the run that shows what it is about.
+fn examples(examples: &[Offer], page: &Page) -> Html {
+    let scenarios: Vec<_> = examples.iter().map(|it| it.scenario.clone()).collect();
+    let onchange = page.on_intent.reform(move |event: Event| {
+        let chosen = chosen_option(&event).checked_sub(1);
+        match chosen.and_then(|at| scenarios.get(at)) {
+            Some(scenario) => Intent::Reopen(Rc::clone(scenario)),
+            None => Intent::Panel(None),
+        }
+    });
+    html! {
+        <select data-testid="program-examples" aria-label={page.t("own.examples")} data-at="0" {onchange}>
+            <option selected={true}>{ page.t("own.examples") }</option>
+            for example in examples {
+                <option key={example.id}>{ said(page.lang, &example.name).to_owned() }</option>
+            }
+        </select>
+    }
+}
+
+/// Protocols to write, with a mark at those that are done.
+fn tasks(solved: &Progress, page: &Page) -> Html {
+    let onchange =
+        page.on_intent
+            .reform(|event: Event| match chosen_option(&event).checked_sub(1) {
+                Some(number) => Intent::Exercise(ExerciseIntent::Begin(number)),
+                None => Intent::Panel(None),
+            });
+    html! {
+        <select data-testid="program-tasks" aria-label={page.t("own.tasks")} data-at="0" {onchange}>
+            <option selected={true}>{ page.t("own.tasks") }</option>
+            for (at, task) in coding::all().iter().enumerate() {
+                <option key={at}>
+                    { at + 1 }{ if solved.has(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(page.lang) }
+                </option>
+            }
+        </select>
+    }
+}

@@ -1,0 +1,90 @@
+//! A link: both of its directions, and what can be done to each.
+
+use quorate_core::i18n::{Lang, render, t};
+use quorate_core::ids::Peer;
+use quorate_core::say;
+use quorate_run::view_model::LinkFault;
+use quorate_session::Intent;
+use quorate_sim::action::{Action, LinkTrouble};
+use yew::prelude::*;
+
+use crate::context::Button;
+use crate::widgets::peer_name;
+
+/// How slow a slow link is, in percent, and how lossy a lossy one, in thousandths.
+const SLOW_PERCENT: u32 = 500;
+const LOSSY_PERMILLE: u16 = 300;
+
+pub fn panel(a: Peer, b: Peer, faults: &[LinkFault], lang: Lang) -> Html {
+    let fault = |from: Peer, to: Peer| {
+        let found = faults
+            .iter()
+            .find(|fault| fault.from == from && fault.to == to);
+        found.copied().unwrap_or(LinkFault {
+            from,
+            to,
+            cut: false,
+            trouble: LinkTrouble::default(),
+        })
+    };
+    let (there, back) = (fault(a, b), fault(b, a));
+    let (from, to, both) = (a, b, true);
+    let (cut, class, label) = match there.cut && back.cut {
+        true => (Action::Mend { from, to, both }, "primary", "link.mend"),
+        false => (Action::Cut { from, to, both }, "danger", "link.cut"),
+    };
+    let slow = there.trouble.slow_percent.is_some();
+    let lossy = there.trouble.loss_permille.is_some();
+    let trouble = |slow: bool, lossy: bool| {
+        let trouble = LinkTrouble {
+            slow_percent: slow.then_some(SLOW_PERCENT),
+            loss_permille: lossy.then_some(LOSSY_PERMILLE),
+        };
+        Intent::Act(Action::Trouble { a, b, trouble })
+    };
+    let slow_hint = say!("link.slow_hint", times = SLOW_PERCENT / 100);
+    let lossy_hint = say!("link.lossy_hint", percent = u32::from(LOSSY_PERMILLE / 10));
+    html! {
+        <>
+            <div class="panel-head"><h2>{ peer_name(a, lang) }{ " – " }{ peer_name(b, lang) }</h2></div>
+            <div class="actions">
+                <Button id="cut" wants={Intent::Act(cut)} {class}>{ t(lang, label) }</Button>
+                <Button id="slow" wants={trouble(!slow, lossy)} pressed={slow}
+                    hint={render(&slow_hint, lang)}>
+                    { t(lang, "link.slow") }
+                </Button>
+                <Button id="lossy" wants={trouble(slow, !lossy)} pressed={lossy}
+                    hint={render(&lossy_hint, lang)}>
+                    { t(lang, "link.lossy") }
+                </Button>
+            </div>
+            { direction(there, lang) }
+            { direction(back, lang) }
+        </>
+    }
+}
+
+fn direction(fault: LinkFault, lang: Lang) -> Html {
+    let LinkFault { from, to, .. } = fault;
+    let both = false;
+    let (cut, label) = match fault.cut {
+        true => (Action::Mend { from, to, both }, "link.mend_one"),
+        false => (Action::Cut { from, to, both }, "link.cut_one"),
+    };
+    let (class, state) = if fault.cut {
+        ("bad", "link.is_cut")
+    } else if fault.trouble != LinkTrouble::default() {
+        ("wait", "link.is_troubled")
+    } else {
+        ("ok", "link.is_fine")
+    };
+    html! {
+        <div class="row direction">
+            <span>{ peer_name(from, lang) }{ " → " }{ peer_name(to, lang) }</span>
+            <span class="row-end">
+                <span class={classes!("pill", class)}>{ t(lang, state) }</span>
+                <Button id="cut-one-way" wants={Intent::Act(cut)} class="small">{ t(lang, label) }</Button>
+            </span>
+        </div>
+    }
+}

@@ -1,0 +1,92 @@
+//! A message: what is in it, where it comes from, what became of it, and what can be done to it.
+
+use quorate_core::i18n::{Lang, headline, render, span, t};
+use quorate_core::ids::Micros;
+use quorate_core::say;
+use quorate_run::view_model::{Fate, Loss, MessageDetail};
+use quorate_session::Intent;
+use quorate_sim::action::Action;
+use yew::prelude::*;
+
+use super::{field_rows, row};
+use crate::context::Button;
+use crate::widgets::{peer_name, tone_class};
+
+/// How much later a delayed message arrives.
+const DELAY_BY: Micros = Micros::from_millis(200);
+
+pub fn panel(detail: &MessageDetail, now: Micros, lang: Lang) -> Html {
+    let key = detail.key;
+    // Only what has not arrived can be changed.
+    let elsewhere = now < detail.sent || detail.due <= now;
+    let settled = elsewhere || matches!(detail.fate, Fate::Delivered(_) | Fate::Lost(..));
+    // To after the event, when it has been sent.
+    let cause = detail.cause.step + 1;
+    let (class, fate) = match now < detail.sent {
+        true => ("plain", t(lang, "fate.not_sent").to_owned()),
+        false => fate(detail.fate, detail.due, now, lang),
+    };
+    html! {
+        <>
+            <div class="panel-head">
+                <h2>{ render(&detail.face.label, lang) }</h2>
+                <span class={classes!("pill", class)} data-testid="fate">{ fate }</span>
+            </div>
+            <p class={classes!("route", tone_class(detail.face.tone))}>
+                { peer_name(key.from, lang) }
+                { " → " }
+                { peer_name(key.to, lang) }
+                <span class="pill plain" hidden={key.copy == 0}>{ t(lang, "message.copy") }</span>
+            </p>
+            <div class="actions">
+                <Button id="deliver" wants={Intent::Act(Action::DeliverNow(key))} class="primary"
+                    disabled={settled}>
+                    { t(lang, "message.deliver") }
+                </Button>
+                <Button id="drop" wants={Intent::Act(Action::Drop(key))} class="danger" disabled={settled}>
+                    { t(lang, "message.drop") }
+                </Button>
+                <Button id="delay" wants={Intent::Act(Action::Delay { message: key, by: DELAY_BY })}
+                    disabled={settled}>
+                    { render(&say!("message.delay", by = DELAY_BY), lang) }
+                </Button>
+                <Button id="duplicate" wants={Intent::Act(Action::Duplicate(key))} disabled={settled}>
+                    { t(lang, "message.duplicate") }
+                </Button>
+            </div>
+            <dl>
+                { field_rows(&detail.face.fields, lang) }
+                { row(t(lang, "message.sent"), span(detail.sent, lang)) }
+                { row(t(lang, "message.due"), span(detail.due, lang)) }
+            </dl>
+            <h2 class="eyebrow">{ t(lang, "message.cause") }</h2>
+            <Button id="cause" wants={Intent::GoToStep(cause)} class="jump">
+                <span>{ headline(&detail.cause.what, lang) }</span>
+                <span class="soft">{ span(detail.cause.at, lang) }</span>
+            </Button>
+        </>
+    }
+}
+
+/// What became of it, and the class that goes with it.
+fn fate(fate: Fate, due: Micros, now: Micros, lang: Lang) -> (&'static str, String) {
+    match fate {
+        // It has been delivered at this very moment, and the clock stands still.
+        Fate::UnderWay if due <= now => ("yes", t(lang, "fate.arrives").to_owned()),
+        Fate::UnderWay => {
+            let left = due.minus(now);
+            ("wait", render(&say!("fate.under_way", left = left), lang))
+        }
+        Fate::AtTheDoor => ("wait", t(lang, "fate.at_the_door").to_owned()),
+        Fate::Delivered(at) => ("ok", render(&say!("fate.delivered", at = at), lang)),
+        Fate::Lost(at, loss) => {
+            let why = match loss {
+                Loss::Chance => say!("fate.lost_by_chance", at = at),
+                Loss::Cut => say!("fate.lost_by_cut", at = at),
+                Loss::ReceiverDown => say!("fate.lost_receiver_down", at = at),
+                Loss::Dropped => say!("fate.lost_dropped", at = at),
+            };
+            ("bad", render(&why, lang))
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! The inspector: what is selected, and what can be done to it.
+
+pub mod byzantine;
+pub mod client;
+pub mod link;
+pub mod message;
+pub mod node;
+pub mod properties;
+pub mod received_matrix;
+pub mod votes;
+
+use std::rc::Rc;
+
+use quorate_core::i18n::{Lang, headline, render, t};
+use quorate_core::ids::Micros;
+use quorate_core::say;
+use quorate_protocols::view_model::{Field, Spec};
+use quorate_run::view_model::{MessageDetail, Stage};
+use quorate_session::Selection;
+use yew::prelude::*;
+
+use crate::context::Page;
+use crate::widgets::{peer_name, rich};
+pub use byzantine::story_class;
+use client::ClientPanel;
+
+/// What is chosen, and what there is to say of it.
+pub struct Inspected {
+    pub selection: Selection,
+    pub stage: Rc<Stage>,
+    /// What the protocol is, and which requests it serves.
+    pub spec: Rc<Spec>,
+    /// The message selected, if one is and the run still knows it.
+    pub message: Option<MessageDetail>,
+    /// The clock, for what is left of timers: renewed a few times a second.
+    pub now: Micros,
+    pub splitting: bool,
+    /// The value that the next write by button would have.
+    pub next_value: u32,
+}
+
+pub fn inspector(props: &Inspected, page: &Page) -> Html {
+    let lang = page.lang;
+    let (stage, now) = (&props.stage, props.now);
+    let nothing = || nothing(lang, props.splitting);
+    let inside = match props.selection {
+        Selection::Node(id) => {
+            let detail = stage.nodes.get(id.index());
+            detail.map_or_else(nothing, |detail| node::panel(detail, now, stage, page))
+        }
+        Selection::Client(id) => stage
+            .clients
+            .get(id.index())
+            .map_or_else(nothing, |detail| {
+                html! {
+                    <ClientPanel detail={detail.clone()} spec={props.spec.clone()}
+                        nodes={stage.nodes.len() as u8} next_value={props.next_value} />
+                }
+            }),
+        Selection::Link(a, b) => link::panel(a, b, &stage.faults, lang),
+        Selection::Message(_) => match &props.message {
+            Some(detail) => message::panel(detail, now, lang),
+            None => html! { <p class="soft">{ t(lang, "inspect.message_gone") }</p> },
+        },
+        Selection::Nodes(nodes) if !nodes.is_empty() => html! {
+            <>
+                <h2>{ render(&say!("inspect.nodes", nodes = nodes), lang) }</h2>
+                <p class="soft">{ t(lang, "inspect.nodes_hint") }</p>
+            </>
+        },
+        Selection::Nothing | Selection::Nodes(_) => nothing(),
+    };
+    html! {
+        <section class="card inspector" data-panel="inspect" data-testid="inspector"
+            aria-label={t(lang, "inspect.label")} data-selected={title(props.selection, lang)}>
+            { inside }
+        </section>
+    }
+}
+
+fn nothing(lang: Lang, splitting: bool) -> Html {
+    let hint = if splitting {
+        "inspect.splitting"
+    } else {
+        "inspect.nothing"
+    };
+    html! {
+        <div class="empty">
+            <h2 class="eyebrow">{ t(lang, "inspect.label") }</h2>
+            <p class="soft">{ rich(t(lang, hint)) }</p>
+        </div>
+    }
+}
+
+/// What is selected, in words.
+pub fn title(selection: Selection, lang: Lang) -> String {
+    match selection {
+        Selection::Nothing => String::new(),
+        Selection::Nodes(nodes) if nodes.is_empty() => String::new(),
+        Selection::Node(who) => headline(&say!("peer.node", who = who), lang),
+        Selection::Client(who) => headline(&say!("peer.client", who = who), lang),
+        Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
+        Selection::Message(_) => t(lang, "inspect.message").to_owned(),
+        Selection::Nodes(_) => render(&say!("inspect.nodes", nodes = selection.nodes()), lang),
+    }
+}
+
+/// The lines of a protocol's own making.
+fn field_rows(fields: &[Field], lang: Lang) -> Html {
+    html! {
+        for (at, field) in fields.iter().enumerate() {
+            <div key={at} class="field">
+                <dt>{ render(&field.name, lang) }</dt>
+                <dd>{ render(&field.value, lang) }</dd>
+            </div>
+        }
+    }
+}
+
+/// One line of the page's own making.
+fn row(name: &'static str, value: impl Into<AttrValue>) -> Html {
+    html! {
+        <div class="field">
+            <dt>{ name }</dt>
+            <dd>{ value.into() }</dd>
+        </div>
+    }
+}

@@ -1,0 +1,45 @@
+//! Who heard what from whom, while somebody lies: a cell fills when its message arrives.
+
+use quorate_core::i18n::{Lang, t};
+use quorate_run::view_model::Heard;
+use yew::prelude::*;
+
+pub fn heard_table(heard: &[Heard], lang: Lang) -> Html {
+    let values = heard.iter().flat_map(|row| row.said.iter().flatten());
+    let first = values.min().copied();
+    let cell = |value: &Option<u32>| match value {
+        None => html! { <td class="pending">{ "·" }</td> },
+        Some(value) => {
+            let class = if Some(*value) == first {
+                "one"
+            } else {
+                "other"
+            };
+            html! { <td {class}>{ value }</td> }
+        }
+    };
+    let row = |row: &Heard| {
+        html! {
+            <tr key={row.node.0}>
+                <th scope="row">{ row.node.label() }</th>
+                { for row.said.iter().map(cell) }
+                <td class={classes!("sum", row.enough.then_some("yes"))}>{ row.most }</td>
+            </tr>
+        }
+    };
+    let nodes = heard.first().map_or(0, |row| row.said.len());
+    html! {
+        <section class="heard" data-testid="heard">
+            <h2>{ t(lang, "heard.title") }</h2>
+            <p>{ t(lang, "heard.how") }</p>
+            <table>
+                <thead><tr>
+                    <th scope="col">{ t(lang, "heard.from") }</th>
+                    { for (1..=nodes).map(|node| html! { <th scope="col">{ node }</th> }) }
+                    <th scope="col">{ t(lang, "heard.same") }</th>
+                </tr></thead>
+                <tbody>{ for heard.iter().map(row) }</tbody>
+            </table>
+        </section>
+    }
+}

@@ -1,0 +1,45 @@
+//! Who has said what to a node that is counting: a cell for everybody who has a seat. It fills as answers
+//! arrive.
+
+use quorate_core::i18n::{Lang, headline, t};
+use quorate_core::ids::NodeId;
+use quorate_protocols::view_model::Condition;
+use quorate_protocols::view_model::tally::Tally;
+use quorate_run::view_model::Stage;
+use yew::prelude::*;
+
+pub fn ballot(tally: &Tally, stage: &Stage, lang: Lang) -> Html {
+    let cell = |node: NodeId| {
+        let (class, key) = said(tally, stage, node);
+        html! { <li key={node.0} {class} data-said={class}><b>{ node.label() }</b>{ t(lang, key) }
+            if lies(stage, node) {
+                <i>{ t(lang, "stage.lies") }</i>
+            }
+        </li> }
+    };
+    html! {
+        <section class="ballot" data-testid="ballot">
+            <h3>{ headline(&tally.title, lang) }</h3>
+            <ul>{ for tally.members.iter().map(cell) }</ul>
+        </section>
+    }
+}
+
+fn lies(stage: &Stage, node: NodeId) -> bool {
+    let node = stage.nodes.get(node.index());
+    node.is_some_and(|node| !node.stories.is_empty())
+}
+
+/// What a node has said, or why nothing is to be expected of it.
+fn said(tally: &Tally, stage: &Stage, node: NodeId) -> (&'static str, &'static str) {
+    let condition = stage.nodes.get(node.index()).map(|node| node.condition);
+    match condition {
+        _ if tally.yes.contains(node) => ("yes", "ballot.yes"),
+        _ if tally.no.contains(node) => ("no", "ballot.no"),
+        _ if tally.possible.contains(node) => ("possible", "ballot.asked"),
+        Some(Condition::Down) => ("gone", "ballot.down"),
+        Some(Condition::Paused) => ("gone", "ballot.paused"),
+        _ if stage.is_split() => ("gone", "ballot.cut_off"),
+        _ => ("gone", "ballot.silent"),
+    }
+}

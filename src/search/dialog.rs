@@ -1,0 +1,194 @@
+//! The sheet: what may go wrong, how far the search has come, and what came of it.
+
+use quorate_core::i18n::{Lang, render, t};
+use quorate_core::say;
+use quorate_run::search::Progress;
+use quorate_session::Intent;
+use quorate_session::search::state::{Desk, Status};
+use quorate_session::search::{HuntIntent, labels};
+use yew::prelude::*;
+
+use super::bounds::bounds;
+use super::cards::{coverage, failure, findings};
+use crate::context::{Button, Page};
+use crate::dialogs::help::Dialog;
+
+/// `here`: the run on the stage is the one that the hunt is about.
+pub fn hunt_sheet(desk: &Desk, here: bool, page: &Page) -> Html {
+    let lang = page.lang;
+    let stand = match &desk.status {
+        Status::SetUp => "set-up",
+        Status::Starting | Status::Searching => "searching",
+        Status::Paused => "paused",
+        Status::Found => "found",
+        Status::Done => "done",
+        Status::Failed(_) => "failed",
+        Status::Left => "left",
+    };
+    html! {
+        <Dialog id="hunt-sheet" open={desk.open} title={t(lang, "hunt.title")}
+            closes={Intent::Hunt(HuntIntent::Close)}>
+            if desk.open {
+                <div class="hunt" data-testid="hunt" data-stand={stand}>
+                    { elsewhere(desk, here, lang) }
+                    { findings(desk, lang) }
+                    { match &desk.status {
+                        Status::SetUp => bounds(page, desk),
+                        Status::Failed(failed) => failure(failed, lang),
+                        Status::Left => html! { <p class="hunt-note">{ t(lang, "hunt.kept") }</p> },
+                        _ => progress(desk, lang),
+                    } }
+                    { coverage(desk, lang) }
+                    { what_next(desk, lang) }
+                    // Said once, and not with every count.
+                    <p class="sr-only" role="status" data-testid="hunt-said">{ said(desk, lang) }</p>
+                </div>
+            }
+        </Dialog>
+    }
+}
+
+/// Where the run is another by now.
+fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
+    let subject = desk.subject.as_ref();
+    let away = subject.filter(|_| !here && desk.status != Status::SetUp);
+    html! {
+        <div class="hunt-away" hidden={away.is_none()}>
+            if let Some(subject) = away {
+                <p>
+                    { render(&say!("hunt.elsewhere", at = subject.job.from), lang) }
+                    { " " }
+                    <Button id="hunt-go-there" wants={Intent::Hunt(HuntIntent::GoThere)} class="small">
+                        { t(lang, "hunt.go_there") }
+                    </Button>
+                </p>
+            }
+        </div>
+    }
+}
+
+/// The line that says how far it has come, and what stops it.
+fn progress(desk: &Desk, lang: Lang) -> Html {
+    let Some(now) = desk.progress else {
+        let starting = desk.status == Status::Starting || desk.status == Status::Searching;
+        return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, "hunt.starting") }</p> };
+    };
+    if desk.status == Status::Done {
+        return html! { <div hidden=true /> };
+    }
+    let share = u64::from(now.states) * 100 / u64::from(now.most.max(1));
+    let searching = say!(
+        "hunt.searching",
+        pass = u32::from(now.pass),
+        passes = u32::from(now.passes),
+        topic = t(lang, labels::topic(now.topic)),
+        way = t(lang, labels::way(now.way))
+    );
+    html! {
+        <div class="hunt-progress" data-testid="hunt-progress">
+            <p class="hunt-line">{ render(&searching, lang) }</p>
+            <progress max="100" value={share.to_string()} aria-label={t(lang, "hunt.count.share")} />
+            { counts(&now, desk, lang) }
+        </div>
+    }
+}
+
+/// The figures, each under its number.
+fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
+    let most = say!("hunt.count.of", most = &*labels::grouped(now.most.into()));
+    let speed = desk
+        .speed
+        .map_or_else(|| "–".to_owned(), |speed| labels::grouped(speed.into()));
+    let shown = [
+        (
+            "hunt-states",
+            labels::grouped(now.states.into()),
+            "hunt.count.states",
+            Some(render(&most, lang)),
+        ),
+        (
+            "hunt-depth",
+            now.depth.saturating_sub(1).to_string(),
+            "hunt.count.depth",
+            None,
+        ),
+        ("hunt-speed", speed, "hunt.count.speed", None),
+        (
+            "hunt-waiting",
+            labels::grouped(now.waiting.into()),
+            "hunt.count.waiting",
+            None,
+        ),
+        (
+            "hunt-memory",
+            labels::grouped(desk.memory >> 20),
+            "hunt.count.memory",
+            None,
+        ),
+    ];
+    html! {
+        <dl class="hunt-counts">
+            for (id, number, what, more) in shown {
+                <div key={id}>
+                    <dd data-testid={id}>{ number }</dd>
+                    <dt>
+                        { t(lang, what) }
+                        if let Some(more) = more {
+                            <span class="soft">{ " " }{ more }</span>
+                        }
+                    </dt>
+                </div>
+            }
+        </dl>
+    }
+}
+
+/// The buttons that fit how it stands.
+fn what_next(desk: &Desk, lang: Lang) -> Html {
+    let stop = ("hunt-stop", "hunt.stop", HuntIntent::Stop);
+    let go_on = |label| ("hunt-go-on", label, HuntIntent::GoOn);
+    let again = |less, label| ("hunt-again", label, HuntIntent::Again { less });
+    let set_up = ("hunt-set-up", "hunt.begin_anew", HuntIntent::SetUp);
+    // Whether the first of them is what one wants most, and all of them.
+    let (main, buttons) = match &desk.status {
+        Status::SetUp => (true, vec![("hunt-begin", "hunt.begin", HuntIntent::Begin)]),
+        Status::Starting => (false, vec![stop]),
+        Status::Searching => {
+            let pause = ("hunt-pause", "hunt.pause", HuntIntent::Pause);
+            (false, vec![pause, stop])
+        }
+        Status::Paused => (true, vec![go_on("hunt.go_on"), stop]),
+        Status::Found => (false, vec![go_on("hunt.go_on_searching"), stop]),
+        Status::Done => (false, vec![again(false, "hunt.again"), set_up]),
+        Status::Left => (true, vec![again(false, "hunt.again"), set_up]),
+        Status::Failed(failed) if failed.began => {
+            (true, vec![again(true, "hunt.failed.less"), set_up])
+        }
+        Status::Failed(_) => (true, vec![again(false, "hunt.failed.again"), set_up]),
+    };
+    html! {
+        <div class="hunt-next">
+            for (at, (id, label, intent)) in buttons.into_iter().enumerate() {
+                <Button key={at} {id} wants={Intent::Hunt(intent)}
+                    class={classes!((main && at == 0).then_some("primary"))}>
+                    { t(lang, label) }
+                </Button>
+            }
+        </div>
+    }
+}
+
+/// What a screen reader is told.
+fn said(desk: &Desk, lang: Lang) -> String {
+    let key = match desk.status {
+        Status::SetUp => return String::new(),
+        Status::Starting => "hunt.starting",
+        Status::Searching => "hunt.said.searching",
+        Status::Paused => "hunt.said.paused",
+        Status::Left => "hunt.kept",
+        Status::Failed(_) => "hunt.failed",
+        Status::Found | Status::Done if !desk.findings.is_empty() => "hunt.found",
+        Status::Found | Status::Done => "hunt.nothing",
+    };
+    t(lang, key).to_owned()
+}

@@ -1,0 +1,191 @@
+//! The settings: what the run is made from. Every change is a whole new scenario, which the root
+//! checks and opens or refuses; a refusal comes back as `bad` and is shown at its field.
+
+mod network;
+mod params;
+mod rules;
+
+use std::rc::Rc;
+
+use quorate_core::i18n::{Lang, t};
+use quorate_core::ids::{CLIENTS_MAX, Micros};
+use quorate_core::op::Key;
+use quorate_protocols::params::BadParam;
+use quorate_protocols::view_model::Spec;
+use quorate_session::Intent;
+use quorate_sim::scenario::{Clients, Scenario};
+use yew::prelude::*;
+
+use crate::context::{Button, Page, use_page};
+use crate::widgets::number_field::NumberField;
+use crate::widgets::{filled_icons, icon, rich};
+
+#[derive(PartialEq, Properties)]
+pub struct SettingsProps {
+    pub scenario: Rc<Scenario>,
+    pub spec: Rc<Spec>,
+    /// Why the last change was refused.
+    pub bad: Option<BadParam>,
+    /// Whether anything was done by hand since the run was opened.
+    pub touched: bool,
+}
+
+/// What the parts of the panel have in common.
+struct Form {
+    page: Page,
+    scenario: Rc<Scenario>,
+    spec: Rc<Spec>,
+    bad: Option<BadParam>,
+}
+
+impl Form {
+    /// Wants the run begun anew from a changed copy of the scenario.
+    fn change<T: 'static>(&self, set: impl Fn(&mut Scenario, T) + 'static) -> Callback<T> {
+        let scenario = self.scenario.clone();
+        self.page.on_intent.reform(move |value| {
+            let mut changed = (*scenario).clone();
+            set(&mut changed, value);
+            Intent::Reopen(Rc::new(changed))
+        })
+    }
+}
+
+#[component]
+pub fn Settings(props: &SettingsProps) -> Html {
+    let page = use_page();
+    let lang = page.lang;
+    let form = Form {
+        page,
+        scenario: props.scenario.clone(),
+        spec: props.spec.clone(),
+        bad: props.bad.clone(),
+    };
+    html! {
+        <div class="settings" data-panel="settings" data-testid="settings">
+            { params::params(&form) }
+            { rules::rules(&form) }
+            <details class="fold">
+                <summary><h2 class="eyebrow">{ t(lang, "settings.network") }</h2></summary>
+                { network::network(&form) }
+            </details>
+            <details class="fold">
+                <summary><h2 class="eyebrow">{ t(lang, "settings.clients") }</h2></summary>
+                { clients(&form) }
+            </details>
+            { seed(&form) }
+            <div class="actions">
+                <Button id="afresh" wants={Intent::StartAfresh} hint={t(lang, "settings.afresh_hint")}
+                    disabled={!props.touched}>
+                    { t(lang, "settings.afresh") }
+                </Button>
+            </div>
+            { about(&props.spec, lang) }
+        </div>
+    }
+}
+
+/// How many clients there are, how patient and how busy.
+fn clients(form: &Form) -> Html {
+    let lang = form.page.lang;
+    let clients = form.scenario.clients;
+    let millis = |span: Micros| (span.0 / 1_000).min(u64::from(u32::MAX)) as u32;
+    let change = |set: fn(&mut Clients, u32)| {
+        form.change(move |scenario, value| set(&mut scenario.clients, value))
+    };
+    html! {
+        <>
+            <NumberField id="clients" label={t(lang, "clients.count")} min={1} max={u32::from(CLIENTS_MAX)}
+                value={u32::from(clients.count)}
+                on_change={change(|clients, count| clients.count = count as u8)} />
+            <NumberField id="patience" label={t(lang, "clients.patience")}
+                hint={t(lang, "clients.patience_hint")} unit={t(lang, "unit.ms")} min={100} max={60_000}
+                step={100} value={millis(clients.patience)}
+                on_change={change(|clients, span| clients.patience = Micros::from_millis(span.into()))} />
+            <NumberField id="busy" label={t(lang, "clients.busy")} hint={t(lang, "clients.busy_hint")}
+                unit={t(lang, "unit.ms")} min={0} max={60_000} step={100}
+                value={clients.busy_every.map_or(0, millis)}
+                on_change={change(|clients, every| {
+                    clients.busy_every = (every > 0).then(|| Micros::from_millis(every.into()));
+                })} />
+            if form.spec.reads {
+                <NumberField id="reads" label={t(lang, "clients.reads")}
+                    hint={t(lang, "clients.reads_hint")} unit="%" min={0}
+                    max={room(clients.swap_percent, clients.append_percent)} step={10}
+                    value={u32::from(clients.read_percent)}
+                    on_change={change(|clients, percent| clients.read_percent = percent as u8)} />
+            }
+            if form.spec.swaps {
+                <NumberField id="swaps" label={t(lang, "clients.swaps")}
+                    hint={t(lang, "clients.swaps_hint")} unit="%" min={0}
+                    max={room(clients.read_percent, clients.append_percent)} step={10}
+                    value={u32::from(clients.swap_percent)}
+                    on_change={change(|clients, percent| clients.swap_percent = percent as u8)} />
+            }
+            if form.spec.appends {
+                <NumberField id="appends" label={t(lang, "clients.appends")}
+                    hint={t(lang, "clients.appends_hint")} unit="%" min={0}
+                    max={room(clients.read_percent, clients.swap_percent)} step={10}
+                    value={u32::from(clients.append_percent)}
+                    on_change={change(|clients, percent| clients.append_percent = percent as u8)} />
+            }
+            <NumberField id="keys" label={t(lang, "clients.keys")} min={1} max={u32::from(Key::COUNT)}
+                value={u32::from(clients.keys)}
+                on_change={change(|clients, keys| clients.keys = keys as u8)} />
+        </>
+    }
+}
+
+/// What two shares leave of a hundred.
+fn room(one: u8, other: u8) -> u32 {
+    100 - u32::from(one) - u32::from(other)
+}
+
+/// Chance, as a number that can be repeated, and a dice for another.
+fn seed(form: &Form) -> Html {
+    let lang = form.page.lang;
+    let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
+    let set = form.change(|scenario, seed: u32| scenario.seed = u64::from(seed));
+    let roll = set.reform(|_: MouseEvent| dice());
+    let label = t(lang, "settings.dice");
+    html! {
+        <div class="seed">
+            <NumberField id="seed" label={t(lang, "settings.seed")} hint={t(lang, "settings.seed_hint")}
+                min={0} max={u32::MAX} value={seed} on_change={set} />
+            <button type="button" class="square" data-testid="dice" title={label} aria-label={label}
+                onclick={roll}>
+                { icon(filled_icons::DICE) }
+            </button>
+        </div>
+    }
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "this chooses the seed, which every link carries"
+)]
+fn dice() -> u32 {
+    (js_sys::Math::random() * 10_000.0) as u32
+}
+
+/// What this protocol is, and what its simulation leaves out.
+fn about(spec: &Spec, lang: Lang) -> Html {
+    let essay = t(lang, spec.essay);
+    html! {
+        <>
+            <details class="fold" data-testid="essay">
+                <summary><h2 class="eyebrow">{ t(lang, "settings.essay") }</h2></summary>
+                for (at, part) in essay.split(" // ").enumerate() {
+                    <p key={at}>{ rich(part) }</p>
+                }
+            </details>
+            <details class="fold" data-testid="simplified">
+                <summary><h2 class="eyebrow">{ t(lang, "settings.simplified") }</h2></summary>
+                <ul class="plain-list">
+                    for key in spec.simplified {
+                        <li key={*key}>{ t(lang, key) }</li>
+                    }
+                </ul>
+            </details>
+        </>
+    }
+}

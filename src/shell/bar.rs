@@ -1,0 +1,157 @@
+//! The bar at the top: the library, how the promises stand, the views of the page, and what concerns all
+//! of it.
+
+use std::rc::Rc;
+
+use quorate_core::i18n::render;
+use quorate_core::say;
+use quorate_protocols::view_model::PromiseKind;
+use quorate_run::view_model::{PromiseState, Standing};
+use quorate_session::course::lecture_store::LectureIntent;
+use quorate_session::{Intent, Panel, Theme, Tool, View};
+use yew::prelude::*;
+
+use super::logo::mark;
+use crate::context::{Button, Page, use_page};
+use crate::dialogs::share::one_file;
+use crate::widgets::icons::{Sign, sign};
+
+#[derive(Properties, PartialEq)]
+pub struct BarProps {
+    pub view: View,
+    pub theme: Theme,
+    pub promises: Rc<Vec<PromiseState>>,
+    /// A question is open, and what is broken might answer it.
+    pub secret: bool,
+    pub panel: Option<Panel>,
+    /// What the run on the stage is called.
+    pub run: AttrValue,
+    /// A first visitor has yet to see what there is to guarantee.
+    #[prop_or_default]
+    pub plain: bool,
+}
+
+#[component]
+pub fn Bar(props: &BarProps) -> Html {
+    let page = use_page();
+    let to = |view: View, key: &'static str| {
+        html! {
+            <Button id={view.word()} wants={Intent::View(view)} pressed={props.view == view && !props.plain}>
+                { page.t(key) }
+            </Button>
+        }
+    };
+    html! {
+        <header class="bar">
+            <a class="skip" href="#stage-area">{ page.t("header.skip") }</a>
+            <h1 class="brand">
+                <Button id="home" class="quiet" wants={Intent::Welcome} hint={page.t("bar.home")}>{ mark() }<span>{ "Quorate" }</span></Button>
+            </h1>
+            <Button id="library" class="quiet" wants={Intent::Use(Tool::Library)} label={page.t("bar.library")}>
+                { sign(Sign::Library) }<span class="words-only">{ page.t("bar.library") }</span>
+                <kbd class="words-only">{ "/" }</kbd>
+            </Button>
+            if props.view == View::Explore {
+                <Button id="about-open" class="quiet crumb words-only" pressed={props.panel == Some(Panel::About)}
+                    wants={Intent::Panel((props.panel != Some(Panel::About)).then_some(Panel::About))}
+                    hint={page.t("bar.about")}>{ &props.run }</Button>
+            }
+            <span class="push" />
+            if !props.plain {
+                { standings(&props.promises, props.secret, props.panel == Some(Panel::Promises), &page) }
+            }
+            <div class="views" role="group" aria-label={page.t("bar.views")}>
+                { to(View::Learn, "bar.learn") }
+                { to(View::Explore, "bar.explore") }
+            </div>
+            if props.view == View::Explore {
+                <Button id="keep" class="quiet words-only" wants={Intent::Lecture(LectureIntent::Keep)} hint={page.t("lecture.keep_hint")}>
+                    { sign(Sign::Keep) }{ page.t("lecture.keep") }
+                </Button>
+            }
+            <Button id="present" class="quiet words-only" wants={Intent::View(View::Present)} hint={page.t("bar.present_hint")}>
+                { sign(Sign::Present) }{ page.t("bar.present") }
+            </Button>
+            { menu(props.theme, props.panel == Some(Panel::Menu), &page) }
+        </header>
+    }
+}
+
+/// "4 guarantees hold", or the name of the one that is broken. What is still open counts as holding; what these
+/// settings do not promise is said from the beginning.
+fn standings(promises: &[PromiseState], secret: bool, open: bool, page: &Page) -> Html {
+    let mut broken = promises.iter().filter(|state| {
+        state.standing == Standing::Broken && state.promise.kind == PromiseKind::Always
+    });
+    let (class, shield, words, short) = match broken.next() {
+        Some(_) if secret => return Html::default(),
+        Some(state) => {
+            let name = say!("bar.broken", promise = page.t(state.promise.name));
+            ("broken", Sign::Break, name, Some(say!("bar.broken.short")))
+        }
+        None => {
+            let all = promises.iter();
+            let not = all
+                .filter(|state| state.standing == Standing::NotMade)
+                .count() as u32;
+            let count = promises.len() as u32 - not;
+            let (words, short) = match not {
+                0 => (say!("bar.hold", count = count), None),
+                _ => {
+                    let words = say!("bar.hold_not", count = count, not = not);
+                    let of = count + not;
+                    (
+                        words,
+                        Some(say!("bar.hold_not.short", count = count, of = of)),
+                    )
+                }
+            };
+            ("holds", Sign::Shield, words, short)
+        }
+    };
+    let wants = Intent::Panel((!open).then_some(Panel::Promises));
+    html! {
+        <Button id="promises-open" class={classes!("chip", class)} {wants} pressed={open} hint={page.t("promises.title")}>
+            { sign(shield) }
+            <span class={short.is_some().then_some("words-only")}>{ render(&words, page.lang) }</span>
+            { short.map(|short| html! { <span class="narrow-only">{ render(&short, page.lang) }</span> }) }
+        </Button>
+    }
+}
+
+fn menu(theme: Theme, open: bool, page: &Page) -> Html {
+    let name = match theme {
+        Theme::Auto => "header.theme_auto",
+        Theme::Light => "header.theme_light",
+        Theme::Dark => "header.theme_dark",
+    };
+    let other = page.lang.other();
+    html! {
+        <div class="menu">
+            <Button id="menu" class="quiet square" wants={Intent::Panel((!open).then_some(Panel::Menu))}
+                label={page.t("bar.more")} pressed={open}>
+                { sign(Sign::More) }
+            </Button>
+            <div class="menu-list" hidden={!open} data-testid="menu-list">
+                <Button id="menu-learn" class="narrow-only" wants={Intent::View(View::Learn)}>{ page.t("bar.learn") }</Button>
+                <Button id="menu-explore" class="narrow-only" wants={Intent::View(View::Explore)}>{ page.t("bar.explore") }</Button>
+                <Button id="menu-present" class="narrow-only" wants={Intent::View(View::Present)}>{ page.t("bar.present") }<kbd>{ "F" }</kbd></Button>
+                <Button id="share" wants={Intent::Use(Tool::Share)}>{ page.t("header.share") }<kbd>{ "Q" }</kbd></Button>
+                <Button id="slides" wants={Intent::Use(Tool::Slides)}>{ page.t("slides.title") }</Button>
+                <Button id="files" wants={Intent::Use(Tool::Files)}>{ page.t("header.files_hint") }<kbd>{ "E" }</kbd></Button>
+                <Button id="lectures" wants={Intent::Lecture(LectureIntent::Open(true))}>{ page.t("lecture.title") }<kbd>{ "⇧ W" }</kbd></Button>
+                <Button id="diagram-open" wants={Intent::Use(Tool::Diagram)}>{ page.t("transport.diagram") }<kbd>{ "D" }</kbd></Button>
+                <Button id="menu-numbers" wants={Intent::Panel(Some(Panel::Numbers(0)))}>{ page.t("numbers.title") }</Button>
+                <Button id="menu-undo" wants={Intent::Undo}>{ page.t("transport.undo") }<kbd>{ "Z" }</kbd></Button>
+                <hr />
+                <Button id="language" wants={Intent::Language(other)}><span lang={other.tag()}>{ other.name() }</span><kbd>{ "L" }</kbd></Button>
+                <Button id="theme" wants={Intent::Theme(theme.next())}>{ page.t(name) }<kbd>{ "T" }</kbd></Button>
+                <hr />
+                { open.then(one_file).flatten().map(|address| html! {
+                    <a class="download" href={address} download="quorate.html" data-testid="one-file">{ page.t("bar.one_file") }</a>
+                }) }
+                <Button id="help" wants={Intent::Use(Tool::Help)}>{ page.t("header.help") }<kbd>{ "?" }</kbd></Button>
+            </div>
+        </div>
+    }
+}

@@ -1,0 +1,75 @@
+//! The controls of time that are always at hand. The ends of time, undo and branches have keys, and their
+//! places over the tall timeline.
+
+use quorate_core::i18n::{Lang, span};
+use quorate_core::ids::Micros;
+use quorate_session::playback::speed::Speed;
+use quorate_session::{Intent, Session, View};
+use yew::prelude::*;
+
+use crate::context::{Button, Page};
+use crate::widgets::icons::{Sign, sign};
+
+pub fn controls(session: &Session, page: &Page) -> Html {
+    let playing = session.stage.playing;
+    // The run stands still until a question is answered.
+    let waits = session.is_asking();
+    let (key, icon) = match playing {
+        true => ("transport.pause", Sign::Pause),
+        false => ("transport.play", Sign::Play),
+    };
+    // Elsewhere something else is what one does next.
+    let kind = match session.view {
+        View::Explore => "primary",
+        _ => "outline",
+    };
+    html! {
+        <div class="controls" role="toolbar" aria-label={page.t("transport.label")} data-playing={playing.to_string()}>
+            <Button id="step-back" class="quiet square" wants={Intent::StepBack} label={page.t("transport.back")}>
+                { sign(Sign::Back) }
+            </Button>
+            <Button id="play" class={classes!("play", kind)} wants={Intent::TogglePlay} disabled={waits}
+                hint={page.t(key)}>
+                { sign(icon) }<span>{ page.t(key) }</span>
+            </Button>
+            <Button id="step-on" class="quiet square" wants={Intent::StepOn} label={page.t("transport.step")} disabled={waits}>
+                { sign(Sign::Forward) }
+            </Button>
+            { pace(session.pace.speed, session.pace.automatic, page) }
+        </div>
+    }
+}
+
+fn pace(chosen: Speed, automatic: bool, page: &Page) -> Html {
+    let onchange = page.on_intent.reform(move |event: Event| {
+        let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
+        let at = usize::try_from(select.selected_index()).unwrap_or_default();
+        match Speed::ALL.get(at) {
+            Some(chosen) => Intent::Speed(*chosen),
+            // The last entry is no speed: what is chosen stays chosen.
+            None => {
+                select.set_selected_index(chosen as i32);
+                Intent::AutoPace(!automatic)
+            }
+        }
+    });
+    let option = |speed: Speed| {
+        html! {
+            <option key={speed as usize} selected={speed == chosen}>
+                { speed.sign().unwrap_or(page.t("transport.max")) }
+            </option>
+        }
+    };
+    html! {
+        <select class="pace" data-testid="speed" data-at={(chosen as usize).to_string()} data-pace={automatic.to_string()}
+            title={page.t("transport.speed")} aria-label={page.t("transport.speed")} {onchange}>
+            { for Speed::ALL.into_iter().map(option) }
+            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t("transport.pace") }</option>
+        </select>
+    }
+}
+
+/// What the clock shows: a number that does not dance, so whole milliseconds.
+pub fn clock_text(at: Micros, lang: Lang) -> String {
+    span(Micros((at.0 + 500) / 1_000 * 1_000), lang)
+}

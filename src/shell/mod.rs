@@ -1,0 +1,15 @@
+//! What frames the stage: the bar at the top, the tools, the verdict with the controls of time.
+
+pub mod bar;
+pub mod controls;
+pub mod intro;
+pub mod logo;
+pub mod skeleton;
+pub mod status_line;
+pub mod tools;
+
+pub use bar::Bar;
+pub use controls::{clock_text, controls};
+pub use logo::{mark, seats};
+pub use status_line::{Verdict, notice, spoken};
+pub use tools::{faults, layouts, tools};

@@ -1,0 +1,23 @@
+//! The first frame: what stands in `index.html` until the program is there, without a word, so that it
+//! suits every language. `tests/first_frame.rs` writes it, and refuses one that is old.
+
+use quorate_session::course::position::Learning;
+use quorate_session::{OnStage, Selection};
+use yew::prelude::*;
+
+use super::mark;
+use crate::stage::{StageHandle, StageView};
+
+#[component]
+pub fn FirstFrame() -> Html {
+    let OnStage { shown, layout, .. } = OnStage::welcome(Learning::default());
+    html! {
+        <div class="app first welcoming" data-view="learn" aria-hidden="true">
+            <header class="bar"><h1 class="brand">{ mark() }<span>{ "Quorate" }</span></h1></header>
+            <main class="ground">
+                <StageView handle={StageHandle::default()} stage={shown.stage} selection={Selection::Nothing} {layout}
+                    plain=true splitting=false reduced_motion=true />
+            </main>
+        </div>
+    }
+}

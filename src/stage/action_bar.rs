@@ -1,0 +1,81 @@
+//! The few things one does most, next to the node that is selected.
+
+use quorate_core::i18n::{render, t};
+use quorate_core::ids::NodeId;
+use quorate_core::say;
+use quorate_protocols::view_model::Condition;
+use quorate_render::geometry::Rect;
+use quorate_session::Intent;
+use quorate_sim::action::Action;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use crate::context::{Button, use_page};
+
+#[derive(PartialEq, Properties)]
+pub struct ActionBarProps {
+    pub node: NodeId,
+    pub condition: Condition,
+    /// Where it goes, in pixels.
+    pub place: Rect,
+}
+
+/// As on a power switch: a cross would read as "close".
+const KILL: &str = "M8 1.8V8M4.7 4A5.4 5.4 0 1 0 11.3 4";
+const RESTART: &str = "M12.6 6.2A5 5 0 1 0 13 9.2M13 2.8V6.4H9.4";
+const PAUSE: &str = "M5.5 3V13M10.5 3V13";
+const RESUME: &str = "M5 3 12.5 8 5 13Z";
+const ISOLATE: &str = "M8 5.2A2.8 2.8 0 1 0 8 10.8A2.8 2.8 0 1 0 8 5.2M1.6 1.6 4.4 4.4M14.4 1.6 11.6 4.4M1.6 14.4 4.4 11.6M14.4 14.4 11.6 11.6";
+
+#[component]
+pub fn ActionBar(props: &ActionBarProps) -> Html {
+    let lang = use_page().lang;
+    let bar = use_node_ref();
+    // The content policy forbids style attributes, but not the style object.
+    use_effect_with((bar.clone(), props.place), |(bar, place)| {
+        let Some(element) = bar
+            .get()
+            .and_then(|node| node.dyn_into::<HtmlElement>().ok())
+        else {
+            return;
+        };
+        let (left, top) = (place.centre().x, place.y);
+        let style = element.style();
+        // The names and values are valid.
+        style.set_property("left", &format!("{left:.0}px")).ok();
+        style.set_property("top", &format!("{top:.0}px")).ok();
+    });
+    let button = |id: &'static str, action: Action, path: &'static str, label: &'static str| {
+        html! {
+            <Button key={id} {id} wants={Intent::Act(action)} label={t(lang, label)}>
+                <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d={path} /></svg>
+            </Button>
+        }
+    };
+    let node = props.node;
+    html! {
+        <div class="node-bar" role="toolbar" aria-label={render(&say!("stage.actions", node = node), lang)}
+            ref={bar}>
+            { match props.condition {
+                Condition::Down => button(
+                    "bar-restart",
+                    Action::Restart(node),
+                    RESTART,
+                    "stage.restart",
+                ),
+                Condition::Up | Condition::Paused => {
+                    button("bar-kill", Action::Kill(node), KILL, "stage.kill")
+                }
+            } }
+            { match props.condition {
+                Condition::Down => html! { <span key="bar-pause" hidden=true /> },
+                Condition::Paused => {
+                    button("bar-resume", Action::Resume(node), RESUME, "stage.resume")
+                }
+                Condition::Up => button("bar-pause", Action::Pause(node), PAUSE, "stage.pause"),
+            } }
+            { button("bar-isolate", Action::Isolate(node), ISOLATE, "stage.isolate") }
+        </div>
+    }
+}

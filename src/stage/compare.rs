@@ -1,0 +1,38 @@
+//! Two runs side by side.
+
+use quorate_session::{Intent, Side};
+use yew::prelude::*;
+
+use crate::context::{Page, use_page};
+
+#[derive(PartialEq, Properties)]
+pub struct OnSideProps {
+    /// `None` while there is one run.
+    pub side: Option<Side>,
+    pub children: Html,
+}
+
+/// What is wanted below this is meant for one of the two runs.
+#[component]
+pub fn OnSide(props: &OnSideProps) -> Html {
+    let page = use_page();
+    // The same page every time: from a new one, all below would be drawn anew.
+    let page = use_memo((page, props.side), |(page, side)| match *side {
+        None => page.clone(),
+        Some(side) => Page {
+            lang: page.lang,
+            on_intent: page.on_intent.reform(move |intent| meant_for(side, intent)),
+        },
+    });
+    html! {
+        <ContextProvider<Page> context={(*page).clone()}>{ props.children.clone() }</ContextProvider<Page>>
+    }
+}
+
+fn meant_for(side: Side, intent: Intent) -> Intent {
+    match intent {
+        Intent::Select(selection) => Intent::SelectOn(side, selection),
+        Intent::Reopen(_) | Intent::BreakRule(..) => Intent::SetUp(side, Box::new(intent)),
+        intent => intent,
+    }
+}

@@ -1,0 +1,44 @@
+//! The hemicycle as a picture by itself, with a name.
+
+use quorate_core::i18n::{Lang, render, t};
+use quorate_core::say;
+use quorate_protocols::view_model::Tally;
+use quorate_render::quorum_gauge::Seating;
+use yew::prelude::*;
+
+use super::svg::{draw, num};
+
+/// `size` is the width in CSS pixels; the height follows. The style sheet may overrule it.
+pub fn hemicycle(tally: Option<&Tally>, size: u32, lang: Lang) -> Html {
+    let Some(tally) = tally else {
+        return empty(size, lang);
+    };
+    let seating = Seating::new(tally);
+    let words = say!(
+        "stage.hemicycle",
+        title = tally.title.clone(),
+        have = seating.have,
+        need = seating.need,
+        seats = seating.seats.len() as u32
+    );
+    let height = num(f64::from(size) * seating.size.h / seating.size.w);
+    html! {
+        <svg class="hemicycle" role="img" aria-label={render(&words, lang)}
+            data-testid="hemicycle" data-have={seating.have.to_string()} data-need={seating.need.to_string()}
+            width={size.to_string()} {height}
+            viewBox={format!("0 0 {:.1} {:.1}", seating.size.w, seating.size.h)}>
+            { for seating.shapes().iter().map(draw) }
+        </svg>
+    }
+}
+
+/// Nothing is being collected: an empty seating, so that nothing jumps when something is.
+fn empty(size: u32, lang: Lang) -> Html {
+    let height = num(f64::from(size) * 86.0 / 150.0);
+    html! {
+        <svg class="hemicycle idle" role="img" aria-label={t(lang, "stage.no_tally")}
+            data-testid="hemicycle" width={size.to_string()} {height} viewBox="0 0 150 86">
+            <path class="floor" d="M24 76A51 51 0 0 1 126 76" />
+        </svg>
+    }
+}

@@ -1,0 +1,8 @@
+//! Integration tests of `quorate-app`.
+
+#![cfg(not(target_arch = "wasm32"))]
+
+mod locales;
+mod panels;
+mod skeleton;
+mod styles;
