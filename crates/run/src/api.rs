@@ -5,6 +5,7 @@ use std::cell::Ref;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::Say;
 use quorate_core::op::RequestId;
+use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::{Condition, Spec};
 use quorate_sim::action::Intervention;
@@ -17,7 +18,7 @@ use crate::probe::{Occasion, Probe};
 use crate::tree::Run;
 use crate::view_model::{BranchId, EventLine, Kept, Lane, MessageNo, Moment, PromiseState};
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// The scenario with everything that was done on the branch shown: as it must be shared.
     pub fn scenario(&self) -> Scenario {
         Scenario {
@@ -177,7 +178,7 @@ impl<P: Teach> Run<P> {
     }
 
     /// Begins to find out what can still become of the cluster as it is at the moment shown.
-    pub fn probe(&self) -> Probe<P> {
+    pub fn probe(&self) -> Probe {
         let Cursor { world, monitor, .. } = &self.here;
         Probe::new(world.clone(), monitor.clone(), self.oldest())
     }

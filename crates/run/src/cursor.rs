@@ -5,8 +5,7 @@ use std::rc::Rc;
 
 use quorate_check::monitor::{Fact, Monitor};
 use quorate_core::ids::Micros;
-use quorate_protocols::Protocol;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::any::AnyProtocol;
 use quorate_sim::action::Intervention;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::world::World;
@@ -16,8 +15,8 @@ use crate::view_model::Moment;
 
 /// A place in a run.
 #[derive(Clone, Debug)]
-pub struct Cursor<P: Protocol> {
-    pub world: World<P>,
+pub struct Cursor {
+    pub world: World<AnyProtocol>,
     pub monitor: Monitor,
     /// How many interventions of the plan are done.
     pub planned: usize,
@@ -25,9 +24,9 @@ pub struct Cursor<P: Protocol> {
     pub at: Micros,
 }
 
-impl<P: Teach> Cursor<P> {
+impl Cursor {
     /// The very beginning.
-    pub fn new(protocol: Rc<P>, scenario: &Scenario, record: &mut Record<P>) -> Cursor<P> {
+    pub fn new(protocol: Rc<AnyProtocol>, scenario: &Scenario, record: &mut Record) -> Cursor {
         let mut facts = Vec::new();
         let mut tap = Tap {
             record: Some(record),
@@ -81,7 +80,7 @@ impl<P: Teach> Cursor<P> {
     pub fn step(
         &mut self,
         plan: &[Intervention],
-        record: &mut Record<P>,
+        record: &mut Record,
         facts: &mut Vec<Fact>,
     ) -> bool {
         facts.clear();

@@ -9,7 +9,6 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
 use quorate_core::say;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::Spec;
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::Scenario;
@@ -32,17 +31,17 @@ pub(crate) enum Redo {
 
 /// A run that one can move about in.
 #[derive(Debug)]
-pub struct Run<P: Teach = AnyProtocol> {
-    pub(crate) protocol: Rc<P>,
+pub struct Run {
+    pub(crate) protocol: Rc<AnyProtocol>,
     pub(crate) scenario: Scenario,
-    pub(crate) branches: Vec<Branch<P>>,
+    pub(crate) branches: Vec<Branch>,
     pub(crate) current: usize,
-    pub(crate) here: Cursor<P>,
+    pub(crate) here: Cursor,
     pub(crate) revision: u64,
     /// Where undo came from, for redo.
     pub(crate) undone: Vec<(usize, Moment)>,
     /// The branch that was deleted last, and which one it was.
-    pub(crate) removed: Option<(usize, Branch<P>)>,
+    pub(crate) removed: Option<(usize, Branch)>,
     facts: Vec<Fact>,
     /// What the protocol says about itself, once that was asked for.
     pub(crate) spec: OnceCell<Spec>,
@@ -52,8 +51,8 @@ pub struct Run<P: Teach = AnyProtocol> {
     pub(crate) labels: RefCell<(u16, Vec<Say>)>,
 }
 
-impl<P: Teach> Run<P> {
-    pub fn new(protocol: P, scenario: Scenario) -> Run<P> {
+impl Run {
+    pub fn new(protocol: AnyProtocol, scenario: Scenario) -> Run {
         let protocol = Rc::new(protocol);
         let trunk = Branch::begin(&protocol, &scenario);
         Run {
@@ -72,12 +71,12 @@ impl<P: Teach> Run<P> {
         }
     }
 
-    pub(crate) fn branch(&self) -> &Branch<P> {
+    pub(crate) fn branch(&self) -> &Branch {
         &self.branches[self.current]
     }
 
     /// What a branch is called: "node 2 killed at 318 ms", unless a person has named it.
-    pub(crate) fn name_of(&self, branch: &Branch<P>) -> Option<Say> {
+    pub(crate) fn name_of(&self, branch: &Branch) -> Option<Say> {
         if let Some(words) = &branch.words {
             return Some(say!("sheet.branch", words = words.as_str()));
         }
@@ -96,7 +95,7 @@ impl<P: Teach> Run<P> {
     }
 
     /// The place shown.
-    pub fn here(&self) -> &Cursor<P> {
+    pub fn here(&self) -> &Cursor {
         &self.here
     }
 
@@ -169,7 +168,7 @@ impl<P: Teach> Run<P> {
     }
 
     /// Goes to a place that has been run: the nearest snapshot before it, then replay.
-    fn seek(&mut self, before: &dyn Fn(&Cursor<P>) -> bool) {
+    fn seek(&mut self, before: &dyn Fn(&Cursor) -> bool) {
         let snapshots = &self.branch().snapshots;
         let found = snapshots.partition_point(before).saturating_sub(1);
         let nearer =
@@ -213,7 +212,7 @@ impl<P: Teach> Run<P> {
     fn seek_before(&mut self, index: usize) {
         let at = self.branch().plan[index].at;
         self.seek(&|cursor| cursor.planned <= index);
-        let due_first = |here: &Cursor<P>| here.world.next_at().is_some_and(|due| due <= at);
+        let due_first = |here: &Cursor| here.world.next_at().is_some_and(|due| due <= at);
         while (self.here.planned < index || due_first(&self.here)) && self.one_step() {}
         self.here.at = at;
     }

@@ -2,18 +2,17 @@
 
 use quorate_core::localized::Say;
 use quorate_core::say;
-use quorate_protocols::inspect::Teach;
 use quorate_sim::scenario::tree::BRANCHES_MAX;
 
 use crate::tree::Run;
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// Deletes a branch. Others that left it would hang in the air, so they have to go first.
     pub(crate) fn remove(&mut self, number: usize) -> Result<(), Say> {
         let Some(parting) = self.branches.get(number).and_then(|branch| branch.parting) else {
             return Err(say!("branches.first_stays"));
         };
-        let left_it = |branch: &super::Branch<P>| {
+        let left_it = |branch: &super::Branch| {
             branch
                 .parting
                 .is_some_and(|parting| parting.parent == number)

@@ -2,14 +2,13 @@
 
 use quorate_core::localized::Say;
 use quorate_core::say;
-use quorate_protocols::inspect::Teach;
 use quorate_sim::scenario::tree::{BRANCHES_MAX, Made, Parting};
 
 use super::Branch;
 use crate::tree::{Redo, Run};
 use crate::view_model::Moment;
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// Sees to it that there is room, or says that there is none. Of the branches that undo and
     /// redo have left behind the oldest goes; never one that somebody has named or gone back to, or
     /// that redo leads to, unless what is done next ends that.
@@ -55,7 +54,7 @@ impl<P: Teach> Run<P> {
 
     /// Takes a branch that no other one left any more out of the list. The others are known by their
     /// places, and those behind it move up.
-    pub(crate) fn take_out(&mut self, number: usize) -> Branch<P> {
+    pub(crate) fn take_out(&mut self, number: usize) -> Branch {
         let lower = |place: &mut usize| *place -= usize::from(*place > number);
         let branch = self.branches.remove(number);
         for branch in &mut self.branches {

@@ -2,13 +2,12 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_protocols::inspect::Teach;
 use quorate_sim::action::Intervention;
 use quorate_sim::scenario::tree::{Made, NAME_MAX};
 
 use crate::tree::{Redo, Run};
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// Starts a branch from a time of the branch shown, on which all of this plan is done and nothing
     /// that was planned or done later, and shows its beginning. It is run until a time and called by
     /// these words, and one undo takes all of it back.

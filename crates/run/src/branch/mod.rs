@@ -13,6 +13,7 @@ use std::rc::Rc;
 use quorate_check::consistency::Judge;
 use quorate_check::monitor::LINEARIZABLE;
 use quorate_core::ids::Micros;
+use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::Scenario;
@@ -29,7 +30,7 @@ const SNAPSHOTS_MAX: usize = 256;
 
 /// One line of history.
 #[derive(Debug)]
-pub(crate) struct Branch<P: Teach> {
+pub(crate) struct Branch {
     pub parting: Option<Parting>,
     /// What a person calls it.
     pub words: Option<String>,
@@ -42,16 +43,16 @@ pub(crate) struct Branch<P: Teach> {
     /// Undo or redo came from here, with nothing lost, and nobody has gone back since: it may go
     /// when room is needed.
     pub left_behind: bool,
-    pub record: Record<P>,
-    pub snapshots: Vec<Cursor<P>>,
+    pub record: Record,
+    pub snapshots: Vec<Cursor>,
     snapshot_every: u64,
     /// As far as it has been run.
-    pub end: Cursor<P>,
+    pub end: Cursor,
 }
 
-impl<P: Teach> Branch<P> {
+impl Branch {
     /// The branch of a scenario's plan, at the very beginning.
-    pub fn begin(protocol: &Rc<P>, scenario: &Scenario) -> Branch<P> {
+    pub fn begin(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
         let mut record = Record::default();
         let promises = protocol.spec().promises;
         if promises.iter().any(|promise| promise.id == LINEARIZABLE) {
@@ -73,7 +74,7 @@ impl<P: Teach> Branch<P> {
     }
 
     /// A branch that has everything up to a moment in common with this one.
-    pub fn part(&self, parting: Parting, here: &Cursor<P>) -> Branch<P> {
+    pub fn part(&self, parting: Parting, here: &Cursor) -> Branch {
         let (steps, shared) = (parting.moment.step, parting.shared);
         // What people did later belongs to the old future; what the scenario plans comes anyway.
         let kept = (0..self.plan.len()).filter(|i| *i < shared || !self.by_hand.contains(i));
@@ -103,7 +104,7 @@ impl<P: Teach> Branch<P> {
     }
 
     /// Takes one if it is time for it; true when it was.
-    pub fn take_snapshot(&mut self, here: &Cursor<P>) -> bool {
+    pub fn take_snapshot(&mut self, here: &Cursor) -> bool {
         let last = self.snapshots.last().map_or(0, |last| last.world.steps());
         if here.world.steps() < last + self.snapshot_every {
             return false;

@@ -1,8 +1,6 @@
 //! The bound on what a run keeps. A branch has a whole record of its own, so many long branches would
 //! take more memory than a browser gives.
 
-use quorate_protocols::inspect::Teach;
-
 use crate::tree::Run;
 
 /// So many events are kept of all branches together: three long branches, or many short ones.
@@ -11,7 +9,7 @@ pub const EVENTS_OF_ALL: usize = 360_000;
 /// A branch that is not looked at keeps at least so many, if it has them.
 const ALWAYS_KEPT: usize = 2_000;
 
-impl<P: Teach> Run<P> {
+impl Run {
     pub(crate) fn kept_events(&self) -> usize {
         let branches = self.branches.iter();
         let branches = branches.chain(self.removed.as_ref().map(|(_, branch)| branch));
@@ -53,7 +51,7 @@ mod tests {
     use super::*;
     use crate::view_model::BranchId;
 
-    fn long_run() -> Run<quorate_protocols::any::AnyProtocol> {
+    fn long_run() -> Run {
         let mut scenario = catalog::opening();
         scenario.clients.busy_every = Some(Micros::from_millis(20));
         let protocol = crate::protocol_of(&scenario).expect("the opening is sound");

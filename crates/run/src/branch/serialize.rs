@@ -2,7 +2,6 @@
 //! the beginning; whatever is not replayed then is still in the plan, and comes when time runs on.
 
 use quorate_core::localized::Say;
-use quorate_protocols::inspect::Teach;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::{self, BranchPlan, Deed, STEP_MAX, Tree};
 use quorate_sim::scenario::validate::TIME_MAX;
@@ -48,7 +47,7 @@ pub fn open_tree(tree: &Tree, events: u64) -> Result<Grown, Say> {
     Ok(Grown { run, cut_short })
 }
 
-impl<P: Teach> Run<P> {
+impl Run {
     pub fn tree(&self) -> Tree {
         let mut setup = self.scenario.clone();
         setup.plan = Vec::new();
@@ -122,7 +121,7 @@ impl<P: Teach> Run<P> {
     }
 }
 
-impl<P: Teach> Branch<P> {
+impl Branch {
     /// The branch as data. It has been run at least to where it parted, if not in this program.
     fn plan(&self) -> BranchPlan {
         let parted = self.parting.map_or(Moment::default(), |it| it.moment);

@@ -5,6 +5,7 @@ use quorate_core::localized::Say;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_core::say;
 use quorate_protocols::Note;
+use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::Action;
 
@@ -44,7 +45,7 @@ pub(super) enum Fate {
     Undoes(Command),
 }
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// All that is worth telling after the beginning, in the order in which it happened.
     pub(super) fn news(&self) -> Vec<News> {
         let mut so_far = SoFar::default();

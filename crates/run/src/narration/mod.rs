@@ -6,7 +6,6 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
 use quorate_core::say;
 use quorate_protocols::Protocol as _;
-use quorate_protocols::inspect::Teach;
 use quorate_sim::scenario::Scenario;
 
 use crate::open::open;
@@ -70,7 +69,7 @@ pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop>
     stops
 }
 
-impl<P: Teach> Run<P> {
+impl Run {
     fn stops(&self) -> Vec<Stop> {
         let mut news = self.news();
         let routine = |one: &&News| matches!(one.what, Told::Routine(_));

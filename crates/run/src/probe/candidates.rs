@@ -2,7 +2,7 @@
 //! together is taken from what a protocol says of groups that can serve.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer};
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::Protocol;
 use quorate_protocols::view_model::Condition;
 use quorate_sim::action::{Action, LinkTrouble};
 
@@ -15,7 +15,7 @@ pub(super) const SMALL: u8 = 9;
 /// So many orders of leaving nodes out are tried.
 const ORDERS: usize = 8;
 
-impl<P: Teach> Probe<P> {
+impl Probe {
     /// Every single thing that can be put right, and what is done for it.
     pub(super) fn repairs(&self) -> Vec<(Repair, Vec<Action>)> {
         let nodes = || (0..self.here.protocol.size()).map(NodeId);

@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::Protocol;
+use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::view_model::Condition;
 use quorate_sim::world::World;
 
@@ -16,7 +17,7 @@ pub struct Touch {
 }
 
 impl Touch {
-    pub fn of<P: Protocol>(world: &World<P>) -> Touch {
+    pub fn of(world: &World<AnyProtocol>) -> Touch {
         let all = NodeSet::all(world.protocol.size());
         let is_up = |node: &NodeId| world.nodes[node.index()].condition == Condition::Up;
         let reach = world.network.reach();

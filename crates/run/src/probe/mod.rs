@@ -12,6 +12,7 @@ pub mod rollout;
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::RequestId;
+use quorate_protocols::Protocol;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::Action;
@@ -92,20 +93,20 @@ struct Unfinished;
 /// Its steps are plain functions that ask [`Probe::comes`] what came of a trial. What is not known yet
 /// ends the slice, and the next one goes through the same steps again with what is known by then.
 #[derive(Debug)]
-pub struct Probe<P: Teach = AnyProtocol> {
-    here: World<P>,
+pub struct Probe {
+    here: World<AnyProtocol>,
     monitor: Monitor,
     /// The client that has waited longest.
     oldest: Option<ClientId>,
     known: Vec<(Trial, bool)>,
     /// The future of the first trial that is not known.
-    running: Option<Future<P>>,
+    running: Option<Future>,
     /// What is left of the slice.
     events: u64,
 }
 
-impl<P: Teach> Probe<P> {
-    pub fn new(here: World<P>, monitor: Monitor, oldest: Option<RequestId>) -> Probe<P> {
+impl Probe {
+    pub fn new(here: World<AnyProtocol>, monitor: Monitor, oldest: Option<RequestId>) -> Probe {
         Probe {
             here,
             monitor,

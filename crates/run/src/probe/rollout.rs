@@ -5,6 +5,7 @@ use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocols::Protocol;
+use quorate_protocols::any::AnyProtocol;
 use quorate_sim::action::Action;
 use quorate_sim::observer::{Deaf, Sink};
 use quorate_sim::world::World;
@@ -45,8 +46,8 @@ impl Trial {
 
 /// A future under way.
 #[derive(Debug)]
-pub struct Future<P: Protocol> {
-    world: World<P>,
+pub struct Future {
+    world: World<AnyProtocol>,
     /// Who waits for an answer.
     client: ClientId,
     /// The keys that a client of our own asks for one after the other, the current one last; none
@@ -70,7 +71,7 @@ struct Ear {
     heard: Option<Response>,
 }
 
-impl<P: Protocol> Sink<P> for Ear {
+impl Sink<AnyProtocol> for Ear {
     fn settled(&mut self, id: RequestId, response: Response) {
         if id.client == self.client {
             self.heard = Some(response);
@@ -78,9 +79,9 @@ impl<P: Protocol> Sink<P> for Ear {
     }
 }
 
-impl<P: Protocol> Future<P> {
+impl Future {
     /// What is to be tried is done now, and then nothing more.
-    pub fn after(trial: &Trial, here: &World<P>, monitor: &Monitor) -> Future<P> {
+    pub fn after(trial: &Trial, here: &World<AnyProtocol>, monitor: &Monitor) -> Future {
         let mut world = here.clone();
         world.hurry_clients();
         for deed in &trial.deeds {
@@ -252,7 +253,7 @@ fn write(key: Key) -> Command {
 
 /// One key for each group of nodes that keep the same keys: the last one that holds nothing yet, if
 /// there is any, since nobody else is likely to ask for it.
-fn keys<P: Protocol>(world: &World<P>) -> Vec<Key> {
+fn keys(world: &World<AnyProtocol>) -> Vec<Key> {
     let protocol = &world.protocol;
     let nodes = || (0..protocol.size()).map(NodeId);
     let homes = |key| -> NodeSet {

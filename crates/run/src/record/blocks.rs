@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 
 use quorate_core::ids::{Micros, NodeId};
+use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::blocktree::{BlockFace, Site};
 use quorate_sim::world::World;
@@ -39,7 +40,7 @@ pub struct Work {
 }
 
 /// The first of those that a node can talk to.
-fn part_of<P: Teach>(world: &World<P>, node: NodeId) -> NodeId {
+fn part_of(world: &World<AnyProtocol>, node: NodeId) -> NodeId {
     if world.network.is_healthy() {
         return NodeId(0);
     }
@@ -52,7 +53,7 @@ fn part_of<P: Teach>(world: &World<P>, node: NodeId) -> NodeId {
 
 impl Work {
     /// Takes down what is new since the last event.
-    pub fn follow<P: Teach>(&mut self, world: &World<P>) {
+    pub fn follow(&mut self, world: &World<AnyProtocol>) {
         let (steps, at) = (world.steps(), world.now());
         for (node, slot) in world.nodes.iter().enumerate() {
             let Some(site) = world.protocol.site(&slot.durable, &slot.volatile) else {
@@ -94,7 +95,7 @@ impl Work {
     }
 
     /// As it was when the world was so.
-    pub fn back_to<P: Teach>(&mut self, world: &World<P>) {
+    pub fn back_to(&mut self, world: &World<AnyProtocol>) {
         self.found.retain(|found| found.steps <= world.steps());
         self.left.retain(|left| left.steps <= world.steps());
         self.sites.clear();

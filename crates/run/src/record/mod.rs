@@ -12,9 +12,10 @@ use std::collections::VecDeque;
 use quorate_check::consistency::Judge;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Count;
 use quorate_protocols::view_model::Tone;
-use quorate_protocols::{Body, Note, Protocol};
+use quorate_protocols::{Body, Note};
 use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::observer::{Fate, Happening};
 use quorate_sim::world::World;
@@ -33,9 +34,9 @@ const CHUNK: u32 = 256;
 
 /// One event.
 #[derive(Clone, Debug)]
-pub struct Event<P: Protocol> {
+pub struct Event {
     pub at: Micros,
-    pub what: Happening<P>,
+    pub what: Happening<AnyProtocol>,
     /// The event that made this one happen.
     pub cause: u64,
     /// The number of the first message sent in it (or later).
@@ -44,9 +45,9 @@ pub struct Event<P: Protocol> {
 
 /// One message.
 #[derive(Clone, Debug)]
-pub struct Message<P: Protocol> {
+pub struct Message {
     pub key: MessageKey,
-    pub body: Body<P>,
+    pub body: Body<AnyProtocol>,
     pub sent: Micros,
     pub due: Micros,
     /// Each time that a person changed its arrival, and what that was before.
@@ -63,7 +64,7 @@ pub struct Message<P: Protocol> {
     pub tone: Cell<Option<(Tone, bool)>>,
 }
 
-impl<P: Protocol> Message<P> {
+impl Message {
     /// When it stops being something to draw.
     pub fn end(&self) -> Micros {
         match self.fate {
@@ -158,10 +159,10 @@ impl Vote {
 
 /// The record of one branch.
 #[derive(Clone, Debug)]
-pub struct Record<P: Protocol> {
-    events: VecDeque<Event<P>>,
+pub struct Record {
+    events: VecDeque<Event>,
     first_step: u64,
-    messages: VecDeque<Message<P>>,
+    messages: VecDeque<Message>,
     first_message: u32,
     /// The latest end of each run of messages, so that what is drawn at a time is found quickly.
     ends: VecDeque<Micros>,
@@ -176,7 +177,7 @@ pub struct Record<P: Protocol> {
     now: Micros,
 }
 
-impl<P: Protocol> Default for Record<P> {
+impl Default for Record {
     fn default() -> Self {
         Record {
             events: VecDeque::new(),
@@ -195,7 +196,7 @@ impl<P: Protocol> Default for Record<P> {
     }
 }
 
-impl<P: Protocol> Record<P> {
+impl Record {
     /// Events so far, those thinned out included.
     pub fn steps(&self) -> u64 {
         self.first_step + self.events.len() as u64
@@ -212,23 +213,19 @@ impl<P: Protocol> Record<P> {
     }
 
     /// The event with this number; the first is 0.
-    pub fn event(&self, step: u64) -> Option<&Event<P>> {
+    pub fn event(&self, step: u64) -> Option<&Event> {
         self.events.get(step.checked_sub(self.first_step)? as usize)
     }
 
     /// The events between two times, with their numbers.
-    pub fn events_between(
-        &self,
-        from: Micros,
-        to: Micros,
-    ) -> impl Iterator<Item = (u64, &Event<P>)> {
+    pub fn events_between(&self, from: Micros, to: Micros) -> impl Iterator<Item = (u64, &Event)> {
         let start = self.events.partition_point(|event| event.at < from);
         let end = self.events.partition_point(|event| event.at <= to);
         let numbered = (start..end).map(move |at| (self.first_step + at as u64, at));
         numbered.map(|(step, at)| (step, &self.events[at]))
     }
 
-    pub fn message(&self, no: u32) -> Option<&Message<P>> {
+    pub fn message(&self, no: u32) -> Option<&Message> {
         self.messages
             .get(no.checked_sub(self.first_message)? as usize)
     }
@@ -238,7 +235,7 @@ impl<P: Protocol> Record<P> {
         &self,
         since: Micros,
         at: Micros,
-    ) -> impl Iterator<Item = (u32, &Message<P>)> {
+    ) -> impl Iterator<Item = (u32, &Message)> {
         let sent = self.messages.partition_point(|message| message.sent <= at);
         let chunk_of = |no: u32| (no / CHUNK - self.first_message / CHUNK) as usize;
         let last = self.first_message + sent as u32;
@@ -256,14 +253,14 @@ impl<P: Protocol> Record<P> {
     }
 
     /// The last so many messages that were sent by then, the newest first.
-    pub fn latest_messages(&self, at: Micros, most: usize) -> impl Iterator<Item = &Message<P>> {
+    pub fn latest_messages(&self, at: Micros, most: usize) -> impl Iterator<Item = &Message> {
         let sent = self.messages.partition_point(|message| message.sent <= at);
         let first = sent.saturating_sub(most);
         self.messages.range(first..sent).rev()
     }
 
     /// The same record as it was when the world was so.
-    pub fn up_to(&self, world: &World<P>, at: Micros) -> Record<P> {
+    pub fn up_to(&self, world: &World<AnyProtocol>, at: Micros) -> Record {
         let (steps, messages) = (world.steps(), world.messages_sent());
         let mut record = self.clone();
         record
@@ -334,8 +331,8 @@ impl<P: Protocol> Record<P> {
 
     /// About how many bytes are kept.
     pub fn bytes(&self) -> usize {
-        self.events.capacity() * size_of::<Event<P>>()
-            + self.messages.capacity() * size_of::<Message<P>>()
+        self.events.capacity() * size_of::<Event>()
+            + self.messages.capacity() * size_of::<Message>()
             + self.operations.capacity() * size_of::<Operation>()
             + self.marks.capacity() * size_of::<Marked>()
             + self.votes.capacity() * size_of::<Vote>()
@@ -350,7 +347,7 @@ impl<P: Protocol> Record<P> {
         self.ends[chunk] = self.ends[chunk].max(end);
     }
 
-    fn message_mut(&mut self, no: u32) -> Option<&mut Message<P>> {
+    fn message_mut(&mut self, no: u32) -> Option<&mut Message> {
         self.messages
             .get_mut(no.checked_sub(self.first_message)? as usize)
     }

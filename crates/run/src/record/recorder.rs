@@ -5,22 +5,23 @@ use std::cell::Cell;
 use quorate_check::monitor::Fact;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocols::any::{AnyDurable, AnyProtocol, AnyVolatile};
 use quorate_protocols::inspect::Teach;
-use quorate_protocols::{Input, Note, Protocol};
+use quorate_protocols::{Input, Note};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{Fate, Happening, Sent, Sink};
 
 use super::{EVENTS_MAX, Event, MarkedWhat, Message, Operation, Record, SIDE_MAX};
 
 /// Hears what happens; keeps it when it is new, and gathers the facts that promises need.
-pub struct Tap<'a, P: Protocol> {
+pub struct Tap<'a> {
     /// `None` while an event that is on record is replayed.
-    pub record: Option<&'a mut Record<P>>,
+    pub record: Option<&'a mut Record>,
     pub facts: &'a mut Vec<Fact>,
 }
 
-impl<P: Teach> Sink<P> for Tap<'_, P> {
-    fn event(&mut self, at: Micros, what: Happening<P>, cause: u64) {
+impl Sink<AnyProtocol> for Tap<'_> {
+    fn event(&mut self, at: Micros, what: Happening<AnyProtocol>, cause: u64) {
         if let Happening::Acted(action) = what
             && !matches!(action, Action::Request { .. })
         {
@@ -45,7 +46,7 @@ impl<P: Teach> Sink<P> for Tap<'_, P> {
         }
     }
 
-    fn sent(&mut self, message: Sent<'_, P>) {
+    fn sent(&mut self, message: Sent<'_, AnyProtocol>) {
         let Some(record) = &mut self.record else {
             return;
         };
@@ -106,10 +107,10 @@ impl<P: Teach> Sink<P> for Tap<'_, P> {
 
     fn hears(
         &mut self,
-        protocol: &P,
+        protocol: &AnyProtocol,
         node: NodeId,
-        (durable, volatile): (&P::Durable, &P::Volatile),
-        input: &Input<P>,
+        (durable, volatile): (&AnyDurable, &AnyVolatile),
+        input: &Input<AnyProtocol>,
     ) {
         let Some(record) = &mut self.record else {
             return;

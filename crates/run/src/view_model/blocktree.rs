@@ -1,6 +1,7 @@
 //! The tree of blocks at the moment shown, and what has just changed in it, so that a picture can move.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::blocktree::{BlockFace, BlockName, Site};
 
@@ -60,7 +61,7 @@ impl Blocktree {
     }
 }
 
-impl<P: Teach> Run<P> {
+impl Run {
     pub(crate) fn blocktree(&self, islands: &[NodeSet]) -> Option<Blocktree> {
         let world = &self.here.world;
         let nodes = world.nodes.iter();

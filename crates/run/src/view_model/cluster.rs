@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::{Command, Key, Response};
+use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::input::{Carried, Cluster, Flight, Last, NodeView};
 use quorate_protocols::view_model::{MessageFace, NodeFace, Tone, node, summary};
@@ -20,7 +21,7 @@ const CROSS_FADES: Micros = Micros::from_millis(60);
 /// The table of labels starts anew when it has grown to this.
 const LABELS_MAX: usize = 2_048;
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// What a node would say that a key holds.
     pub fn stored(&self, node: NodeId, key: Key) -> Option<u32> {
         let slot = self.here.world.nodes.get(node.index())?;
@@ -106,7 +107,7 @@ impl<P: Teach> Run<P> {
             .unwrap_or_else(|| self.protocol.first_contact(id))
     }
 
-    fn node_detail(&self, id: NodeId, cluster: &Cluster<'_, P>) -> NodeDetail {
+    fn node_detail(&self, id: NodeId, cluster: &Cluster<'_, AnyProtocol>) -> NodeDetail {
         let slot = &self.here.world.nodes[id.index()];
         NodeDetail {
             id,
@@ -197,7 +198,7 @@ impl<P: Teach> Run<P> {
     }
 
     /// A message as it is on show. An answer without a value says something else to a read than to a write.
-    pub(crate) fn face_of(&self, message: &Message<P>) -> MessageFace {
+    pub(crate) fn face_of(&self, message: &Message) -> MessageFace {
         let response = Response::Done { value: None };
         let asked = match message.body {
             Body::Response { id, response: said } if said == response => self.operation(id),
@@ -209,7 +210,7 @@ impl<P: Teach> Run<P> {
 
     /// The colour of a message, and whether it is background. A plain answer to something in the
     /// background (a heartbeat) is background, too.
-    pub(crate) fn tone_of(&self, message: &Message<P>) -> (Tone, bool) {
+    pub(crate) fn tone_of(&self, message: &Message) -> (Tone, bool) {
         if let Some(known) = message.tone.get() {
             return known;
         }
@@ -236,7 +237,7 @@ impl<P: Teach> Run<P> {
     }
 
     /// The place of a message's label in the table, made when it is first asked for.
-    pub(crate) fn label_of(&self, message: &Message<P>) -> u16 {
+    pub(crate) fn label_of(&self, message: &Message) -> u16 {
         let (edition, place) = message.label.get();
         let (current, table) = &mut *self.labels.borrow_mut();
         if edition == *current {
@@ -260,7 +261,7 @@ impl<P: Teach> Run<P> {
 }
 
 /// The world as what is said of a protocol may depend on it.
-pub fn cluster<P: Protocol>(world: &World<P>, last: Option<Last>) -> Cluster<'_, P> {
+pub fn cluster(world: &World<AnyProtocol>, last: Option<Last>) -> Cluster<'_, AnyProtocol> {
     let mut waiting: Vec<_> = world
         .clients
         .iter()

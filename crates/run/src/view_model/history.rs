@@ -11,7 +11,7 @@ use super::{Arrow, EventLine, Fate, MessageDetail, MessageNo, Seen, Timeline, ti
 use crate::record::{MarkedWhat, Message, Operation};
 use crate::tree::Run;
 
-impl<P: Teach> Run<P> {
+impl Run {
     pub(crate) fn event_line(&self, step: u64) -> EventLine {
         let record = &self.branch().record;
         let Some(event) = record.event(step) else {
@@ -172,7 +172,7 @@ impl<P: Teach> Run<P> {
 }
 
 /// What had become of a message by a time, or was bound to.
-fn fate_at<P: Protocol>(message: &Message<P>, at: Micros) -> Fate {
+fn fate_at(message: &Message, at: Micros) -> Fate {
     match message.fate {
         Fate::Delivered(end) | Fate::Lost(end, _) if end <= at || message.doomed => message.fate,
         _ if message.door.is_some_and(|door| door <= at) => Fate::AtTheDoor,

@@ -9,6 +9,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::Say;
 use quorate_core::op::Command;
 use quorate_core::say;
+use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::{Condition, Promise, PromiseKind};
 
@@ -17,7 +18,7 @@ use crate::cursor::Cursor;
 use crate::probe::{Expected, Probe};
 use crate::tree::Run;
 
-impl<P: Teach> Run<P> {
+impl Run {
     pub(crate) fn promise(&self, promise: Promise) -> PromiseState {
         let monitor = &self.here.monitor;
         let (standing, why, broken_at) = match promise.id {
@@ -206,7 +207,7 @@ impl<P: Teach> Run<P> {
     }
 }
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// What to expect for those who wait. It is found out once for each occasion: the promises are looked
     /// at after every event.
     fn expected(&self) -> Expected {

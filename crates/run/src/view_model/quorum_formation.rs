@@ -4,7 +4,6 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::Command;
 use quorate_protocols::Note;
-use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::Condition;
 use quorate_sim::action::Action;
 
@@ -19,7 +18,7 @@ const FRESH: Micros = Micros::from_millis(30);
 /// So many votes are looked through for the last quorum.
 const LOOKED_AT: usize = 4_000;
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// For each island what it counts or has counted last.
     pub(crate) fn gatherings(&self, nodes: &[NodeDetail], islands: &[NodeSet]) -> Vec<Gathering> {
         let up = |node: &&NodeDetail| node.condition == Condition::Up;

@@ -6,7 +6,6 @@ use quorate_core::ids::{NodeId, Peer};
 use quorate_core::localized::Arg;
 use quorate_core::op::Command;
 use quorate_protocols::Body;
-use quorate_protocols::inspect::Teach;
 use quorate_sim::observer::Fate;
 
 use super::{Heard, NodeDetail};
@@ -15,7 +14,7 @@ use crate::tree::Run;
 /// How far back to look: further than any round of messages goes.
 const LATEST: usize = 400;
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// For each honest node the value that every node has told it last; nothing where nobody
     /// lies, or where messages name no value.
     pub(crate) fn heard(&self, nodes: &[NodeDetail]) -> Vec<Heard> {
@@ -66,7 +65,7 @@ impl<P: Teach> Run<P> {
     }
 
     /// The value that a message is about.
-    fn value_in(&self, message: &crate::record::Message<P>) -> Option<u32> {
+    fn value_in(&self, message: &crate::record::Message) -> Option<u32> {
         let label = self.face_of(message).label;
         label.args.iter().find_map(|(_, arg)| match arg {
             Arg::Command(Command::Write { value, .. }) => Some(*value),

@@ -3,7 +3,6 @@
 
 use quorate_core::ids::{Micros, NodeId, Peer};
 use quorate_core::localized::Say;
-use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::Action;
 use quorate_sim::observer::{Fate, Happening};
@@ -103,7 +102,7 @@ impl Causes {
 }
 
 /// Whose line an event is on; `None` for what concerns the whole cluster or nobody.
-fn line_of<P: Protocol>(event: &Event<P>, record: &Record<P>) -> Option<Peer> {
+fn line_of(event: &Event, record: &Record) -> Option<Peer> {
     match event.what {
         Happening::Started => None,
         Happening::Arrived(no) => {
@@ -143,7 +142,7 @@ fn has_at_least(bounds: &[(Peer, u64)], peer: Peer, step: u64) -> bool {
         .any(|(line, last)| *line == peer && step <= *last)
 }
 
-impl<P: Teach> Run<P> {
+impl Run {
     /// Where nodes run a program: the line that led to a moment at which something broke. That is where a node
     /// said what should not be so; or where it stands, if somebody waits for it in vain.
     pub fn line_to_mend(&mut self, broken_at: Moment) -> Option<u32> {

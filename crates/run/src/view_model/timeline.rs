@@ -4,6 +4,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
 use quorate_core::op::Order;
 use quorate_core::say;
+use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::{Note, Protocol};
 use quorate_sim::action::{Action, LinkTrouble};
 
@@ -77,7 +78,7 @@ pub fn describe(action: &Action) -> Say {
 }
 
 /// A mark in words and kind; `None` for what needs no mark.
-pub fn mark<P: Protocol>(marked: &Marked, protocol: &P) -> Option<Mark> {
+pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
     let moment = Moment {
         step: marked.step + 1,
         at: marked.at,
