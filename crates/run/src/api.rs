@@ -1,4 +1,4 @@
-//! What one may ask of a run, whatever its protocol.
+//! Read-only queries on a run, and seeking within the current branch.
 
 use std::cell::Ref;
 
@@ -16,7 +16,7 @@ use crate::cursor::Cursor;
 use crate::open::spec_of;
 use crate::probe::{Occasion, Probe};
 use crate::tree::Run;
-use crate::view_model::{BranchId, EventLine, Kept, Lane, MessageNo, Moment, PromiseState};
+use crate::view_model::{EventLine, Kept, MessageNo, Moment, PromiseState};
 
 impl Run {
     /// The scenario with everything that was done on the branch shown: as it must be shared.
@@ -116,33 +116,6 @@ impl Run {
         });
     }
 
-    pub fn lanes(&self) -> Vec<Lane> {
-        let numbered = self.branches.iter().enumerate();
-        numbered
-            .map(|(i, branch)| Lane {
-                id: BranchId(i as u32),
-                parent: branch
-                    .parting
-                    .map(|parting| (BranchId(parting.parent as u32), parting.moment)),
-                name: self.name_of(branch),
-                end: branch.end.moment(),
-            })
-            .collect()
-    }
-
-    pub fn lane(&self) -> BranchId {
-        BranchId(self.current as u32)
-    }
-
-    pub fn switch_lane(&mut self, branch: BranchId) {
-        self.switch_to(branch.0 as usize);
-    }
-
-    /// Gives a branch a name, or, with nothing but space, the one it has by itself.
-    pub fn call_lane(&mut self, branch: BranchId, words: &str) -> Result<(), Say> {
-        self.call(branch.0 as usize, words)
-    }
-
     /// The labels that dots point at.
     pub fn labels(&self) -> Ref<'_, [Say]> {
         Ref::map(self.labels.borrow(), |(_, table)| table.as_slice())
@@ -204,16 +177,6 @@ impl Run {
     /// The same for equal runs on any machine.
     pub fn hash(&self) -> u64 {
         self.here.world.hash()
-    }
-
-    /// Deletes a branch that no other one left; the first stays for ever.
-    pub fn remove_lane(&mut self, branch: BranchId) -> Result<(), Say> {
-        self.remove(branch.0 as usize)
-    }
-
-    /// Brings back the branch that was deleted last; false when there is none.
-    pub fn bring_back_lane(&mut self) -> bool {
-        self.bring_back()
     }
 
     pub fn kept(&self) -> Kept {

@@ -75,25 +75,6 @@ impl Run {
         &self.branches[self.current]
     }
 
-    /// What a branch is called: "node 2 killed at 318 ms", unless a person has named it.
-    pub(crate) fn name_of(&self, branch: &Branch) -> Option<Say> {
-        if let Some(words) = &branch.words {
-            return Some(say!("sheet.branch", words = words.as_str()));
-        }
-        let parting = branch.parting?;
-        let plan = match parting.made {
-            Made::Did => &branch.plan,
-            Made::Without => &self.branches[parting.parent].plan,
-        };
-        let made = plan.get(parting.shared)?;
-        let what = crate::view_model::timeline::describe(&made.action);
-        let what = say!("branch.name", what = what, at = made.at);
-        Some(match parting.made {
-            Made::Did => what,
-            Made::Without => say!("branch.without", what = what),
-        })
-    }
-
     /// The place shown.
     pub fn here(&self) -> &Cursor {
         &self.here

@@ -5,10 +5,12 @@ use quorate_core::say;
 use quorate_sim::scenario::tree::BRANCHES_MAX;
 
 use crate::tree::Run;
+use crate::view_model::BranchId;
 
 impl Run {
-    /// Deletes a branch. Others that left it would hang in the air, so they have to go first.
-    pub(crate) fn remove(&mut self, number: usize) -> Result<(), Say> {
+    /// Deletes a branch. Fails for the root branch and for a branch that has children.
+    pub fn remove_lane(&mut self, branch: BranchId) -> Result<(), Say> {
+        let number = branch.0 as usize;
         let Some(parting) = self.branches.get(number).and_then(|branch| branch.parting) else {
             return Err(say!("branches.first_stays"));
         };
@@ -27,9 +29,9 @@ impl Run {
         Ok(())
     }
 
-    /// Puts the branch that was deleted last back in its place. Branches since then are younger and
-    /// stand behind it.
-    pub(crate) fn bring_back(&mut self) -> bool {
+    /// Restores the most recently deleted branch at its former index. Returns `false` if there is
+    /// none or the branch limit is reached.
+    pub fn bring_back_lane(&mut self) -> bool {
         if self.branches.len() >= BRANCHES_MAX {
             return false;
         }

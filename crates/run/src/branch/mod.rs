@@ -4,6 +4,7 @@
 pub mod delete;
 pub mod evict;
 pub mod graft;
+mod list;
 pub mod retention;
 pub mod serialize;
 

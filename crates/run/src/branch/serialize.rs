@@ -3,7 +3,7 @@
 
 use quorate_core::localized::Say;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::tree::{self, BranchPlan, Deed, STEP_MAX, Tree};
+use quorate_sim::scenario::tree::{BranchPlan, Deed, STEP_MAX, Tree};
 use quorate_sim::scenario::validate::TIME_MAX;
 
 use super::Branch;
@@ -56,20 +56,6 @@ impl Run {
             branches: self.branches.iter().map(Branch::plan).collect(),
             shown: self.current,
         }
-    }
-
-    /// Gives a branch a name of a person's choice.
-    pub(crate) fn call(&mut self, branch: usize, words: &str) -> Result<(), Say> {
-        let words = words.trim();
-        let chosen = (!words.is_empty()).then(|| words.to_owned());
-        if chosen.is_some() {
-            tree::check_words(words)?;
-        }
-        if let Some(branch) = self.branches.get_mut(branch) {
-            branch.words = chosen;
-            self.revision += 1;
-        }
-        Ok(())
     }
 
     /// Makes all the branches of a sound tree, none of them run yet.
