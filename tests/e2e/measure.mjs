@@ -1,146 +1,139 @@
-// Measures the built page in a real browser and prints `name value` lines; `cargo xtask bench` runs
-// it and compares. By hand: `node measure.mjs hunt|frames|crowd|diagram|memory`. Nothing here passes or fails.
+// Benchmarks the built page in Chromium and prints `name value` lines for `cargo xtask bench`.
+// Usage: `node measure.mjs [hunt] [frames] [crowd] [diagram] [memory]`.
 
-import { launch } from "./support/chromium.mjs";
-import { offer, open, pause, run, settings, sprint } from "./support/page.mjs";
-import { serve } from "./support/server.mjs";
+import { chromium } from "@playwright/test";
+import { openApp, openLibraryRun, openSettings, pause, readRun, setMaxSpeed, submitField } from "./support/app.mjs";
+import { chromiumOptions } from "./support/browsers.mjs";
+import { startServer } from "./support/server.mjs";
 
-/** How long each goes on, in milliseconds on the wall, and how often it is repeated. */
-const STRETCH = 5_000;
-const GOES = 3;
+const SAMPLE_DURATION_MS = 5_000;
+const SAMPLE_COUNT = 3;
 
-const say = (name, value) => console.log(`${name} ${typeof value === "number" ? Number(value.toFixed(2)) : value}`);
-const speed = (page) => page.getByTestId("speed");
+const report = (name, value) => console.log(`${name} ${Number(value.toFixed(2))}`);
 const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** Settings, typed into the page as a visitor would. */
-async function arrange(page, fields) {
-  await settings(page);
+function reportMedians(samples, metrics, nameOf) {
+  for (const metric of metrics) report(nameOf(metric), median(samples.map((sample) => sample[metric])));
+}
+
+/** Waits until a numeric field of the run reaches `minimum`. Polls in the page, to disturb it little. */
+const waitForRunField = (page, field, minimum, timeout) =>
+  page.waitForFunction(
+    ([field, minimum]) => Number(document.querySelector("[data-testid=run]").dataset[field]) >= minimum,
+    [field, minimum],
+    { polling: 50, timeout },
+  );
+
+/** Enters settings by test id. For a select element, a number is the index of an option. */
+async function applySettings(page, settings) {
+  await openSettings(page);
   await page.evaluate(() => {
-    for (const fold of document.querySelectorAll("details")) fold.open = true;
+    for (const details of document.querySelectorAll("details")) details.open = true;
   });
-  for (const [id, value] of Object.entries(fields)) {
-    const field = page.getByTestId(id);
+  for (const [testId, value] of Object.entries(settings)) {
+    const field = page.getByTestId(testId);
     if (await field.evaluate((element) => element.tagName === "SELECT")) {
       await field.selectOption(typeof value === "number" ? { index: value } : value);
     } else {
-      await field.fill(String(value));
-      await field.press("Enter");
+      await submitField(page, testId, String(value));
     }
   }
 }
 
-/** What the main thread does over a stretch of playing, per frame. */
-async function stretch(page, metrics) {
-  const before = await metrics();
-  const frames = await page.evaluate(
-    (length) =>
-      new Promise((done) => {
-        const stamps = [];
-        const frame = (now) => {
-          stamps.push(now);
-          if (now - stamps[0] < length) requestAnimationFrame(frame);
-          else done({ count: stamps.length - 1, length: now - stamps[0] });
-        };
-        requestAnimationFrame(frame);
-      }),
-    STRETCH,
-  );
-  const after = await metrics();
-  const perFrame = (name) => ((after[name] - before[name]) * 1_000) / frames.count;
-  return {
-    task: perFrame("TaskDuration"),
-    script: perFrame("ScriptDuration"),
-    layout: perFrame("LayoutDuration") + perFrame("RecalcStyleDuration"),
-    fps: (frames.count / frames.length) * 1_000,
-  };
-}
-
-async function metricsOf(page) {
+/** Returns a function that samples the frame rate and the main thread's milliseconds per frame. */
+async function createFrameSampler(page) {
   const session = await page.context().newCDPSession(page);
-  // The time that the thread had: on a busy machine the clock tells what the others do.
+  // Thread time is less sensitive to other load on the machine than wall-clock time.
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
-  return async () => {
+  const readMetrics = async () => {
     const { metrics } = await session.send("Performance.getMetrics");
     return Object.fromEntries(metrics.map(({ name, value }) => [name, value]));
   };
-}
-
-/** A frame's time while a busy cluster plays at the usual speed. */
-async function frames(page) {
-  const metrics = await metricsOf(page);
-  for (const nodes of [5, 15, 31]) {
-    await arrange(page, { "param-nodes": nodes, busy: 100 });
-    await page.waitForTimeout(1_000);
-    const goes = [];
-    for (let go = 0; go < GOES; go += 1) goes.push(await stretch(page, metrics));
-    for (const what of ["task", "script", "layout", "fps"]) {
-      say(`frame_${what}_${nodes}`, median(goes.map((each) => each[what])));
-    }
-  }
-}
-
-/** Frames a second while very many messages are under way. */
-async function crowd(page) {
-  const metrics = await metricsOf(page);
-  const long = { "delay-shape": 0, delay: 10_000, patience: 60_000, "param-patience_ms": 10_000 };
-  for (const [wanted, fields] of [
-    [1_000, { ...long, "param-nodes": 33, "param-mode": "peer", clients: 2, busy: 10 }],
-    [5_000, { ...long, "param-nodes": 73, "param-mode": "peer", clients: 2, busy: 10 }],
-  ]) {
-    await arrange(page, fields);
-    // With a fixed pace nothing is skipped, and the messages stay under way long enough.
-    if ((await speed(page).getAttribute("data-pace")) === "true") await page.keyboard.press("a");
-    await sprint(page);
-    for (let left = 600; left > 0 && (await run(page)).inFlight < wanted; left -= 1) await page.waitForTimeout(50);
-    await speed(page).selectOption({ index: 2 });
-    await page.waitForTimeout(300);
-    const goes = [];
-    const counts = [];
-    for (let go = 0; go < GOES; go += 1) {
-      counts.push((await run(page)).inFlight);
-      goes.push(await stretch(page, metrics));
-      counts.push((await run(page)).inFlight);
-    }
-    say(`crowd_messages_${wanted}`, Math.min(...counts));
-    for (const what of ["fps", "task", "script"]) say(`crowd_${what}_${wanted}`, median(goes.map((each) => each[what])));
-  }
-}
-
-/** Memory over an hour of simulated play at the highest speed. */
-async function memory(page) {
-  const session = await page.context().newCDPSession(page);
-  const kept = async () => {
-    await session.send("HeapProfiler.collectGarbage");
-    const { usedSize } = await session.send("Runtime.getHeapUsage");
-    const wasm = await page.evaluate(() => globalThis.wasmMemory.buffer.byteLength);
-    return { js: usedSize / 1e6, wasm: wasm / 1e6 };
+  return async () => {
+    const before = await readMetrics();
+    const { frames, elapsedMs } = await page.evaluate(async (durationMs) => {
+      const start = await new Promise(requestAnimationFrame);
+      const result = { frames: 0, elapsedMs: 0 };
+      while (result.elapsedMs < durationMs) {
+        result.elapsedMs = (await new Promise(requestAnimationFrame)) - start;
+        result.frames += 1;
+      }
+      return result;
+    }, SAMPLE_DURATION_MS);
+    const after = await readMetrics();
+    const perFrame = (name) => ((after[name] - before[name]) * 1_000) / frames;
+    return {
+      task: perFrame("TaskDuration"),
+      script: perFrame("ScriptDuration"),
+      layout: perFrame("LayoutDuration") + perFrame("RecalcStyleDuration"),
+      fps: (frames / elapsedMs) * 1_000,
+    };
   };
-  await arrange(page, { busy: 100 });
-  await sprint(page);
-  const started = Date.now();
-  const sums = [];
-  for (const minutes of [10, 20, 30, 40, 50, 60]) {
-    while ((await run(page)).at < minutes * 60e6) {
-      if ((Date.now() - started) / 1_000 > 900) throw new Error("an hour of play takes too long here");
-      await page.waitForTimeout(250);
-    }
-    const { js, wasm } = await kept();
-    say(`memory_js_${minutes}`, js);
-    say(`memory_wasm_${minutes}`, wasm);
-    sums.push(js + wasm);
-  }
-  say("memory_growth", sums.at(-1) / sums[2]);
-  say("memory_events", (await run(page)).end);
-  say("memory_seconds", (Date.now() - started) / 1_000);
 }
 
-/** The large diagram with ten thousand events in view, dragged to and fro. */
-async function diagram(page) {
-  const metrics = await metricsOf(page);
-  await arrange(page, { clients: 6, busy: 10 });
-  await sprint(page);
-  while ((await run(page)).step < 10_000) await page.waitForTimeout(100);
+/** Frame times of a busy cluster at the default speed. */
+async function measureFrames(page) {
+  const sampleFrames = await createFrameSampler(page);
+  for (const nodes of [5, 15, 31]) {
+    await applySettings(page, { "param-nodes": nodes, busy: 100 });
+    await page.waitForTimeout(1_000);
+    const samples = [];
+    while (samples.length < SAMPLE_COUNT) samples.push(await sampleFrames());
+    reportMedians(samples, ["task", "script", "layout", "fps"], (metric) => `frame_${metric}_${nodes}`);
+  }
+}
+
+/** Frame times with thousands of messages in flight. */
+async function measureManyMessages(page) {
+  const sampleFrames = await createFrameSampler(page);
+  const speed = page.getByTestId("speed");
+  const longDelays = { "delay-shape": 0, delay: 10_000, patience: 60_000, "param-patience_ms": 10_000 };
+  for (const [messages, nodes] of [[1_000, 33], [5_000, 73]]) {
+    await applySettings(page, { ...longDelays, "param-nodes": nodes, "param-mode": "peer", clients: 2, busy: 10 });
+    // Automatic pacing would skip ahead to the deliveries.
+    if ((await speed.getAttribute("data-pace")) === "true") await page.keyboard.press("a");
+    await setMaxSpeed(page);
+    await waitForRunField(page, "inFlight", messages, 120_000);
+    await speed.selectOption({ index: 2 });
+    await page.waitForTimeout(300);
+    const samples = [];
+    const inFlight = [(await readRun(page)).inFlight];
+    while (samples.length < SAMPLE_COUNT) {
+      samples.push(await sampleFrames());
+      inFlight.push((await readRun(page)).inFlight);
+    }
+    report(`crowd_messages_${messages}`, Math.min(...inFlight));
+    reportMedians(samples, ["fps", "task", "script"], (metric) => `crowd_${metric}_${messages}`);
+  }
+}
+
+/** Memory use in megabytes over one simulated hour. */
+async function measureMemory(page) {
+  const session = await page.context().newCDPSession(page);
+  await applySettings(page, { busy: 100 });
+  await setMaxSpeed(page);
+  const start = Date.now();
+  const totals = new Map();
+  for (const minutes of [10, 20, 30, 40, 50, 60]) {
+    await waitForRunField(page, "at", minutes * 60e6, 300_000);
+    await session.send("HeapProfiler.collectGarbage");
+    const js = (await session.send("Runtime.getHeapUsage")).usedSize / 1e6;
+    const wasm = (await page.evaluate(() => globalThis.wasmMemory.buffer.byteLength)) / 1e6;
+    report(`memory_js_${minutes}`, js);
+    report(`memory_wasm_${minutes}`, wasm);
+    totals.set(minutes, js + wasm);
+  }
+  report("memory_growth", totals.get(60) / totals.get(30));
+  report("memory_events", (await readRun(page)).end);
+  report("memory_seconds", (Date.now() - start) / 1_000);
+}
+
+/** Frame times while a space-time diagram of 10,000 events is dragged back and forth. */
+async function measureDiagram(page) {
+  const sampleFrames = await createFrameSampler(page);
+  await applySettings(page, { clients: 6, busy: 10 });
+  await setMaxSpeed(page);
+  await waitForRunField(page, "step", 10_000, 300_000);
   await pause(page);
   await page.keyboard.press("d");
   await page.getByTestId("diagram-fit").click();
@@ -148,73 +141,81 @@ async function diagram(page) {
   const axis = page.getByTestId("diagram-axis");
   const box = await axis.boundingBox();
   const [x, y] = [box.x + box.width / 2, box.y + box.height / 2];
-  const goes = [];
-  for (let go = 0; go < GOES; go += 1) {
+  const samples = [];
+  while (samples.length < SAMPLE_COUNT) {
     await page.mouse.move(x, y);
     await page.mouse.down();
-    let dragging = true;
+    let sampling = true;
     const drag = async () => {
-      for (let step = 0; dragging; step += 1) {
+      for (let step = 0; sampling; step += 1) {
         await page.mouse.move(x + 60 * Math.sin(step / 8), y);
         await page.waitForTimeout(8);
       }
     };
-    const dragged = drag();
-    goes.push(await stretch(page, metrics));
-    dragging = false;
-    await dragged;
+    const dragging = drag();
+    samples.push(await sampleFrames());
+    sampling = false;
+    await dragging;
     await page.mouse.up();
   }
-  say("diagram_events", (await run(page)).step);
-  say("diagram_messages", Number(await axis.getAttribute("data-shown")));
-  for (const what of ["fps", "task", "script"]) say(`diagram_${what}`, median(goes.map((each) => each[what])));
+  report("diagram_events", (await readRun(page)).step);
+  report("diagram_messages", Number(await axis.getAttribute("data-shown")));
+  reportMedians(samples, ["fps", "task", "script"], (metric) => `diagram_${metric}`);
 }
 
-/** States a second of a hunt in its worker, all searches together, from pressing the button on. */
-async function hunt(page) {
-  await offer(page, "paxos-flexible");
+/** States per second of a counterexample search, over all its passes and including worker start-up. */
+async function measureSearch(page) {
+  await openLibraryRun(page, "paxos-flexible");
   await pause(page);
   await page.keyboard.press("Home");
-  const goes = [];
-  for (let go = 0; go < GOES; go += 1) {
+  const rates = [];
+  while (rates.length < SAMPLE_COUNT) {
     await page.getByTestId("hunt-open").click();
-    const began = Date.now();
-    await page.getByTestId(go === 0 ? "hunt-begin" : "hunt-again").click();
+    const start = Date.now();
+    await page.getByTestId(rates.length === 0 ? "hunt-begin" : "hunt-again").click();
     await page.locator("[data-testid=hunt][data-stand=searching]").waitFor();
     await page.locator("[data-testid=hunt][data-stand=done]").waitFor({ timeout: 120_000 });
-    const seconds = (Date.now() - began) / 1_000;
-    const told = await page.getByTestId("hunt-coverage").innerText();
-    const states = [...told.matchAll(/([\d,]+) states/g)].map(([, count]) => Number(count.replaceAll(",", "")));
-    goes.push(states.reduce((sum, count) => sum + count) / seconds);
+    const seconds = (Date.now() - start) / 1_000;
+    const coverage = await page.getByTestId("hunt-coverage").innerText();
+    const states = [...coverage.matchAll(/([\d,]+) states/g)].map(([, count]) => Number(count.replaceAll(",", "")));
+    rates.push(states.reduce((sum, count) => sum + count) / seconds);
     await page.keyboard.press("Escape");
   }
-  say("hunt_states_per_second", Math.round(median(goes)));
+  report("hunt_states_per_second", Math.round(median(rates)));
 }
 
-const parts = { hunt, frames, crowd, diagram, memory };
-const wanted = process.argv.slice(2);
-const host = await serve();
-const browser = await launch();
+/** Runs in the page and exposes the module's linear memory as `wasmMemory`. */
+function exposeWasmMemory() {
+  for (const name of ["instantiate", "instantiateStreaming"]) {
+    const original = WebAssembly[name];
+    WebAssembly[name] = async (...args) => {
+      const result = await original.apply(WebAssembly, args);
+      globalThis.wasmMemory = (result.instance ?? result).exports.memory;
+      return result;
+    };
+  }
+}
+
+const BENCHMARKS = {
+  hunt: measureSearch,
+  frames: measureFrames,
+  crowd: measureManyMessages,
+  diagram: measureDiagram,
+  memory: measureMemory,
+};
+
+const selected = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(BENCHMARKS);
+const server = await startServer();
+const browser = await chromium.launch(chromiumOptions());
 try {
-  for (const part of wanted.length > 0 ? wanted : Object.keys(parts)) {
-    const page = await browser.newPage({ locale: "en-GB", viewport: { width: 1280, height: 720 } });
-    // The program's memory is nobody's business but its own, except here.
-    await page.addInitScript(() => {
-      for (const name of ["instantiate", "instantiateStreaming"]) {
-        const original = WebAssembly[name];
-        WebAssembly[name] = async (...given) => {
-          const made = await original.apply(WebAssembly, given);
-          globalThis.wasmMemory = (made.instance ?? made).exports.memory;
-          return made;
-        };
-      }
-    });
-    await open(page, host.address);
-    await parts[part](page);
-    await pause(page);
+  for (const name of selected) {
+    const page = await browser.newPage({ baseURL: server.url, locale: "en-GB", viewport: { width: 1280, height: 720 } });
+    await page.addInitScript(exposeWasmMemory);
+    await openApp(page);
+    await BENCHMARKS[name](page);
     await page.close();
   }
 } finally {
   await browser.close();
-  await host.stop();
+  await server.stop();
 }

@@ -1,25 +1,29 @@
-// A static host as strict as the strictest: a sub-path, the content policy, and nothing else.
+// A static file server that imitates a strict host: a sub-path, a content security policy and no fallback page.
 
-import { createServer } from "node:http";
+import { once } from "node:events";
 import { readFile } from "node:fs/promises";
+import { createServer } from "node:http";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** The built page; DIST names another build. */
-export const dist = process.env.DIST || fileURLToPath(new URL("../../../dist/", import.meta.url));
+/** The build under test. */
+export const DIST = process.env.QUORATE_DIST || fileURLToPath(new URL("../../../dist/", import.meta.url));
 
-/** The policy the page promises to run under. */
-export const policy =
+/** Matches file names that contain a content hash and may therefore be cached. */
+export const HASHED_NAME = /-[0-9a-f]{8,16}(_bg)?\./;
+
+const BASE_PATH = "/sub/path/";
+
+const CONTENT_SECURITY_POLICY =
   "default-src 'self'; script-src 'self' 'wasm-unsafe-eval'; worker-src 'self'; object-src 'none'; base-uri 'self'";
 
-// A file whose name changes with its content may be kept.
-const named = /-[0-9a-f]{8,16}(_bg)?\./;
-
-const types = {
+const CONTENT_TYPES = {
   ".css": "text/css; charset=utf-8",
   ".html": "text/html; charset=utf-8",
+  ".ico": "image/x-icon",
   ".js": "text/javascript; charset=utf-8",
   ".json": "application/json",
+  ".mjs": "text/javascript; charset=utf-8",
   ".png": "image/png",
   ".svg": "image/svg+xml",
   ".txt": "text/plain; charset=utf-8",
@@ -29,48 +33,51 @@ const types = {
 };
 
 /**
- * Serves `folder` under `base` on a free port of this machine.
+ * Serves the directory `root` on a free local port. Pass `csp: false` to imitate a third-party site.
  *
- * `change(path)` may answer in place of a file: `{ status, type, body }`, or nothing.
+ * Returns `url`, `stop()`, the list `requestedPaths`, and the map `overrides` from a path to the
+ * body served in place of the file (`null` for a 404).
  */
-export async function serve({ folder = dist, base = "/sub/path/", change = () => undefined } = {}) {
+export async function startServer({ root = DIST, csp = true } = {}) {
+  const overrides = new Map();
+  const requestedPaths = [];
+
+  async function load(path) {
+    requestedPaths.push(path);
+    if (overrides.has(path)) return overrides.get(path);
+    return readFile(join(root, path)).catch(() => null);
+  }
+
   const server = createServer(async (request, response) => {
-    const answer = await answerTo(request, folder, base, change);
-    response.writeHead(answer.status, {
-      "content-type": answer.type,
-      "content-security-policy": policy,
+    const path = relativePath(request.url);
+    const body = path === null ? null : await load(path);
+    response.writeHead(body === null ? 404 : 200, {
+      "content-type": CONTENT_TYPES[body === null ? ".txt" : extname(path)] ?? "application/octet-stream",
       "x-content-type-options": "nosniff",
-      "cache-control": named.test(request.url) ? "max-age=600" : "no-store",
+      "cache-control": HASHED_NAME.test(request.url) ? "max-age=600" : "no-store",
+      ...(csp && { "content-security-policy": CONTENT_SECURITY_POLICY }),
     });
-    response.end(request.method === "HEAD" ? undefined : answer.body);
+    response.end(body ?? "not found");
   });
-  await new Promise((ready, failed) => {
-    server.once("error", failed);
-    server.listen(0, "127.0.0.1", ready);
-  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+
   return {
-    address: `http://127.0.0.1:${server.address().port}${base}`,
+    url: `http://127.0.0.1:${server.address().port}${BASE_PATH}`,
+    overrides,
+    requestedPaths,
     async stop() {
+      const closed = once(server.close(), "close");
       server.closeAllConnections();
-      await new Promise((stopped) => server.close(stopped));
+      await closed;
     },
   };
 }
 
-const notFound = { status: 404, type: types[".txt"], body: "not found" };
-
-async function answerTo(request, folder, base, change) {
-  const { pathname } = new URL(request.url, "http://host");
-  if (!pathname.startsWith(base)) return notFound;
-  let path = normalize(decodeURIComponent(pathname.slice(base.length)));
-  if (path.startsWith("..")) return notFound;
-  if (path === "." || path.endsWith("/")) path = join(path, "index.html");
-  const changed = change(path);
-  if (changed) return { status: 200, type: types[extname(path)], ...changed };
-  try {
-    const body = await readFile(join(folder, path));
-    return { status: 200, type: types[extname(path)] ?? "application/octet-stream", body };
-  } catch {
-    return notFound;
-  }
+/** Maps a request URL to a path below the served directory, or to `null` if it points outside. */
+function relativePath(url) {
+  const { pathname } = new URL(url, "http://host");
+  if (!pathname.startsWith(BASE_PATH)) return null;
+  const path = normalize(decodeURIComponent(pathname.slice(BASE_PATH.length)));
+  if (path.startsWith("..")) return null;
+  return path === "." || path.endsWith("/") ? join(path, "index.html") : path;
 }

@@ -1,0 +1,72 @@
+// The branches dialog: renaming, comparing, deleting and restoring.
+
+import { expectAccessible } from "../support/accessibility.mjs";
+import { expectNodeState, expectRun, expectText, openPaused, press, readRun, repeat, waitForRun } from "../support/app.mjs";
+import { CHINESE_PHONE } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+import { expectNoHorizontalScroll } from "../support/layout.mjs";
+
+const branchButton = (page, branch, action) => page.getByTestId(`branch-${branch}`).getByTestId(`branch-${action}`);
+
+// Creates a second branch by killing node 2 in the past, and opens the dialog.
+test.beforeEach(async ({ page }) => {
+  await openPaused(page);
+  await press(page, ...repeat("ArrowRight", 25), ...repeat("ArrowLeft", 9), "2", "k", "Escape");
+  await page.getByTestId("branches").click();
+  await expect(page.getByTestId("branch-1")).toBeVisible();
+});
+
+test("a branch can be renamed, deleted and restored", async ({ page }) => {
+  await page.emulateMedia({ colorScheme: "dark" });
+  const row = page.getByTestId("branch-1");
+  const original = await readRun(page);
+  await expectText(row, /node 2 killed/i);
+  await branchButton(page, 1, "rename").click();
+  await page.getByTestId("branch-field").fill("What if <b>2</b> dies?");
+  await page.getByTestId("branch-field").press("Enter");
+  await expectText(row, "What if <b>2</b> dies?");
+  await expectText(page.getByTestId("branches-kept"), /\d+ of at most 360,000 events/);
+  await expectAccessible(page);
+
+  await expect(branchButton(page, 0, "delete")).toHaveAttribute("aria-disabled", "true");
+  await branchButton(page, 1, "delete").click();
+  await expect(row).toHaveCount(0);
+  await waitForRun(page, ({ hash }) => hash !== original.hash);
+  // The focused button is gone, but shortcuts must still not reach the stage behind the dialog.
+  await press(page, "k");
+  await expect(page.getByTestId("stage").locator('[data-condition="down"]')).toHaveCount(0);
+
+  await page.getByTestId("branch-back").click();
+  await expect(row).toBeVisible();
+  await press(page, "Escape");
+  await expect(row).toHaveCount(0);
+  await page.getByTestId("lane-1").press("Enter");
+  await expectRun(page, { hash: original.hash, step: original.step });
+});
+
+test("two branches can be compared side by side", async ({ page }) => {
+  const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
+  await branchButton(page, 0, "compare").click();
+  await expectText(page.getByTestId("parting"), /They part at \d+ ms. Different now: nodes? 2/);
+  await expectText(first, "Node 2 killed");
+  await expectText(second, "As planned");
+  await expectNodeState(first, 2, "down");
+  await expectNodeState(second, 2, "up");
+
+  // Both sides share one clock, and before the fork they are equal.
+  await press(page, "Home");
+  await expectText(page.getByTestId("parting"), "No difference");
+  await expectAccessible(page);
+  await page.getByTestId("compare").click();
+  await expect(second).toHaveCount(0);
+});
+
+test.describe("on a phone in Chinese", () => {
+  test.use(CHINESE_PHONE);
+
+  test("the dialog fits and is accessible", async ({ page }) => {
+    await expect(page.getByRole("dialog").getByRole("heading", { name: "分支" })).toBeVisible();
+    await expectNoHorizontalScroll(page);
+    await expectAccessible(page);
+  });
+});

@@ -1,0 +1,56 @@
+// The editor for user-defined protocols.
+
+import { expectAccessible } from "../support/accessibility.mjs";
+import { expectPlaying, expectText, openApp, openEditor, press, repeat, shareLink } from "../support/app.mjs";
+import { PHONE } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+import { expectNoHorizontalScroll } from "../support/layout.mjs";
+
+test("a program is edited, checked for counterexamples and shared", async ({ page, newUserPage }) => {
+  await openApp(page);
+  const editor = await openEditor(page);
+  const status = page.getByTestId("program-says");
+  await expectAccessible(page);
+  await expectNoHorizontalScroll(page);
+
+  // New lines are indented automatically, and a syntax error names its line.
+  const typo = "retrun 1";
+  await editor.click();
+  await press(page, "Control+End");
+  await page.keyboard.type(`\n    def count(self):\n${typo}`);
+  await expect(editor).toHaveValue(/\n {4}def count\(self\):\n {8}retrun 1$/);
+  await expectText(status, /^Line 17: /);
+  await press(page, ...repeat("Backspace", typo.length));
+  await page.keyboard.type("return 1");
+  await expect(status).not.toContainClass("wrong");
+  await expectPlaying(page);
+
+  // Tab normally indents, but after Escape it leaves the editor.
+  await press(page, "Escape", "Tab");
+  await expect(editor).not.toBeFocused();
+
+  await page.getByTestId("program-break").click();
+  await expectText(status, "Found a way to break it");
+  await expectText(page.getByTestId("hunt-caption"), /Step \d+ of \d+/);
+
+  // At the violation, a link selects the responsible line.
+  await press(page, "]", "]", "]");
+  await page.getByTestId("program-mend").click();
+  expect(await editor.evaluate((area) => area.value.slice(area.selectionStart, area.selectionEnd))).toMatch(/^return /);
+
+  const recipient = await newUserPage();
+  await openApp(recipient, await shareLink(page));
+  await expect(recipient.getByTestId("program")).toHaveValue(/return 1$/);
+});
+
+test("on a phone, tabs switch between the program and the stage", async ({ page }) => {
+  await page.setViewportSize(PHONE);
+  await openApp(page);
+  const editor = await openEditor(page);
+  await page.getByTestId("tab-stage").click();
+  await expect(page.getByTestId("stage")).toBeVisible();
+  await expect(editor).toBeHidden();
+  await page.getByTestId("tab-program").click();
+  await expect(editor).toBeVisible();
+  await expect(page.getByTestId("stage")).toBeHidden();
+});

@@ -1,0 +1,293 @@
+// The app in an iframe on another origin, and its postMessage API.
+
+import { fileURLToPath } from "node:url";
+import { expectAccessible } from "../support/accessibility.mjs";
+import {
+  EXPLORE, FAST_POLL, expectLanguage, expectPaused, expectRun, expectText, openApp, openLibraryRun, openScenario, pause,
+  press, readRun, repeat, shareLink, waitForFrames,
+} from "../support/app.mjs";
+import { QUIZ_SCENARIO } from "../support/data.mjs";
+import { test as base, expect } from "../support/fixtures.mjs";
+import { expectNoHorizontalScroll } from "../support/layout.mjs";
+import { startServer } from "../support/server.mjs";
+
+const REVEAL_JS = fileURLToPath(new URL("../node_modules/reveal.js/dist/", import.meta.url));
+
+const fragmentOf = (link) => new URL(link).hash.slice(1);
+
+/** A third-party page that embeds the app and records the messages it receives. */
+class HostPage {
+  constructor(page, site, appUrl) {
+    this.page = page;
+    this.site = site;
+    this.appUrl = appUrl;
+    this.frame = page.frameLocator("iframe");
+    /** The query that allows this page to control the frame. */
+    this.trustedQuery = `?embed=${encodeURIComponent(new URL(site.url).origin)}`;
+  }
+
+  async show(body) {
+    const head = '<!doctype html><html lang="en"><title>A course</title><link rel="icon" href="data:,">';
+    this.site.overrides.set("index.html", head + body);
+    await this.page.goto(this.site.url);
+  }
+
+  iframeHtml(query) {
+    return `<iframe title="Quorate" src="${this.appUrl}${query.replaceAll("&", "&amp;")}" width="720" height="480"></iframe>`;
+  }
+
+  async embed(query = this.trustedQuery) {
+    await this.show(`<script>
+        received = [];
+        addEventListener("message", (event) => received.push({ origin: event.origin, ...event.data }));
+      </script>
+      <main><h1>A course</h1>${this.iframeHtml(query)}</main>`);
+    await expect(this.frame.getByTestId("run")).toBeVisible();
+  }
+
+  send(command) {
+    const message = { quorate: 1, ...command };
+    return this.page.evaluate((message) => document.querySelector("iframe").contentWindow.postMessage(message, "*"), message);
+  }
+
+  received() {
+    return this.page.evaluate(() => globalThis.received);
+  }
+
+  /** Waits for a message of the type `event` that satisfies `predicate`, and discards it and all earlier ones. */
+  async receive(event, predicate = () => true) {
+    let messages;
+    let index;
+    await expect(async () => {
+      messages = await this.received();
+      index = messages.findIndex((message) => message.event === event && predicate(message));
+      expect(index, `"${event}" with ${predicate}; last received: ${JSON.stringify(messages.slice(-5))}`).not.toBe(-1);
+    }).toPass(FAST_POLL);
+    await this.page.evaluate((count) => globalThis.received.splice(0, count), index + 1);
+    return messages[index];
+  }
+}
+
+const test = base.extend({
+  host: async ({ page, baseURL }, use) => {
+    const site = await startServer({ root: REVEAL_JS, csp: false });
+    await use(new HostPage(page, site, baseURL));
+    await site.stop();
+  },
+});
+
+test("a clicker steps through a reveal.js deck and the run embedded in it", async ({ page, host, pageErrors }) => {
+  await host.show(`<link rel="stylesheet" href="reveal.css">
+    <div class="reveal"><div class="slides">
+      <section>One</section><section>${host.iframeHtml("?embed&keys")}</section><section>Three</section>
+    </div></div>
+    <script type="module">
+      import Reveal from "./reveal.mjs";
+      Reveal.initialize({ transition: "none" }).then(() => (window.Reveal = Reveal));
+    </script>`);
+  await expect(host.frame.getByTestId("run")).toBeAttached();
+  const currentSlide = () => page.evaluate(() => globalThis.Reveal?.getIndices().h);
+  await expect.poll(currentSlide).toBe(0);
+
+  await press(page, "PageDown");
+  await expect.poll(currentSlide).toBe(1);
+  await expect(page.locator("iframe")).toBeFocused();
+  let presses = 0;
+  for (; presses < 30 && (await currentSlide()) === 1; presses += 1) {
+    await press(page, "PageDown");
+    // Lets the frame pass the key on to the deck.
+    await waitForFrames(page, 10);
+  }
+  expect(presses, "presses consumed by the stops of the run").toBeGreaterThan(2);
+  expect(await currentSlide()).toBe(2);
+  await expect(page.locator("iframe")).not.toBeFocused();
+  await press(page, "PageUp");
+  await expect.poll(currentSlide).toBe(1);
+
+  // Without an origin in its query, the frame addresses its own origin, and the browser drops those messages.
+  expect(pageErrors.splice(0).filter((error) => !error.includes("target origin"))).toEqual([]);
+});
+
+test("the trusted origin receives events and controls playback", async ({ host, baseURL }) => {
+  await host.embed();
+  expect(await host.receive("ready")).toMatchObject({ quorate: 1, origin: new URL(baseURL).origin });
+  await host.send({ do: "speed", speed: 3 });
+  await host.send({ do: "play" });
+  const started = await host.receive("moment", ({ moment, playing }) => playing && moment.ms > 0);
+  expect(started.end.ms).toBeGreaterThanOrEqual(started.moment.ms);
+  const verdict = await host.receive("verdict", ({ kind }) => kind === "committed");
+  expect(verdict).toMatchObject({ says: expect.stringMatching(/\w/), promises: { agreement: "holds" } });
+
+  // Playback does not stop where the lesson would ask its question.
+  await host.send({ do: "speed", speed: 5 });
+  await host.receive("moment", ({ moment }) => moment.ms > 700);
+  await host.send({ do: "goTo", ms: 128.5 });
+  const rewound = await host.receive("moment", ({ moment, playing }) => !playing && moment.ms === 128.5);
+  expect(rewound.end.ms).toBeGreaterThanOrEqual(rewound.moment.ms);
+  await host.send({ do: "goTo", step: 3 });
+  await host.receive("moment", ({ moment }) => moment.step === 3);
+  await host.send({ do: "stepOn" });
+  await host.receive("moment", ({ moment }) => moment.step === 4);
+
+  await host.send({ do: "speak", lang: "zh" });
+  await expectLanguage(host.frame, "zh");
+  expect(await host.frame.locator("html").evaluate(() => localStorage.getItem("quorate-lang"))).toBeNull();
+});
+
+test("invalid commands are rejected with a reason", async ({ host }) => {
+  await host.embed();
+  await host.receive("ready");
+  for (const [command, reason] of [
+    [{ quorate: 2, do: "play" }, /version 1/],
+    [{ do: "explode" }, /Unknown command/],
+    [{}, /Unknown command/],
+    [{ do: "goTo", ms: -1 }, /^ms:/],
+    [{ do: "goTo", ms: NaN }, /^ms:/],
+    [{ do: "goTo", step: "<b>" }, /^ms:/],
+    [{ do: "goTo", step: 2 ** 60 }, /^step:/],
+    [{ do: "open", run: "s=" }, /^run:/],
+    [{ do: "open", run: "s=AQAA" }, /damaged/],
+  ]) {
+    await host.send(command);
+    expect((await host.receive("refused")).why, JSON.stringify(command)).toMatch(reason);
+  }
+});
+
+test("the open command loads a run, which links to the full app and plays to its end", async ({ host, baseURL, newUserPage }) => {
+  const author = await newUserPage();
+  await openApp(author);
+  await openLibraryRun(author, "paxos");
+  await pause(author);
+  await press(author, ...repeat("ArrowRight", 12));
+  const link = await shareLink(author);
+  const { hash } = await readRun(author);
+
+  await host.embed();
+  await host.receive("ready");
+  await host.send({ do: "open", run: fragmentOf(link) });
+  await expectRun(host.frame, { hash });
+  await host.receive("verdict");
+  const fullAppLink = await host.frame.getByTestId("embed-open").getAttribute("href");
+  expect(fullAppLink.split("#")[0]).toBe(baseURL);
+  await author.goto("about:blank");
+  await openApp(author, `${EXPLORE}#${fragmentOf(fullAppLink)}`);
+  await expectRun(author, { hash });
+
+  await host.send({ do: "speed", speed: 5 });
+  await host.send({ do: "play" });
+  expect((await host.receive("ended")).moment.step).toBeGreaterThan(10);
+});
+
+test("a frame handles playback keys and ignores other shortcuts and dropped files", async ({ page, host }) => {
+  const { frame } = host;
+  await host.embed(`${host.trustedQuery}&keys`);
+  await host.receive("ready");
+  await host.send({ do: "pause" });
+  await expectPaused(frame);
+  // The click moves the focus into the frame.
+  await frame.getByTestId("step-on").click();
+  await host.receive("moment", ({ moment }) => moment.ms > 0);
+  await press(page, "Home");
+  await host.receive("moment", ({ moment }) => moment.ms === 0);
+
+  await press(page, ..."bcdefsvwlt/?", "ArrowRight");
+  await host.receive("moment", ({ moment }) => moment.ms > 0);
+  await expect(frame.locator("dialog[open], .with-diagram, .comparing, [data-testid=splitting], [data-view]")).toHaveCount(0);
+  await expect(frame.locator("html")).toHaveAttribute("lang", "en");
+  const storedKeys = await frame.locator("html").evaluate(() => Object.keys(localStorage));
+  expect(storedKeys.filter((key) => /lang|theme|lectures/.test(key))).toEqual([]);
+
+  const outcome = await frame.locator("body").evaluate((body) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File(["{}"], "scenario.json", { type: "application/json" }));
+    const init = { bubbles: true, cancelable: true };
+    const events = [
+      ...["dragenter", "dragover", "drop"].map((type) => new DragEvent(type, { dataTransfer, ...init })),
+      ...["s", "o"].map((key) => new KeyboardEvent("keydown", { key, ctrlKey: true, ...init })),
+    ];
+    // Outside a frame, this saves the state for a reload.
+    document.dispatchEvent(new Event("visibilitychange"));
+    const canceledEvents = events.filter((event) => !body.dispatchEvent(event)).map(({ type }) => type);
+    return { canceledEvents, sessionKeys: Object.keys(sessionStorage) };
+  });
+  expect(outcome).toEqual({ canceledEvents: [], sessionKeys: [] });
+});
+
+test("clicker keys are forwarded to the host, which steps from caption to caption", async ({ page, host }) => {
+  const { frame } = host;
+  await openApp(page);
+  await pause(page);
+  await openScenario(page, { ...QUIZ_SCENARIO, question: undefined });
+  await host.embed(`${host.trustedQuery}#${fragmentOf(await shareLink(page))}`);
+  await host.receive("ready");
+  await expect(frame.getByTestId("embed-title")).toHaveText(QUIZ_SCENARIO.title.en);
+  await host.send({ do: "toStart" });
+  await expect(frame.getByText("Five are there.")).toBeVisible();
+
+  await frame.getByTestId("verdict-head").click();
+  await press(page, "PageDown");
+  await host.receive("key", ({ key }) => key === "PageDown");
+  await expectRun(frame, { at: 0 });
+
+  await host.send({ do: "speed", speed: 4 });
+  await host.send({ do: "next" });
+  await host.receive("moment", ({ moment, more, playing }) => moment.ms === 300 && more && !playing);
+  await expect(frame.getByText("Node 5 goes down.")).toBeVisible();
+  // There is one more stop after the last caption.
+  await host.send({ do: "next" });
+  await host.receive("moment", ({ more, playing }) => !more && !playing);
+  await host.send({ do: "previous" });
+  await host.send({ do: "previous" });
+  await host.receive("moment", ({ moment, more }) => moment.ms === 0 && more);
+});
+
+test("an embedded run asks its question", async ({ page }) => {
+  await page.setViewportSize({ width: 720, height: 480 });
+  await openApp(page);
+  await pause(page);
+  await openScenario(page, QUIZ_SCENARIO);
+  await openApp(page, `?embed#${fragmentOf(await shareLink(page))}`);
+  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.ask.en);
+  await expectNoHorizontalScroll(page);
+  await expectAccessible(page);
+  await page.getByTestId("option-2").click();
+  await expectText(page.getByTestId("lesson-answer"), "Yes");
+  await expectNoHorizontalScroll(page);
+});
+
+test("an untrusted origin receives no events and cannot control playback", async ({ page, host, pageErrors }) => {
+  for (const query of ["?embed=https://course.example", "?embed=*"]) {
+    await host.embed(query);
+    await host.frame.getByTestId("play").click();
+    await pause(host.frame);
+    // This listener runs after the app's, so the app has seen the command once it fires.
+    await host.frame.locator("html").evaluate((html) => addEventListener("message", () => (html.dataset.delivered = "yes")));
+    await host.send({ do: "play" });
+    await expect(host.frame.locator("html")).toHaveAttribute("data-delivered", "yes");
+    await waitForFrames(page, 5);
+    expect(await host.frame.getByTestId("run").getAttribute("data-playing")).toBe("no");
+    expect(await host.received()).toEqual([]);
+  }
+  // The browser reports each message that it drops because of its target origin.
+  await page.goto("about:blank");
+  expect(pageErrors.splice(0).filter((error) => !error.includes("postMessage"))).toEqual([]);
+});
+
+for (const viewport of [{ width: 320, height: 260 }, { width: 720, height: 480 }]) {
+  test(`the stage, status line and controls fit a frame of ${viewport.width}x${viewport.height}`, async ({ page }) => {
+    await page.setViewportSize(viewport);
+    await openApp(page, "?embed");
+    await page.getByTestId("play").click();
+    for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "verdict-head", "embed-open"]) {
+      const { x, y, width, height } = await page.getByTestId(testId).boundingBox();
+      expect(Math.min(x, y), `top left corner of ${testId}`).toBeGreaterThanOrEqual(0);
+      expect(x + width, `right edge of ${testId}`).toBeLessThanOrEqual(viewport.width + 1);
+      expect(y + height, `bottom edge of ${testId}`).toBeLessThanOrEqual(viewport.height + 1);
+      expect(height, `height of ${testId}`).toBeGreaterThan(10);
+    }
+    const ring = page.getByTestId("node-1").locator(".ring");
+    expect(await ring.evaluate((ring) => ring.getBoundingClientRect().width)).toBeGreaterThanOrEqual(20);
+    await expectNoHorizontalScroll(page);
+    await expectAccessible(page);
+  });
+}

@@ -1,0 +1,29 @@
+// The experiments panel, which compares a formula with Monte Carlo runs.
+
+import { download, openPaused } from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+test("simulated results agree with the formula, and the stage follows the slider", async ({ page }) => {
+  await openPaused(page);
+  await page.getByTestId("numbers-open").click();
+  // This text is for screen readers; sighted users read the plot.
+  const currentValue = page.getByTestId("numbers-here");
+  await expect(currentValue).toContainText("97.2%");
+  await page.getByTestId("numbers-begin").click();
+  await expect(currentValue).toContainText("±");
+  await expect(page.getByTestId("numbers-going")).toHaveCount(0, { timeout: 180_000 });
+
+  await page.getByText("As a table").click();
+  const csv = await download(page, () => page.getByTestId("numbers-csv").click());
+  const rows = csv.text.trim().split("\n");
+  expect(rows).toHaveLength(12);
+  const [, exact, , simulated, error] = rows[3].split(",").map(Number);
+  expect(Math.abs(exact - simulated), rows[3]).toBeLessThan(6 * error);
+
+  await page.getByTestId("numbers-across").press("ArrowRight");
+  await expect(page.getByTestId("node-4")).toBeVisible();
+  await expect(page.getByTestId("node-5")).toHaveCount(0);
+  // The toast restores the previous run.
+  await page.getByTestId("notice-action").click();
+  await expect(page.getByTestId("node-5")).toBeVisible();
+});

@@ -1,0 +1,181 @@
+// Every export format is checked with an independent reader: Mermaid, an XML parser or an image decoder.
+
+import { createRequire } from "node:module";
+import { expectAccessible } from "../support/accessibility.mjs";
+import {
+  closeDialog, download, openApp, openLibraryRun, openPaused, press, readRun, repeat, setMaxSpeed, waitForRun,
+} from "../support/app.mjs";
+import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
+
+const MERMAID_JS = createRequire(import.meta.url).resolve("@mermaid-js/tiny/dist/mermaid.tiny.js");
+
+/** Mermaid's diagram type for each export format. */
+const MERMAID_TYPES = { sequence: "sequence", phases: "flowchart-v2" };
+
+const save = (page, button = "save-export") => download(page, () => page.getByTestId(button).click());
+
+async function setOption(page, name, value) {
+  await page.locator(`#export-${name}`).fill(value);
+  await page.locator(`#export-${name}`).blur();
+}
+
+/** Steps the default run past its first commit and selects an export format. */
+async function openExportDialog(page, format) {
+  await openPaused(page);
+  await press(page, ...repeat("ArrowRight", 20), "e");
+  await page.getByTestId(`export-${format}`).check();
+}
+
+async function loadMermaid(page) {
+  await page.addScriptTag({ path: MERMAID_JS });
+  await page.evaluate(() => globalThis.mermaid.initialize({ startOnLoad: false }));
+  return page;
+}
+
+test("Mermaid renders a saved sequence diagram", async ({ page, newUserPage }) => {
+  await openExportDialog(page, "sequence");
+  const file = await save(page);
+  expect(file.name).toBe("quorate-vote-sequence.mmd");
+  const viewer = await loadMermaid(await newUserPage());
+  const svg = await viewer.evaluate(async (text) => (await globalThis.mermaid.render("diagram", text)).svg, file.text);
+  for (const label of ["Client A", "Node 5", "commit x = 7?"]) expect(svg).toContain(label);
+});
+
+// One eventful scenario per protocol.
+for (const [scenario, details] of [
+  ["raft-figure-8", {}],
+  ["forget-on-restart", SOAK],
+  ["paxos-leader", SOAK],
+  ["register-sloppy", SOAK],
+  ["insync-unclean", SOAK],
+]) {
+  test(`Mermaid parses both diagrams of ${scenario} in both languages`, details, async ({ page, newUserPage }) => {
+    const viewer = await loadMermaid(await newUserPage());
+    await openApp(page);
+    await setMaxSpeed(page);
+    await openLibraryRun(page, scenario);
+    await waitForRun(page, ({ at }) => at > 300_000);
+    for (const lang of ["en", "zh"]) {
+      await press(page, "e");
+      for (const [format, type] of Object.entries(MERMAID_TYPES)) {
+        await page.getByTestId(`export-${format}`).check();
+        const text = await page.getByTestId("export-text").textContent();
+        expect(await viewer.evaluate(async (text) => (await globalThis.mermaid.parse(text)).diagramType, text)).toBe(type);
+        if (lang === "zh") expect(text).toMatch(CHINESE_TEXT);
+      }
+      await closeDialog(page);
+      await press(page, "l");
+    }
+  });
+}
+
+test("pictures are valid SVG and PNG in the system's color scheme", async ({ page }) => {
+  await openExportDialog(page, "stage");
+  const isPreviewLight = () =>
+    page.getByTestId("export-picture").evaluate((canvas) => {
+      const corner = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true });
+      corner.drawImage(canvas, -2, -2);
+      return corner.getImageData(0, 0, 1, 1).data[0] > 128;
+    });
+  for (const [format, colorScheme] of [["stage", "light"], ["diagram", "dark"]]) {
+    await page.emulateMedia({ colorScheme });
+    await page.getByTestId(`export-${format}`).check();
+    await expect.poll(isPreviewLight).toBe(colorScheme === "light");
+
+    const svgFile = await save(page);
+    expect(svgFile.name).toBe(`quorate-vote-${format}.svg`);
+    const svg = await page.evaluate((text) => {
+      const root = new DOMParser().parseFromString(text, "image/svg+xml").documentElement;
+      return { root: root.nodeName, width: Number(root.getAttribute("width")), text: root.textContent };
+    }, svgFile.text);
+    expect(svg).toMatchObject({ root: "svg", text: expect.stringContaining("5") });
+
+    const pngFile = await save(page, "save-png");
+    expect(pngFile.name).toBe(`quorate-vote-${format}.png`);
+    const png = await page.evaluate(async (base64) => {
+      const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
+      const image = await createImageBitmap(new Blob([bytes], { type: "image/png" }));
+      const context = new OffscreenCanvas(image.width, image.height).getContext("2d");
+      context.drawImage(image, 0, 0);
+      const { data } = context.getImageData(0, 0, image.width, image.height);
+      return { width: image.width, colors: new Set(new Uint32Array(data.buffer)).size, isLight: data[0] > 128 };
+    }, pngFile.bytes.toString("base64"));
+    expect(png).toMatchObject({ width: svg.width * 2, isLight: colorScheme === "light" });
+    expect(png.colors).toBeGreaterThan(20);
+  }
+});
+
+test("an animation is a GIF of the selected interval, and encoding can be canceled", async ({ page }) => {
+  await openExportDialog(page, "film");
+  await page.getByTestId("export-part-between").click();
+  await setOption(page, "from", "50");
+  await setOption(page, "to", "250");
+  await setOption(page, "seconds", "1");
+  const file = await save(page);
+  expect(file.name).toBe("quorate-vote-film.gif");
+  const gif = await page.evaluate(async (base64) => {
+    const decoder = new ImageDecoder({ data: Uint8Array.from(atob(base64), (char) => char.charCodeAt(0)), type: "image/gif" });
+    await decoder.tracks.ready;
+    const { frameCount } = decoder.tracks.selectedTrack;
+    const decode = async (frameIndex) => {
+      const { image } = await decoder.decode({ frameIndex });
+      const context = new OffscreenCanvas(image.displayWidth, image.displayHeight).getContext("2d");
+      context.drawImage(image, 0, 0);
+      return context.getImageData(0, 0, image.displayWidth, image.displayHeight).data;
+    };
+    const [first, last] = [await decode(0), await decode(frameCount - 1)];
+    let changedPixels = 0;
+    for (let offset = 0; offset < first.length; offset += 4) changedPixels += Number(first[offset] !== last[offset]);
+    return { frameCount, changedPixels, background: [...first.slice(0, 3)] };
+  }, file.bytes.toString("base64"));
+  // Twelve moving frames, and one that holds on the commit of x = 7.
+  expect(gif).toMatchObject({ frameCount: 13, background: [255, 255, 255] });
+  expect(gif.changedPixels).toBeGreaterThan(1_000);
+
+  await setOption(page, "seconds", "30");
+  await page.getByTestId("save-export").click();
+  await expect(page.getByTestId("film-progress")).toBeVisible();
+  await page.getByTestId("stop-film").click();
+  await expect(page.getByTestId("save-export")).toBeVisible();
+});
+
+test("data is exported as JSON or CSV, and text can be copied", async ({ page, context }) => {
+  await context.grantPermissions(CLIPBOARD_PERMISSIONS);
+  await openExportDialog(page, "run");
+  const full = JSON.parse((await save(page)).text);
+  expect(full.events).toHaveLength((await readRun(page)).step);
+  expect(full.messages.length).toBeGreaterThan(5);
+  expect(full.promises.length).toBeGreaterThan(1);
+
+  await page.getByTestId("export-part-last").click();
+  await setOption(page, "last-count", "3");
+  const { events } = JSON.parse((await save(page)).text);
+  expect(events.length).toBeGreaterThanOrEqual(3);
+  expect(events.length).toBeLessThan(full.events.length);
+  expect(events).toEqual(full.events.slice(-events.length));
+
+  await page.getByTestId("export-part-all").click();
+  await page.getByTestId("export-history").check();
+  const rows = (await save(page)).text.trim().split("\r\n").map((line) => line.split(","));
+  expect(rows[0][0]).toBe("client");
+  expect(rows[1][2]).toBe("x = 7");
+  for (const row of rows) expect(row).toHaveLength(7);
+
+  await page.getByTestId("export-phases").check();
+  await page.getByTestId("copy-export").click();
+  await expect(page.getByTestId("notice")).toBeVisible();
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^flowchart LR/);
+});
+
+test.describe("on a phone in Chinese", () => {
+  test.use({ ...CHINESE_PHONE, colorScheme: "dark" });
+
+  test("the dialog fits and is accessible", async ({ page }) => {
+    await openExportDialog(page, "sequence");
+    await expectAccessible(page);
+    await page.getByTestId("export-stage").check();
+    await expectAccessible(page);
+    expect(await page.getByTestId("files-sheet").evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(0);
+  });
+});

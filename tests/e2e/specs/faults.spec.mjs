@@ -1,0 +1,107 @@
+// Injecting and repairing faults on the stage, and their effect on the status line.
+
+import {
+  expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectText, expectVerdict, midpoint, nodeCenter,
+  openApp, openLibraryRun, openPaused, pause, press, setMaxSpeed,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+async function clickNode(page, node) {
+  const { x, y } = await nodeCenter(page, node);
+  await page.mouse.click(x, y);
+}
+
+async function dragThrough(page, start, ...points) {
+  await page.mouse.move(start.x, start.y);
+  await page.mouse.down();
+  for (const { x, y } of points) await page.mouse.move(x, y, { steps: 6 });
+  await page.mouse.up();
+}
+
+test("the cluster blocks without a majority and commits once it is back", async ({ page }) => {
+  await openApp(page);
+  await setMaxSpeed(page);
+  await expectVerdict(page, "committed");
+  await page.getByTestId("tool-kill").click();
+  await expect(page.getByTestId("armed")).toBeVisible();
+  await clickNode(page, 3);
+  await expectNodeState(page, 3, "down");
+  for (const node of [4, 5]) {
+    await clickNode(page, node);
+    await page.getByTestId("kill").click();
+    await expectNodeState(page, node, "down");
+  }
+  await page.getByTestId("request").click();
+  await expectVerdict(page, "blocked");
+  await expectText(page.getByTestId("verdict-body"), "2 of the 3");
+
+  await page.getByTestId("restart").click();
+  await expectNodeState(page, 5, "up");
+  await expectVerdict(page, "committed");
+});
+
+test("Heal repairs a partition and a crashed node at once", async ({ page }) => {
+  await openPaused(page);
+  await clickNode(page, 2);
+  await page.getByTestId("kill").click();
+  await page.getByTestId("panel-close").click();
+  await page.getByTestId("split").click();
+  await expect(page.getByTestId("splitting")).toBeVisible();
+  await clickNode(page, 4);
+  await clickNode(page, 5);
+  await page.getByTestId("cut-off").click();
+  await expectPartitions(page, "1 2 3|4 5");
+  await expectText(page.getByTestId("faults"), /Node 2 is down.*[45]/);
+
+  await page.getByTestId("heal").click();
+  await expectPartitions(page, "1 2 3 4 5");
+  await expectNodeState(page, 2, "up");
+  await expect(page.getByTestId("faults")).toBeHidden();
+});
+
+test("nodes can be killed, partitioned and healed with the keyboard alone", async ({ page }) => {
+  await openApp(page);
+  await press(page, "s", "2", "3", "3", "Escape");
+  await expect(page.getByTestId("splitting")).toHaveCount(0);
+
+  // Speeds up, kills node 5 and splits the other four in half, so that no side has a majority.
+  await page.getByTestId("node-1").focus();
+  await press(page, "]", "]", "]", "ArrowLeft", "Enter", "k", "Escape", "s", "3", "4");
+  await expectNodeState(page, 5, "down");
+  await expect(page.getByTestId("splitting")).toBeVisible();
+  await press(page, "x");
+  await expectPartitions(page, "1 2 5|3 4");
+  await press(page, "r");
+  await expectVerdict(page, "blocked");
+
+  await press(page, "h");
+  await expectPartitions(page, "1 2 3 4 5");
+  await expectLinkFaults(page, 0);
+  await expectVerdict(page, "committed");
+});
+
+test("a drawn line cuts every link it crosses, as one undo step", async ({ page }) => {
+  await page.setViewportSize({ width: 1600, height: 1000 });
+  await openPaused(page);
+  const [node1, node2, node3] = await Promise.all([1, 2, 3].map((node) => nodeCenter(page, node)));
+  const [from, to] = [midpoint(node1, node2), midpoint(node1, node3)];
+  const [dx, dy] = [(to.x - from.x) / 6, (to.y - from.y) / 6];
+  await dragThrough(page, { x: from.x - dx, y: from.y - dy }, from, { x: to.x + dx, y: to.y + dy });
+  // The links 1-2, 2-5 and 1-3, in both directions.
+  await expectLinkFaults(page, 6);
+  await expectPartitions(page, "1 2 3 4 5");
+  await press(page, "z");
+  await expectLinkFaults(page, 0);
+  await press(page, "Shift+Z");
+  await expectLinkFaults(page, 6);
+
+  // Without a leader, the chart layout has links between all nodes.
+  await openLibraryRun(page, "leaderless");
+  await expectVerdict(page, "committed");
+  await pause(page);
+  await page.getByTestId("layout-chart").click();
+  await expectPressed(page, "layout-chart");
+  const { x, y } = midpoint(await nodeCenter(page, 2), await nodeCenter(page, 3));
+  await dragThrough(page, { x, y: y - 120 }, { x, y: y + 30 });
+  await expect(page.getByTestId("stage")).not.toHaveAttribute("data-faults", /^[01]$/);
+});

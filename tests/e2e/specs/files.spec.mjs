@@ -1,0 +1,159 @@
+// Opening and saving scenario files by button, shortcut, drop and URL, and rejecting invalid ones.
+
+import {
+  chooseFile, clickMenuItem, closeDialog, download, expectLessonStep, expectNodeState, expectPressed, expectRun,
+  expectText, expectVerdict, openApp, openPaused, openScenario, pause, press, readRun, repeat, setMaxSpeed, waitForRun,
+} from "../support/app.mjs";
+import { readRepositoryFile, readRepositoryJson } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+const SCENARIO = {
+  version: 1,
+  title: { en: "Seven nodes, one falls", zh: "七个节点，停一个" },
+  about: { en: "Six nodes are still a majority." },
+  layout: "chart",
+  protocol: "vote",
+  params: { mode: "coordinator", nodes: 7 },
+  plan: [
+    { at: 60000, action: { request: { client: "A", command: { write: { key: "x", value: 3 } } } } },
+    { at: 90000, action: { kill: 7 } },
+  ],
+  captions: [
+    { at: 0, en: "All seven are up.", zh: "七个都在。" },
+    { at: 90000, en: "Node 7 <b>falls</b>.", zh: "节点 7 停机。" },
+  ],
+};
+
+const openWithButton = (page, text) => chooseFile(page, () => page.getByTestId("open-file").click(), text);
+
+/** Dispatches synthetic drag events that carry a file. */
+async function dragFile(page, text, eventTypes = ["dragenter", "dragover", "drop"]) {
+  const dataTransfer = await page.evaluateHandle((text) => {
+    const transfer = new DataTransfer();
+    transfer.items.add(new File([text], "scenario.json", { type: "application/json" }));
+    return transfer;
+  }, text);
+  for (const type of eventTypes) await page.dispatchEvent("body", type, { dataTransfer });
+}
+
+/** Returns the invalid files of the native tests, each with a string that its error message must contain. */
+function readInvalidFiles() {
+  // A file is a string or a list of parts, where a part is a string or `[string, repetitions]`.
+  const expand = (part) => (Array.isArray(part) ? part[0].repeat(part[1]) : part);
+  const lines = readRepositoryFile("tests/fixtures/malformed_files.jsonl").trim().split("\n");
+  return lines
+    .map((line) => JSON.parse(line))
+    .map(({ file, names }) => ({ text: Array.isArray(file) ? file.map(expand).join("") : file, error: names }));
+}
+
+test("an opened file plays with its captions, and opening it can be undone", async ({ page }) => {
+  await openApp(page);
+  await setMaxSpeed(page);
+  await expectVerdict(page, "committed");
+  await pause(page);
+  const { hash, step } = await readRun(page);
+
+  const caption = page.getByTestId("caption");
+  await openScenario(page, SCENARIO);
+  await expectNodeState(page, 7, "down");
+  await expectPressed(page, "layout-chart");
+  await expect(caption, "markup is shown as text").toHaveText("Node 7 <b>falls</b>.");
+  await expect(page.getByTestId("about-title")).toHaveText(SCENARIO.title.en);
+  await expectText(page.getByTestId("about"), SCENARIO.about.en);
+  await press(page, "l");
+  await expectText(caption, "节点 7 停机。");
+  await press(page, "l", "Home");
+  await expectText(caption, "All seven are up.");
+
+  await page.getByTestId("notice-action").click();
+  await expectRun(page, { hash, step });
+  await expect(caption).toHaveCount(0);
+});
+
+test("a saved file reopens and is checked against its expectations", async ({ page }) => {
+  await openPaused(page);
+  await setMaxSpeed(page);
+  await press(page, ...repeat("ArrowRight", 20), "2", "k", "r", ...repeat("ArrowRight", 20), "e");
+  const file = await download(page, () => page.getByTestId("save-export").click());
+  expect(file.name).toBe("quorate-vote.json");
+  const saved = JSON.parse(file.text);
+  expect(saved.plan.map(({ action }) => action)).toContainEqual({ kill: 2 });
+  expect(saved).toMatchObject({ layout: "ring", expect: { promises: { agreement: "holds" } } });
+
+  await openWithButton(page, file.text);
+  await waitForRun(page, ({ at }) => at > saved.expect.until);
+  await expectNodeState(page, 2, "down");
+  await expect(page.locator("[data-testid=as-expected][data-met=yes]")).toBeVisible();
+
+  saved.expect.promises.agreement = "broken";
+  saved.expect.answered = 99;
+  await dragFile(page, JSON.stringify(saved));
+  const unmet = page.locator("[data-testid=as-expected][data-met=no]");
+  await expectText(unmet, /agreement: expected broken, found holds.*answered, not 99/);
+});
+
+test("Ctrl+O opens, Ctrl+S saves, and a file can be dropped anywhere", async ({ page }) => {
+  // Starts intercepting early: the key press could otherwise overtake it.
+  page.on("filechooser", () => {});
+  await openApp(page);
+  await pause(page);
+  await chooseFile(page, () => press(page, "Control+o"), JSON.stringify(SCENARIO));
+  await expect(page.getByTestId("node-7")).toBeVisible();
+  const saved = JSON.parse((await download(page, () => press(page, "Control+s"))).text);
+  expect(saved.title.en).toBe(SCENARIO.title.en);
+  expect(saved.captions).toHaveLength(2);
+
+  const threeNodes = JSON.stringify(SCENARIO).replace('"nodes":7', '"nodes":3').replace('"kill":7', '"kill":3');
+  const dropHint = page.getByTestId("drop-here");
+  await dragFile(page, threeNodes, ["dragenter", "dragover"]);
+  await expect(dropHint).toBeVisible();
+  await dragFile(page, threeNodes, ["dragleave"]);
+  await expect(dropHint).toBeHidden();
+  await dragFile(page, threeNodes);
+  await expect(page.getByTestId("node-7")).toHaveCount(0);
+  await expect(dropHint).toBeHidden();
+});
+
+test("an invalid file is rejected with a reason and leaves the run unchanged", async ({ page }) => {
+  // The native tests cover all of them.
+  const sample = readInvalidFiles().filter((_, index) => index % 12 === 0);
+  expect(sample.length).toBeGreaterThan(7);
+  const oversized = { text: " ".repeat(4 * 1024 * 1024 + 1), error: "4 MB" };
+
+  await openPaused(page);
+  await press(page, ...repeat("ArrowRight", 20));
+  await clickMenuItem(page, "files");
+  const before = await readRun(page);
+  const message = page.getByTestId("file-refused");
+  for (const { text, error } of [...sample, oversized]) {
+    await openWithButton(page, text);
+    await expect(message).toContainText(error);
+    await expect(message.locator("*"), "the message contains no markup").toHaveCount(0);
+  }
+  await closeDialog(page);
+  await dragFile(page, "{");
+  await expectText(page.getByTestId("notice"), "line 1, column 1");
+  expect(await readRun(page)).toEqual(before);
+});
+
+test("lessons and scenarios hosted next to the app open by URL", async ({ page, server, pageErrors }) => {
+  const lesson = { ...readRepositoryJson("static/lessons/04-even.json"), title: { en: "Week 6", zh: "第六周" } };
+  const scenario = readRepositoryJson("static/scenarios/register-stale-read.json");
+  server.overrides.set("week6.json", JSON.stringify(lesson));
+  server.overrides.set("runs/stale.json", JSON.stringify(scenario));
+
+  await page.goto("?lesson=week6.json&beat=2");
+  await expectText(page.getByTestId("lesson-title"), "Week 6");
+  await expect(page.getByTestId("card")).toHaveAttribute("data-beat", "2");
+  await page.reload();
+  await expectText(page.getByTestId("lesson-title"), "Week 6");
+
+  await page.goto("?open=runs/stale.json");
+  await expectText(page.getByTestId("about-title"), scenario.title.en);
+
+  await page.goto("?open=missing.json");
+  await expectText(page.getByTestId("file-refused"), "no file");
+  await page.goto("?lesson=split&beat=3");
+  await expectLessonStep(page, "split", 3);
+  expect(pageErrors.splice(0).filter((error) => !error.includes("404"))).toEqual([]);
+});

@@ -1,0 +1,20 @@
+// A smoke test in Firefox. All other tests run in Chromium.
+
+import { expectNodeState, expectVerdict, openApp, openEditor, press, waitForRun } from "../support/app.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
+
+test("Firefox plays a run, edits a program and finds a counterexample", SOAK, async ({ page }) => {
+  await openApp(page);
+  await waitForRun(page, ({ at }) => at > 0);
+  await press(page, "5", "k");
+  await expectNodeState(page, 5, "down");
+  await expectVerdict(page, "committed");
+
+  const editor = await openEditor(page);
+  await editor.click();
+  await press(page, "Control+End");
+  await page.keyboard.type("\n    def count(self):\nreturn 1");
+  await expect(editor).toHaveValue(/\n {4}def count\(self\):\n {8}return 1$/);
+  await page.getByTestId("program-break").click();
+  await expect(page.getByTestId("hunt-caption")).toBeVisible();
+});

@@ -1,0 +1,62 @@
+// Selection with the keyboard, and focus handling.
+
+import {
+  expectLinkFaults, expectNodeState, expectPartitions, expectPaused, expectText, openPaused, press, readText, repeat,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+test("nodes, links and messages can be selected and acted on with keys", async ({ page }) => {
+  await openPaused(page);
+  const inspector = page.getByTestId("inspector");
+  const activeTool = page.getByTestId("armed");
+  // Without a selection, a tool waits for its target until it is canceled.
+  await press(page, "k");
+  await expect(activeTool).toBeVisible();
+  await press(page, "2");
+  await expectNodeState(page, 2, "down");
+  await press(page, "k");
+  await expectNodeState(page, 2, "up");
+  await press(page, "Escape", "x");
+  await expect(activeTool).toBeVisible();
+  await press(page, "Escape");
+  await expect(activeTool).toHaveCount(0);
+
+  await press(page, "3", "n", "n", "x");
+  await expectLinkFaults(page, 2);
+  await expectText(inspector, /2.*3|3.*2/);
+  await press(page, "n", "n", "Shift+N", "x");
+  await expectLinkFaults(page, 4);
+  await expectText(inspector, /3.*4|4.*3/);
+  await press(page, "h");
+  await expectLinkFaults(page, 0);
+
+  // Selecting a message pauses playback.
+  await press(page, ...repeat("ArrowRight", 4), " ", "m");
+  await expect(page.getByTestId("fate")).toBeVisible();
+  await expectPaused(page);
+  const firstMessage = await readText(inspector);
+  await press(page, "m");
+  await expect.poll(() => readText(inspector)).not.toBe(firstMessage);
+  await press(page, "Shift+M");
+  await expect.poll(() => readText(inspector)).toBe(firstMessage);
+});
+
+test("focus moves on when the focused button is replaced", async ({ page }) => {
+  await openPaused(page);
+  await page.getByTestId("split").focus();
+  await press(page, "Enter", "4", "5", "Enter");
+  await expectPartitions(page, "1 2 3|4 5");
+  await press(page, "h", "s", "4");
+  await page.getByTestId("cut-off").press("Enter");
+  await expect(page.getByTestId("heal")).toBeFocused();
+
+  await press(page, "4");
+  await page.getByTestId("kill").press("Enter");
+  await expect(page.getByTestId("restart")).toBeVisible();
+  await expect(page.getByTestId("inspector").locator(":focus")).toBeVisible();
+
+  // After a mouse click nothing has the focus, so that Space still toggles playback.
+  await page.getByTestId("split").click();
+  await expect(page.getByTestId("splitting")).toBeVisible();
+  expect(await page.evaluate(() => document.activeElement.tagName)).toBe("BODY");
+});

@@ -1,0 +1,130 @@
+// The introduction on a first visit, and the flow of a lesson.
+
+import {
+  expectLessonStep, expectNodeState, expectPaused, expectText, expectVerdict, openLibraryRun, press, readRun, readText,
+  setMaxSpeed, skipAnimation,
+} from "../support/app.mjs";
+import { LAPTOP, PHONE } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+test("the introduction leads from crashes and a partition to the first lesson", async ({ page }) => {
+  await page.goto("./");
+  const prompt = page.getByTestId("welcome-say");
+  await expectText(prompt, "Switch one off.");
+  for (const [node, text] of [[1, "Another one?"], [2, "One more?"], [3, "Now it waits."], [1, "Nothing was lost."]]) {
+    await page.getByTestId(`node-${node}`).click();
+    await expectText(prompt, text);
+  }
+  for (const node of [2, 3]) await page.getByTestId(`node-${node}`).click();
+  await expectText(prompt, /draw a line/i);
+
+  const { x, y, width, height } = await page.getByTestId("stage").boundingBox();
+  await page.mouse.move(x + width * 0.42, y + height * 0.3);
+  await page.mouse.down();
+  await page.mouse.move(x + width * 0.55, y + height * 0.8, { steps: 5 });
+  await page.mouse.up();
+  await expectText(prompt, "3 go on.");
+  await page.getByTestId("welcome-why").click();
+  await page.getByTestId("overlap-two").click();
+  await press(page, "1", "2", "4", "5");
+  await page.getByTestId("overlap-lesson").click();
+  await expectText(page.getByTestId("lesson-title"), "Why keep more than one copy?");
+
+  // The next visit resumes the lesson, and the logo leads back to the introduction.
+  await page.goto("./");
+  await expect(page.getByTestId("lesson-title")).toBeVisible();
+  await page.getByTestId("home").click();
+  await expectText(prompt, "Five computers keep one number.");
+});
+
+test("a lesson waits at each question, reveals the answer and records completion", async ({ page }) => {
+  await page.setViewportSize(LAPTOP);
+  await page.goto("?lesson=split");
+  const next = page.getByTestId("learn-next");
+  await expect(page.getByTestId("lesson-title")).toHaveText("The network splits");
+  await setMaxSpeed(page);
+  await expectVerdict(page, "asked");
+  const question = await readRun(page);
+  // Neither the status line nor the screen reader announcement gives the answer away.
+  const status = `${await readText(page.getByTestId("verdict"))} ${await page.getByTestId("spoken").textContent()}`;
+  expect(status).not.toMatch(/three|majority|can still|blocked/i);
+  await page.getByTestId("play").click({ force: true });
+  await expectPaused(page);
+  expect((await readRun(page)).at).toBe(question.at);
+
+  await page.getByTestId("option-1").click();
+  await expectText(page.getByTestId("lesson-answer"), /The side with three nodes\s*Right/);
+  expect((await readRun(page)).at).toBeGreaterThan(question.at);
+  await next.click();
+
+  await expectLessonStep(page, "split", 2);
+  await expectVerdict(page, "asked");
+  await page.getByTestId("option-2").click();
+  await expectText(page.getByTestId("lesson-answer"), /^No/);
+  // The wrong guess stays visible.
+  await expectText(page.getByTestId("card"), "Yes, nobody is left to disagree");
+  await next.click();
+
+  for (const step of [3, 4]) {
+    await expectLessonStep(page, "split", step);
+    await page.getByTestId("learn-tell").click();
+    await expectText(page.getByTestId("lesson-happened"), /.{21}/);
+    await next.click();
+  }
+  await expectText(next, "Even numbers");
+  await page.getByTestId("learn-library").click();
+  await expect(page.locator("[data-testid=lesson-split].lesson.done")).toBeVisible();
+  await page.getByTestId("lesson-even").click();
+  await expectText(page.getByTestId("lesson-title"), "Even numbers");
+});
+
+test("a lesson can be resumed after changing its run or opening another", async ({ page }) => {
+  await page.goto("?lesson=split");
+  await skipAnimation(page);
+  await page.getByTestId("node-2").click();
+  await page.getByTestId("bar-kill").click();
+  await expectNodeState(page, 2, "down");
+  await page.getByTestId("learn-return").click();
+  await expectNodeState(page, 2, "up");
+  await expectLessonStep(page, "split", 1);
+
+  await openLibraryRun(page, "peer");
+  await expect(page.getByTestId("about-title")).toBeVisible();
+  await setMaxSpeed(page);
+  await expectVerdict(page, "committed");
+  await page.getByTestId("learn").click();
+  await page.getByTestId("learn-return").click();
+  await expectVerdict(page, "asked");
+});
+
+test.describe("on a small screen in Chinese", () => {
+  test.use({ viewport: PHONE, locale: "zh-CN" });
+
+  /** Tabs to a button and presses Enter, unless the button disappears first, as Skip does by itself. */
+  async function activateWithKeyboard(page, testId) {
+    const focusState = () =>
+      page.getByTestId(testId).evaluateAll(([button]) => {
+        if (!button) return "gone";
+        return button === document.activeElement ? "focused" : "unfocused";
+      });
+    for (let presses = 0; presses < 40 && (await focusState()) === "unfocused"; presses += 1) await press(page, "Tab");
+    if ((await focusState()) !== "gone") await press(page, "Enter");
+  }
+
+  test("a lesson can be completed with the keyboard alone", async ({ page }) => {
+    await page.goto("?lesson=split");
+    await expect(page.getByTestId("lesson-title")).toHaveText("网络分区");
+    for (const [index, answerKey] of ["1", "1", "3", "2"].entries()) {
+      await expectLessonStep(page, "split", index + 1);
+      await activateWithKeyboard(page, "learn-skip");
+      await expect(page.getByTestId("learn-tell")).toBeVisible();
+      await press(page, answerKey);
+      await activateWithKeyboard(page, "learn-skip");
+      await expectText(page.getByTestId("lesson-answer"), "答对了");
+      await expectText(page.getByTestId("card"), /[\u4e00-\u9fff]{8}/);
+      await expect(page.getByTestId("learn-next")).toBeVisible();
+      await activateWithKeyboard(page, "learn-next");
+    }
+    await expectText(page.getByTestId("learn-next"), "偶数个节点");
+  });
+});

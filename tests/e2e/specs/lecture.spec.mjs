@@ -1,0 +1,236 @@
+// Presenting and editing lectures. A clicker sends only PageDown, PageUp, "b" or ".", F5 and Escape.
+
+import {
+  FAST_POLL, chooseFile, closeDialog, download, expectLanguage, expectNodeState, expectPaused, expectRun,
+  expectSlideQuestion, expectText, expectTimeFrozen, expectVerdict, expectView, openPaused, openScenario, press, readRun,
+  readText, repeat, waitForFrames, waitForRun,
+} from "../support/app.mjs";
+import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+const PARTITION_QUESTION = "Which side can still decide on a new value?";
+
+const revealedAnswer = (page) => page.locator(".present-options .right");
+
+/** Opens the built-in lecture and goes to its second slide. */
+async function openBuiltInLecture(page) {
+  await page.goto("./");
+  await page.getByTestId("library").click();
+  await page.getByTestId("lecture").click();
+  await expectSlideQuestion(page, "Five nodes keep one value");
+  await press(page, "2", "Enter");
+  await expectVerdict(page, "asked");
+}
+
+async function openSpeakerWindow(page) {
+  const [speaker] = await Promise.all([page.waitForEvent("popup"), press(page, "n")]);
+  return speaker;
+}
+
+async function openPartitionLesson(page) {
+  await page.goto("?lesson=split");
+  await expect(page.getByTestId("lesson-ask")).toBeVisible();
+}
+
+test("a lecture can be presented with a clicker", async ({ page }) => {
+  await openBuiltInLecture(page);
+  for (const [question, answer] of [
+    ["Is x = 7 written?", "No, one silent node stops it"],
+    ["What is x on the remaining nodes?", "4"],
+  ]) {
+    await expectSlideQuestion(page, question);
+    await expectVerdict(page, "asked");
+    expect(await page.locator(".present-options li").count()).toBeGreaterThanOrEqual(3);
+    await expect(revealedAnswer(page)).toHaveCount(0);
+    await expectTimeFrozen(page);
+    // The first press plays the run, the second skips to the answer, the third goes to the next slide.
+    const before = await readRun(page);
+    await press(page, "PageDown");
+    await waitForRun(page, ({ at }) => at > before.at);
+    await press(page, "PageDown");
+    await expectText(revealedAnswer(page), answer);
+    await press(page, "PageDown");
+  }
+  await expectVerdict(page, "asked");
+  await expectSlideQuestion(page, "Which loss stops the cluster?");
+  await press(page, "PageUp");
+  await expectSlideQuestion(page, "What is x on the remaining nodes?");
+
+  // Jumps to a slide by number and from the overview.
+  await press(page, "1", "4", "Enter");
+  await expectSlideQuestion(page, "Is this split brain?");
+  await press(page, "g");
+  await page.getByTestId("moment-7").click();
+  await expectSlideQuestion(page, PARTITION_QUESTION);
+
+  // Backspace returns from an improvised fault to the slide.
+  await press(page, "k", "1");
+  await expectNodeState(page, 1, "down");
+  await press(page, "Backspace");
+  await expectNodeState(page, 1, "up");
+  await expectVerdict(page, "asked");
+
+  const overlayColor = () => page.locator(".app").evaluate((app) => getComputedStyle(app, "::after").backgroundColor);
+  for (const [blankKey, restoreKey] of [["b", "b"], [".", "Escape"]]) {
+    await press(page, blankKey);
+    await expect(page.locator(".app.black")).toBeVisible();
+    expect(await overlayColor()).toBe("rgb(0, 0, 0)");
+    await press(page, restoreKey);
+    await expect(page.locator(".app:not(.black)")).toBeVisible();
+  }
+
+  // Neither Escape, F5 nor a reload ends the presentation.
+  await press(page, "Escape");
+  await expectText(page.getByTestId("notice"), "Shift + Escape");
+  await press(page, "F5");
+  await expectView(page, "present");
+  await page.reload();
+  await expectSlideQuestion(page, PARTITION_QUESTION);
+  await press(page, "Shift+Escape");
+  await expectView(page, "learn");
+});
+
+test("the speaker window mirrors and controls the presentation", async ({ page }) => {
+  await openBuiltInLecture(page);
+  const speaker = await openSpeakerWindow(page);
+  const slideNumber = speaker.getByTestId("speaker-moment");
+  await expectText(slideNumber, "Moment 2 of 18");
+  await expectNodeState(speaker, 3, "down");
+  await speaker.getByTestId("speaker-PageDown").click();
+  await waitForRun(page, ({ at }) => at > 700_000);
+  await press(speaker, "PageDown", "PageDown");
+  await expectSlideQuestion(page, "What is x on the remaining nodes?");
+  await expectText(slideNumber, "Moment 3 of 18");
+
+  // Only navigation keys are forwarded.
+  await press(speaker, "Control+f", "?", "r", "PageUp");
+  await expectSlideQuestion(page, "Is x = 7 written?");
+  await expect(page.locator("dialog[open]")).toHaveCount(0);
+
+  await press(page, "l");
+  await expectLanguage(speaker, "zh");
+  await press(page, "l");
+
+  const elapsedSeconds = async () => {
+    const [minutes, seconds] = (await readText(speaker.getByTestId("time-gone"))).split(":").map(Number);
+    return minutes * 60 + seconds;
+  };
+  await expect.poll(elapsedSeconds, FAST_POLL).toBeGreaterThan(1);
+  const beforeReload = await elapsedSeconds();
+  await speaker.reload();
+  expect(await elapsedSeconds(), "the clock survives a reload").toBeGreaterThanOrEqual(beforeReload);
+
+  // The window also follows the question of an opened file.
+  await press(page, "Shift+Escape");
+  await openScenario(page, QUIZ_SCENARIO);
+  await press(page, "f");
+  await expectText(slideNumber, "Moment 1 of 1");
+  await expect(speaker.getByText(QUIZ_SCENARIO.question.happened.en)).toBeVisible();
+});
+
+test("a custom lecture is edited, stored, presented, saved and reopened", async ({ page, context, newUserPage }) => {
+  await page.setViewportSize(LAPTOP);
+  let firstSlide;
+  let endOfRun;
+
+  await test.step("add a run and a lesson step as slides", async () => {
+    await openPaused(page);
+    await press(page, "4", "k", "Escape", "r", ...repeat("ArrowRight", 12));
+    endOfRun = await readRun(page);
+    await press(page, ...repeat("ArrowLeft", 6));
+    const { hash, step } = await readRun(page);
+    firstSlide = { hash, step };
+    await page.getByTestId("keep").click();
+    await openPartitionLesson(page);
+    await press(page, "w");
+    await page.getByTestId("notice-action").click();
+  });
+
+  await test.step("edit the slides while another tab adds one", async () => {
+    await page.getByTestId("own-1").click();
+    for (const [field, text] of [["ask", "Who notices?"], ["option-1", "Node 1"], ["option-2", "Nobody"]]) {
+      await page.getByTestId(`own-${field}`).fill(text);
+      await press(page, "Tab");
+    }
+    await page.getByTestId("own-right-2").click();
+
+    const otherTab = await context.newPage();
+    await openPartitionLesson(otherTab);
+    await press(otherTab, "w");
+    await expect(otherTab.getByTestId("notice-action")).toBeVisible();
+    await otherTab.close();
+
+    // Escape must not discard the text being typed.
+    await page.getByTestId("own-if-asked").fill("Nobody ever knows.");
+    await closeDialog(page);
+    await press(page, "Shift+W");
+    await expect(page.getByTestId("own-3")).toBeVisible();
+    await expect(page.getByTestId("own-if-asked")).toHaveValue("Nobody ever knows.");
+
+    await page.getByTestId("own-remove").click();
+    await expect(page.getByTestId("own-3")).toHaveCount(0);
+    await page.getByTestId("lecture-undo").click();
+    await expect(page.getByTestId("own-3")).toBeVisible();
+  });
+
+  await test.step("present after a reload", async () => {
+    await page.reload();
+    await page.getByTestId("library").click();
+    await page.getByTestId("lecture-1").click();
+    await page.getByTestId("lecture-present").click();
+    await expectSlideQuestion(page, "Who notices?");
+    await expectRun(page, firstSlide);
+    // Playback stops at each notable event on the way to the answer.
+    for (let presses = 0; presses < 9 && !(await revealedAnswer(page).isVisible()); presses += 1) {
+      await press(page, "PageDown");
+      await expectPaused(page);
+    }
+    await expectText(revealedAnswer(page), "Nobody");
+    await waitForRun(page, ({ at }) => at >= endOfRun.at);
+    await press(page, "PageDown");
+    await expectSlideQuestion(page, PARTITION_QUESTION);
+    await press(page, "PageUp");
+    await expectRun(page, firstSlide);
+    await page.reload();
+    await expectSlideQuestion(page, "Who notices?");
+    await expectRun(page, firstSlide);
+    // This slide belongs to no lesson, so leaving leads to the explore view.
+    await press(page, "Shift+Escape");
+    await expectView(page, "explore");
+  });
+
+  await test.step("save the lecture and open it in another browser", async () => {
+    await press(page, "Shift+W");
+    const file = await download(page, () => page.getByTestId("lecture-save").click());
+    expect(file.name).toBe("My lecture.json");
+
+    const colleague = await newUserPage();
+    const openLectureFile = (text) => chooseFile(colleague, () => colleague.getByTestId("lecture-open-file").click(), text);
+    await openPartitionLesson(colleague);
+    await press(colleague, "Shift+W");
+    await expect(colleague.getByTestId("lecture-empty")).toBeVisible();
+    await openLectureFile(file.text.replace("split/1", "split/99"));
+    await expectText(colleague.getByTestId("lecture-refused"), "/moments/1/beat");
+    await openLectureFile(file.text);
+    await colleague.getByTestId("own-2").click();
+    await colleague.getByTestId("own-present").click();
+    await expectSlideQuestion(colleague, PARTITION_QUESTION);
+  });
+});
+
+test("a lecture hosted next to the app opens by URL", async ({ page, server }) => {
+  const moments = [{ beat: "copies/2" }, { beat: "even/1", notes: { en: "Ask the last row." } }];
+  server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, moments }));
+  await page.goto("?lecture=week6.json&beat=2");
+  await expectSlideQuestion(page, "How many can four nodes afford to lose?");
+  const speaker = await openSpeakerWindow(page);
+  await expectText(speaker.getByTestId("speaker-notes"), "Ask the last row.");
+  await page.reload();
+  await expectSlideQuestion(page, "How many can four nodes afford to lose?");
+
+  // The key that ends the presentation must not enter full screen.
+  await press(page, "f");
+  await expectView(page, "learn");
+  await waitForFrames(page, 20);
+  expect(await page.evaluate(() => document.fullscreenElement)).toBeNull();
+});

@@ -1,0 +1,102 @@
+// Plays lessons to the end, including their exercises, and checks that nothing overflows on the way.
+
+import { expectLessonStep, press, skipAnimation, waitForFrames } from "../support/app.mjs";
+import { LAPTOP, PHONE, readLessons } from "../support/data.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { findLessonOverflow } from "../support/layout.mjs";
+
+const LESSONS = readLessons();
+
+// The lessons in `sample` run by default and cover each kind of exercise. The others are soak tests.
+const SETUPS = [
+  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["copies", "price", "yours"] },
+  { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["majority"] },
+];
+
+const click = (page, testId) => page.getByTestId(testId).click();
+
+async function expectNoOverflow(page, state) {
+  await page.evaluate(() => document.fonts.ready.then(() => {}));
+  await waitForFrames(page, 2);
+  expect.soft(await findLessonOverflow(page), `overflow at ${state}`).toEqual([]);
+}
+
+async function playSteps(page, { id, beats }, lang) {
+  for (const [index, { ask, options }] of beats.entries()) {
+    await expectLessonStep(page, id, index + 1);
+    await expect(page.getByTestId("lesson-ask")).toHaveText(ask[lang]);
+    await skipAnimation(page);
+    await expect(page.getByTestId("learn-tell")).toBeVisible();
+    await expectNoOverflow(page, `question ${index + 1}`);
+    // Mixes right answers, wrong answers and asking for the answer.
+    await click(page, ["option-1", "option-2", "learn-tell"][index % 3]);
+    await skipAnimation(page);
+    const answer = options.find(({ right }) => right).text[lang];
+    await expect(page.getByTestId("lesson-answer").getByText(answer, { exact: true })).toBeVisible();
+    await expectNoOverflow(page, `answer ${index + 1}`);
+    await click(page, "learn-next");
+  }
+  await expect(page.getByTestId("lesson-ask")).toHaveCount(0);
+  await expectNoOverflow(page, "the end of the lesson");
+}
+
+async function openChallenge(page, { text }, lang) {
+  const challenge = page.getByTestId("task");
+  await click(page, "task-begin");
+  await expect(challenge.getByText(text[lang], { exact: true })).toBeVisible();
+  await expectNoOverflow(page, "the challenge");
+  // Redo recovers the challenge after one Undo too many.
+  await press(page, "z");
+  await expect(challenge).toHaveCount(0);
+  await press(page, "Shift+Z");
+  await expect(challenge).toBeVisible();
+  await click(page, "task-leave");
+}
+
+async function solveParameterExercise(page, { settings, best }) {
+  const success = page.locator("[data-testid=exercise-said].yes");
+  await click(page, "task-begin");
+  for (const [index, { param, max }] of settings.entries()) {
+    await click(page, `${param}-${max}`);
+    await click(page, `${param}-${best[index]}`);
+  }
+  await click(page, "exercise-try");
+  await expect(success).toBeVisible();
+  await expectNoOverflow(page, "the parameter exercise");
+  // The solution is still there after watching one of its trials.
+  await page.getByTestId("trial-watch").first().click();
+  if (!(await page.getByTestId("learn").isVisible())) await click(page, "menu");
+  await page.locator("[data-testid$=learn]:visible").click();
+  await expect(success).toBeVisible();
+}
+
+async function solveClassificationExercise(page, { things }, lang) {
+  await click(page, "task-begin");
+  await expectNoOverflow(page, "the classification exercise");
+  for (const { name, kind } of things) {
+    await expect(page.getByTestId("sort-thing")).toHaveText(name[lang]);
+    await click(page, `kind-${kind}`);
+  }
+  const score = await page.getByTestId("exercise-said").innerText();
+  expect(score.match(/\d+/g).map(Number)).toEqual([things.length, things.length]);
+}
+
+for (const { name, lang, locale, viewport, sample } of SETUPS) {
+  test.describe(name, () => {
+    test.use({ locale, viewport });
+
+    for (const [index, lesson] of LESSONS.entries()) {
+      test(`the lesson '${lesson.id}' can be completed`, sample.includes(lesson.id) ? {} : SOAK, async ({ page }) => {
+        await page.goto(`?lesson=${lesson.id}`);
+        await expect(page.getByTestId("lesson-title")).toHaveText(lesson.title[lang]);
+        await playSteps(page, lesson, lang);
+        if (lesson.task) await openChallenge(page, lesson.task, lang);
+        if (lesson.choose) await solveParameterExercise(page, lesson.choose);
+        if (lesson.sort) await solveClassificationExercise(page, lesson.sort, lang);
+        await click(page, "learn-next");
+        const nextLesson = LESSONS[index + 1];
+        if (nextLesson) await expectLessonStep(page, nextLesson.id, 1);
+      });
+    }
+  });
+}

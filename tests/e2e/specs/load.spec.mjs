@@ -1,0 +1,59 @@
+// Start-up, start-up failures and download size.
+
+import { readFile, readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { EXPLORE, expectText, openApp } from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+import { DIST, HASHED_NAME } from "../support/server.mjs";
+
+/** The limit for all files of the build after gzip. A first visit downloads all of them. */
+const MAX_DOWNLOAD_KB = 2_500;
+
+test("the app starts under a sub-path and fetches each file once", async ({ page, server }) => {
+  await openApp(page, `index.html${EXPLORE}`);
+  await expect(page).toHaveURL(/index\.html/);
+  await expect(page).toHaveTitle("Quorate");
+  await page.evaluate(() => navigator.serviceWorker.ready);
+  const assets = server.requestedPaths.filter((path) => HASHED_NAME.test(path));
+  expect(assets.length).toBeGreaterThanOrEqual(5);
+  expect(assets).toEqual([...new Set(assets)]);
+});
+
+for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法启动"]]) {
+  test(`a missing wasm file is reported in ${locale}`, async ({ newUserPage, server, pageErrors }) => {
+    const wasmFile = (await readdir(DIST)).find((name) => name.endsWith(".wasm"));
+    server.overrides.set(wasmFile, null);
+    const page = await newUserPage({ locale });
+    await page.goto("./");
+    await expectText(page.getByRole("alert"), message);
+    await page.close();
+    const errors = pageErrors.splice(0);
+    expect(errors, "the cause is also logged").not.toEqual([]);
+    expect(errors.filter((error) => error.startsWith("CSP:"))).toEqual([]);
+  });
+}
+
+test.describe("without JavaScript", () => {
+  test.use({ javaScriptEnabled: false });
+
+  test("the page states its requirements", async ({ page }) => {
+    await page.goto("./");
+    expect(await page.locator("body").innerText()).toContain("WebAssembly");
+  });
+});
+
+test("all files except the entry points have content-hashed names", async () => {
+  const unhashed = (await readdir(DIST)).filter((name) => !HASHED_NAME.test(name));
+  expect(unhashed.sort()).toEqual(["index.html", "sw.js"]);
+});
+
+test("a first visit stays within the size limit", async () => {
+  let kilobytes = 0;
+  for (const name of await readdir(DIST)) {
+    kilobytes += gzipSync(await readFile(join(DIST, name)), { level: 9 }).length / 1000;
+  }
+  console.log(`First visit: ${kilobytes.toFixed(1)} kB gzipped (limit: ${MAX_DOWNLOAD_KB} kB)`);
+  expect(kilobytes).toBeGreaterThan(100);
+  expect(kilobytes).toBeLessThanOrEqual(MAX_DOWNLOAD_KB);
+});

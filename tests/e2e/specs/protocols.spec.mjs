@@ -1,0 +1,101 @@
+// Opening protocols from the library, protocol-specific actions, and comparing two protocols.
+
+import {
+  expectNodeState, expectRun, expectText, openApp, openLibraryRun, openProperties, openSettings, pause, press, readRun,
+  setMaxSpeed, shareLink,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][data-seen="${outcome}"]`);
+
+test("protocols from the library commit a write and show their documentation", async ({ page }) => {
+  await openApp(page);
+  await setMaxSpeed(page);
+  for (const protocol of ["register", "paxos", "raft"]) {
+    await test.step(protocol, async () => {
+      await press(page, "/");
+      await page.getByTestId("library-search").fill(protocol);
+      await page.getByTestId("plain-runs").getByTestId(`offer-${protocol}`).click();
+      await expectText(page.getByTestId("about"), /.{31}/);
+      await openProperties(page);
+      await expect(historyRows(page, "committed").first()).toBeVisible();
+      await pause(page);
+      await openSettings(page);
+      for (const section of ["essay", "simplified"]) {
+        await page.getByTestId(section).locator("summary").click();
+        await expectText(page.getByTestId(section), /.{81}/);
+      }
+      expect(await page.locator("[data-testid^=rule-]").count(), "rules that can be disabled").toBeGreaterThanOrEqual(3);
+    });
+  }
+});
+
+test("Raft handles a forced timeout, a leadership transfer and client requests", async ({ page }) => {
+  await openApp(page);
+  await openLibraryRun(page, "raft");
+  await pause(page);
+  const selectedNodeRole = page.getByTestId("role");
+  await press(page, "Home", "2");
+  await page.getByTestId("ring-0").first().click();
+  await setMaxSpeed(page);
+  await page.getByTestId("play").click();
+  await expectText(selectedNodeRole, /leader/i);
+
+  await pause(page);
+  await page.getByTestId("orders").locator("summary").click();
+  await page.getByTestId("orders").getByRole("button", { name: /hand the lead to node 3/i }).click();
+  await page.getByTestId("play").click();
+  await press(page, "3");
+  await expectText(selectedNodeRole, /leader/i);
+
+  await page.getByTestId("client-A").click();
+  await page.getByTestId("ask-append").click();
+  await openProperties(page);
+  await expect(historyRows(page, "committed").nth(1)).toBeVisible();
+  await page.getByTestId("panel-close").click();
+  await page.getByTestId("ask-read").click();
+  await openProperties(page);
+  // The initial 7 with one digit appended.
+  await expectText(historyRows(page, "answered"), /x = 7\d/);
+  await expect(page.locator("[data-promise=linearizable]")).toHaveAttribute("data-standing", "holds");
+});
+
+test("compared runs share faults and time, are labeled by their differences, and can be linked", async ({ page }) => {
+  await openApp(page);
+  await openLibraryRun(page, "raft-returns");
+  await pause(page);
+  await press(page, "c");
+  const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
+  const expectNode5OnBothSides = async (state) => {
+    await expectNodeState(first, 5, state);
+    await expectNodeState(second, 5, state);
+  };
+  await expect(second).toBeVisible();
+  await openSettings(page);
+  await page.getByTestId("param-pre_vote").check();
+  await expectText(second.locator(".side-name"), "PreVote on");
+  await expectText(first.locator(".side-name"), "PreVote off");
+  await page.getByTestId("protocol").selectOption("paxos");
+  await expectText(second.locator(".side-name"), "Paxos");
+
+  await pause(page);
+  await press(page, "End", "ArrowRight", "ArrowRight");
+  await first.getByTestId("node-5").click();
+  await press(page, "k");
+  await expectNode5OnBothSides("down");
+  await press(page, "Home");
+  await expectRun(page, { at: 0 });
+  await expectNode5OnBothSides("up");
+  await press(page, "End");
+  await expectNode5OnBothSides("down");
+
+  const link = await shareLink(page);
+  const { hash } = await readRun(page);
+  await page.goto("about:blank");
+  await page.goto(link);
+  await expectNode5OnBothSides("down");
+  await expectRun(page, { hash });
+  await press(page, "c");
+  await expect(second).toHaveCount(0);
+  await expectNodeState(page, 5, "down");
+});

@@ -1,0 +1,93 @@
+// A reload restores what was on the screen.
+
+import {
+  expectCurrentBranch, expectLessonStep, expectNodeState, expectPaused, expectPlaying, expectPressed, expectText,
+  expectVerdict, openLibraryRun, openPaused, openSettings, press, readRun, readText, repeat, setMaxSpeed, skipAnimation,
+  waitForRun,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+async function revealAnswer(page) {
+  await skipAnimation(page);
+  await page.getByTestId("learn-tell").click();
+  await skipAnimation(page);
+  await expect(page.getByTestId("lesson-answer")).toBeVisible();
+}
+
+test("a reload restores branches, view settings, selection and undo history", async ({ page }) => {
+  await openPaused(page);
+  const speed = page.getByTestId("speed");
+  await press(page, ...repeat("ArrowRight", 6), "3", "k");
+  await expectNodeState(page, 3, "down");
+  // Acting in the past creates a second branch.
+  await press(page, ...repeat("ArrowRight", 6), "Home", ...repeat("ArrowRight", 3), "5", "k");
+  await expectNodeState(page, 5, "down");
+  await expect(page.getByTestId("lane-1")).toBeVisible();
+  await speed.selectOption({ index: 1 });
+  await page.getByTestId("layout-chart").click();
+  await expectPressed(page, "layout-chart");
+  const before = await readRun(page);
+
+  await page.reload();
+  await expectNodeState(page, 5, "down");
+  expect(await readRun(page)).toEqual(before);
+  await expectPressed(page, "layout-chart");
+  await expect(speed).toHaveJSProperty("selectedIndex", 1);
+  await expectPaused(page);
+  await expectText(page.getByTestId("inspector"), "5");
+  await press(page, "z");
+  await expectNodeState(page, 5, "up");
+  await expectCurrentBranch(page, 0);
+
+  // A playing run keeps playing.
+  await speed.selectOption({ index: 4 });
+  await openLibraryRun(page, "raft");
+  const playing = await waitForRun(page, ({ step }) => step > 10);
+  const title = await readText(page.getByTestId("about-title"));
+  await page.reload();
+  await waitForRun(page, ({ at }) => at > playing.at);
+  await expectPlaying(page);
+  await expectText(page.getByTestId("about-open"), title);
+});
+
+test("a reload restores the lesson step and the challenge", async ({ page }) => {
+  await page.goto("?lesson=split");
+  await setMaxSpeed(page);
+  await expectVerdict(page, "asked");
+  await page.getByTestId("option-1").click();
+  await page.getByTestId("learn-next").click();
+  await expectVerdict(page, "asked");
+  await page.reload();
+  await expectLessonStep(page, "split", 2);
+  await expectVerdict(page, "asked");
+
+  // The challenge also survives a restart of its run.
+  await page.goto("?lesson=split&beat=4");
+  await revealAnswer(page);
+  await page.getByTestId("learn-next").click();
+  await page.getByTestId("task-begin").click();
+  await expect(page.getByTestId("task")).toBeVisible();
+  await press(page, "1", "k");
+  await expectNodeState(page, 1, "down");
+  await openSettings(page);
+  await page.getByTestId("afresh").click();
+  await expectNodeState(page, 1, "up");
+  await page.reload();
+  await expect(page.getByTestId("task")).toBeVisible();
+
+  // A plain URL resumes the course.
+  await page.goto("./");
+  await expectLessonStep(page, "split", 4);
+});
+
+test("a lesson works when storage is blocked", async ({ page }) => {
+  await page.addInitScript(() => {
+    const get = () => {
+      throw new DOMException("storage is blocked", "SecurityError");
+    };
+    Object.defineProperty(window, "sessionStorage", { get });
+    Object.defineProperty(window, "localStorage", { get });
+  });
+  await page.goto("?lesson=split");
+  await revealAnswer(page);
+});

@@ -1,0 +1,155 @@
+// Every view fits its viewport and is accessible, the stage gets enough space, and touch input works.
+
+import { expectAccessible } from "../support/accessibility.mjs";
+import {
+  closeDialog, expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp,
+  openPaused, press, repeat, skipAnimation, waitForFrames,
+} from "../support/app.mjs";
+import { LAPTOP, PHONE } from "../support/data.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { findUnreachableControls } from "../support/layout.mjs";
+
+const PROJECTOR = { width: 1920, height: 1080 };
+const LANDSCAPE_PHONE = { width: 844, height: 390 };
+
+const TIERS = [
+  { name: "a laptop and the narrowest phone", details: {}, viewports: [{ width: 320, height: 640 }, LAPTOP], axe: true },
+  { name: "other screens", details: SOAK, viewports: [PHONE, { width: 768, height: 1024 }, LANDSCAPE_PHONE, PROJECTOR] },
+];
+
+for (const { name, details, viewports, axe } of TIERS) {
+  /** Checks the current state in each viewport, and runs axe in one viewport and color scheme. */
+  async function checkState(page, state, axeViewport, colorScheme) {
+    // Shortcuts, including the one that switches the language, are disabled while a dialog is open.
+    const languages = (await page.locator("dialog[open]").isVisible()) ? ["en"] : ["en", "zh"];
+    for (const viewport of viewports) {
+      await page.setViewportSize(viewport);
+      for (const lang of languages) {
+        await waitForFrames(page, 2);
+        const description = `${state} at ${viewport.width}x${viewport.height} in ${lang}`;
+        expect.soft(await findUnreachableControls(page), description).toEqual([]);
+        if (languages.length > 1) await press(page, "l");
+      }
+    }
+    await page.setViewportSize(axeViewport);
+    await page.emulateMedia({ colorScheme });
+    if (axe) await test.step(`axe: ${state}`, () => expectAccessible(page));
+  }
+
+  test.describe(`on ${name}`, details, () => {
+    test("a lesson fits", async ({ page }) => {
+      await openApp(page, "?view=learn");
+      await skipAnimation(page);
+      await expectVerdict(page, "asked");
+      await checkState(page, "question", PHONE, "light");
+      await page.setViewportSize(LAPTOP);
+      await page.getByTestId("option-2").click();
+      await skipAnimation(page);
+      await expect(page.getByTestId("lesson-answer")).toBeVisible();
+      await checkState(page, "answer", LAPTOP, "dark");
+    });
+
+    test("the explore view and its panels fit", async ({ page }) => {
+      await openPaused(page);
+      await press(page, "4", "k", "s", "1", "2", "Enter");
+      await expectPartitions(page, "3 4 5|1 2");
+      await checkState(page, "a partition and a crashed node", LAPTOP, "light");
+      await press(page, "3");
+      await expect(page.getByTestId("kill")).toBeVisible();
+      await checkState(page, "node inspector", PHONE, "dark");
+      for (const [button, viewport, colorScheme] of [["promises-open", LAPTOP, "dark"], ["settings-open", PHONE, "light"]]) {
+        await press(page, "Escape");
+        await page.getByTestId(button).click();
+        await expect(page.getByTestId("panel")).toBeVisible();
+        await checkState(page, button, viewport, colorScheme);
+      }
+    });
+
+    test("the library and the list of shortcuts fit", async ({ page }) => {
+      await openPaused(page);
+      for (const [state, key, viewport, colorScheme] of [["library", "/", LAPTOP, "light"], ["shortcuts", "?", PHONE, "dark"]]) {
+        await press(page, key);
+        await expect(page.locator("dialog[open]")).toBeVisible();
+        await checkState(page, state, viewport, colorScheme);
+        await closeDialog(page);
+      }
+    });
+
+    test("the presentation view fits", async ({ page }) => {
+      await openApp(page, "?view=present");
+      await expectVerdict(page, "asked");
+      await checkState(page, "question", PROJECTOR, "light");
+      await press(page, "PageDown", "PageDown");
+      await expect(page.locator(".present-options .right")).toBeVisible();
+      await checkState(page, "answer", LAPTOP, "dark");
+    });
+  });
+}
+
+test("the stage gets its share of the viewport's height", async ({ page }) => {
+  for (const [view, viewport, minShare] of [
+    ["learn", LAPTOP, 0.75],
+    ["explore", LAPTOP, 0.5],
+    ["present", LAPTOP, 0.65],
+    ["learn", PHONE, 0.4],
+    ["explore", PHONE, 0.4],
+    ["learn", LANDSCAPE_PHONE, 0.4],
+    ["explore", LANDSCAPE_PHONE, 0.4],
+  ]) {
+    await page.setViewportSize(viewport);
+    await openApp(page, `?view=${view}`);
+    const share = (await page.getByTestId("stage").boundingBox()).height / viewport.height;
+    expect.soft(share, `${view} at ${viewport.width}x${viewport.height}`).toBeGreaterThanOrEqual(minShare - 0.001);
+  }
+});
+
+test("the stage does not move while the run advances or nodes are selected", async ({ page }) => {
+  const stageBounds = () =>
+    page.getByTestId("stage").evaluate((stage) => {
+      const { x, y, width, height } = stage.getBoundingClientRect();
+      return [x, y, width, height].map(Math.round).join();
+    });
+  for (const viewport of [PHONE, LAPTOP]) {
+    await page.setViewportSize(viewport);
+    await openPaused(page);
+    const bounds = new Set();
+    for (const key of [...repeat("ArrowRight", 45), "s", "4", "Escape"]) {
+      await press(page, key);
+      bounds.add(await stageBounds());
+    }
+    expect([...bounds]).toHaveLength(1);
+  }
+});
+
+test.describe("on a touch screen", () => {
+  test.use({ viewport: { width: 360, height: 740 }, hasTouch: true, isMobile: true });
+
+  test("taps select, kill and partition, and a swipe cuts a link", async ({ page, context }) => {
+    await openPaused(page);
+    const tapNode = async (node) => {
+      const { x, y } = await nodeCenter(page, node);
+      await page.touchscreen.tap(x, y);
+    };
+    await tapNode(3);
+    await page.getByTestId("kill").tap();
+    await expectNodeState(page, 3, "down");
+    await page.getByTestId("panel-close").tap();
+
+    // Node 3 was selected before, but must not end up in the partition.
+    await page.getByTestId("split").tap();
+    await tapNode(4);
+    await tapNode(5);
+    await page.getByTestId("cut-off").tap();
+    await expectPartitions(page, "1 2 3|4 5");
+    await page.getByTestId("heal").tap();
+    await expectPartitions(page, "1 2 3 4 5");
+
+    const session = await context.newCDPSession(page);
+    const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
+    const { x, y } = midpoint(await nodeCenter(page, 3), await nodeCenter(page, 4));
+    await touch("touchStart", { x, y: y - 25 });
+    for (let dy = -20; dy <= 20; dy += 5) await touch("touchMove", { x, y: y + dy });
+    await touch("touchEnd");
+    await expectLinkFaults(page, 2);
+  });
+});

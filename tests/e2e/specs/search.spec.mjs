@@ -1,0 +1,122 @@
+// The counterexample search, which runs in a worker and plays its result as a branch.
+
+import { expectAccessible } from "../support/accessibility.mjs";
+import {
+  closeDialog, expectPaused, expectRun, expectSearchStatus, expectText, expectVerdict, openApp, openLibraryRun, openPaused,
+  openProperties, pause, press, readRun, readText, shareLink, submitField, waitForFrames,
+} from "../support/app.mjs";
+import { CHINESE_PHONE } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+import { expectNoHorizontalScroll } from "../support/layout.mjs";
+
+async function expectViolated(page, property) {
+  await openProperties(page);
+  await expect(page.locator(`[data-promise=${property}][data-standing=broken]`)).toBeVisible();
+}
+
+test("a counterexample is found, played, shared and undone", async ({ page, newUserPage }) => {
+  await openApp(page);
+  await openLibraryRun(page, "count-replies-only-leaderless");
+  await pause(page);
+  await press(page, "Home");
+  const start = await expectRun(page, { at: 0 });
+  await page.getByTestId("hunt-open").click();
+  await expectSearchStatus(page, "set-up");
+  await page.getByTestId("hunt-begin").click();
+  await expectSearchStatus(page, "found");
+  const counterexample = page.locator("[data-testid=hunt-finding][data-promise=survival]");
+  await expectText(counterexample, "3 steps");
+
+  const caption = page.getByTestId("hunt-caption");
+  await counterexample.getByTestId("hunt-watch").click();
+  await expectText(caption, /Step \d of 3/);
+  await expectVerdict(page, "broken");
+  await expectViolated(page, "survival");
+  await expectText(caption, /Step 3 of 3.+timer/);
+  await expectPaused(page);
+
+  const { hash } = await readRun(page);
+  const link = await shareLink(page);
+  await closeDialog(page);
+  const recipient = await newUserPage();
+  await openApp(recipient, link);
+  await expectRun(recipient, { hash });
+  await expectViolated(recipient, "survival");
+
+  await page.getByTestId("undo").click();
+  await expectRun(page, { at: 0, hash: start.hash });
+  await expect(caption).toHaveCount(0);
+});
+
+test("a search can be paused, resumed, and retried with lower limits after a crash", async ({ page, pageErrors }) => {
+  await page.addInitScript(() => {
+    globalThis.Worker = class extends Worker {
+      constructor(...args) {
+        super(...args);
+        globalThis.lastWorker = this;
+      }
+    };
+  });
+  await openPaused(page);
+  const progress = page.getByTestId("hunt-progress");
+  const stateCount = () => readText(page.getByTestId("hunt-states"));
+  await page.getByTestId("hunt-open").click();
+  await page.getByTestId("hunt-begin").click();
+  await expect(progress).toBeVisible();
+  await page.getByTestId("hunt-pause").click();
+  await expectSearchStatus(page, "paused");
+  // The worker finishes its current slice first, so the count settles with some delay.
+  let pausedCount;
+  await expect(async () => {
+    pausedCount = await stateCount();
+    await waitForFrames(page, 40);
+    expect(await stateCount()).toBe(pausedCount);
+  }).toPass();
+  await page.getByTestId("hunt-go-on").click();
+  await expectSearchStatus(page, "searching");
+  await expect.poll(stateCount).not.toBe(pausedCount);
+
+  // The search continues with the dialog closed, and the page stays usable.
+  await closeDialog(page);
+  await expect(progress).toHaveCount(0);
+  const { step } = await readRun(page);
+  await page.getByTestId("step-on").click();
+  await expectRun(page, { step: step + 1 });
+
+  // Imitates a worker that runs out of memory.
+  await page.evaluate(() => globalThis.lastWorker.dispatchEvent(new ErrorEvent("error", { message: "unreachable executed" })));
+  await page.getByTestId("notice").filter({ hasText: "The search failed" }).getByTestId("notice-action").click();
+  await expectSearchStatus(page, "failed");
+  await expectText(page.getByTestId("hunt-failed"), /out of memory.+unreachable executed/);
+  await page.getByTestId("hunt-again").filter({ hasText: "lower limits" }).click();
+  await expectText(progress, "333,333");
+  await page.getByTestId("hunt-stop").click();
+  await expectSearchStatus(page, "done");
+  await expectText(page.getByTestId("hunt-nothing"), "before the search was stopped");
+  pageErrors.splice(0);
+});
+
+test.describe("on a phone in Chinese", () => {
+  test.use(CHINESE_PHONE);
+
+  test("a search without result reports its coverage, also on the next visit", async ({ page }) => {
+    await openPaused(page);
+    await press(page, "b");
+    await expectSearchStatus(page, "set-up");
+    await expectNoHorizontalScroll(page);
+    await expectAccessible(page);
+    // Without faults the state space is tiny.
+    for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `hunt-${limit}`, "0");
+    await page.getByTestId("hunt-begin").press("Enter");
+    await expectSearchStatus(page, "done");
+    await expectText(page.getByTestId("hunt-nothing"), "在这些限度内不会出错");
+    await expectNoHorizontalScroll(page);
+    await expectAccessible(page);
+
+    const coverage = await readText(page.getByTestId("hunt-coverage"));
+    await openApp(page);
+    await page.getByTestId("hunt-open").click();
+    await expectSearchStatus(page, "done");
+    expect(await readText(page.getByTestId("hunt-coverage"))).toBe(coverage);
+  });
+});

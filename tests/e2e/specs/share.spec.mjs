@@ -1,0 +1,181 @@
+// Shared links and their QR codes.
+
+import jsqr from "jsqr";
+import { expectAccessible } from "../support/accessibility.mjs";
+import {
+  closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused, expectPressed,
+  expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused, openScenario, pause, press, readRun, repeat,
+  setMaxSpeed, shareLink, waitForRun,
+} from "../support/app.mjs";
+import { CHINESE_PHONE, CLIPBOARD_PERMISSIONS, PHONE, QUIZ_SCENARIO } from "../support/data.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+import { expectNoHorizontalScroll } from "../support/layout.mjs";
+
+const displayedLink = (page) => page.getByTestId("share-link").inputValue();
+
+/** Rasterizes the dialog's QR code and decodes it with an independent reader. */
+async function scanQrCode(page) {
+  const scale = 4;
+  const svg = page.getByTestId("share-code");
+  const size = Number((await svg.getAttribute("viewBox")).split(" ")[2]) * scale;
+  const path = await svg.locator("path").getAttribute("d");
+  const rgba = new Uint8ClampedArray(size * size * 4).fill(255);
+  // The path consists of horizontal runs of dark modules.
+  for (const match of path.matchAll(/M(\d+) (\d+)h(\d+)v1h-\d+z/g)) {
+    const [left, top, width] = match.slice(1).map((value) => value * scale);
+    for (let y = top; y < top + scale; y += 1) {
+      for (let x = left; x < left + width; x += 1) rgba.set([0, 0, 0], (y * size + x) * 4);
+    }
+  }
+  return jsqr(rgba, size, size)?.data;
+}
+
+/** Opens the default run and adds two branches by killing nodes in the past. */
+async function openWithBranches(page) {
+  await openPaused(page);
+  await setMaxSpeed(page);
+  await page.getByTestId("play").click();
+  await expectVerdict(page, "committed");
+  await pause(page);
+  for (const [steps, node] of [[6, "2"], [9, "4"]]) {
+    await press(page, "Home", ...repeat("ArrowRight", steps), node, "k");
+    await expectNodeState(page, node, "down");
+    await press(page, ...repeat("ArrowRight", 12), "Escape");
+  }
+  await expect(page.getByTestId("lane-2")).toBeVisible();
+}
+
+test("a copied link opens the same run at the same position", async ({ page, context, newUserPage }) => {
+  await context.grantPermissions(CLIPBOARD_PERMISSIONS);
+  await openApp(page);
+  await setMaxSpeed(page);
+  await expectVerdict(page, "committed");
+  await press(page, "2", "k", "r");
+  await expectNodeState(page, 2, "down");
+  const killed = await readRun(page);
+  await waitForRun(page, ({ step }) => step > Math.max(60, killed.step + 3));
+  await pause(page);
+  await press(page, ...repeat("ArrowLeft", 3));
+  const { step, at, hash } = await readRun(page);
+  const link = await shareLink(page);
+  await expectText(page.getByTestId("share-said"), "Copied");
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(link);
+  await expect(page).toHaveURL(link);
+  expect(await scanQrCode(page)).toBe(link);
+  await closeDialog(page);
+
+  const recipient = await newUserPage({ locale: "zh-CN", viewport: PHONE });
+  await openApp(recipient, link);
+  await expectLanguage(recipient, "en");
+  await expectRun(recipient, { step, at, hash });
+  await expectPaused(recipient);
+  await expectNodeState(recipient, 2, "down");
+
+  // The run also continues identically.
+  await press(page, ...repeat("ArrowRight", 5));
+  await press(recipient, ...repeat("ArrowRight", 5));
+  const continued = await expectRun(page, { step: step + 5 });
+  await expectRun(recipient, { step: step + 5, hash: continued.hash });
+
+  // The link's language applies to that visit only.
+  await openApp(recipient);
+  await expectLanguage(recipient, "zh");
+});
+
+test("a link contains all branches or only the current one", async ({ page, newUserPage }) => {
+  await openWithBranches(page);
+  await page.getByTestId("layout-chart").click();
+  const fullLink = await shareLink(page);
+  await page.getByTestId("share-branches").uncheck();
+  const singleBranchLink = await displayedLink(page);
+  expect(singleBranchLink.length).toBeLessThan(fullLink.length);
+  await closeDialog(page);
+  const shared = await readRun(page);
+
+  const recipient = await newUserPage();
+  await openApp(recipient, fullLink);
+  await expectPressed(recipient, "layout-chart");
+  await expect(recipient.getByTestId("lane-2")).toBeVisible();
+  await expectRun(recipient, shared);
+  for (const branch of [0, 1]) {
+    for (const tab of [page, recipient]) {
+      await tab.getByTestId(`lane-${branch}`).press("Enter");
+      await expectCurrentBranch(tab, branch);
+      await press(tab, "End");
+    }
+    await expectRun(recipient, await readRun(page));
+  }
+
+  await recipient.goto("about:blank");
+  await openApp(recipient, singleBranchLink);
+  await expectRun(recipient, { hash: shared.hash });
+  await expect(recipient.getByTestId("lane-tree")).toHaveCount(0);
+
+  // Returning from another run restores the branches too.
+  await openLibraryRun(page, "peer");
+  await page.getByTestId("notice-action").click();
+  await expect(page.getByTestId("lane-2")).toBeVisible();
+});
+
+test("a link optionally contains the title, captions and question of a file", async ({ page, newUserPage }) => {
+  await openPaused(page);
+  await openScenario(page, QUIZ_SCENARIO);
+  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.ask.en);
+  const link = await shareLink(page);
+  await page.getByTestId("share-words").uncheck();
+  const linkWithoutText = await displayedLink(page);
+
+  const recipient = await newUserPage({ locale: "zh-CN" });
+  await openApp(recipient, link.replace(/&lang=../, ""));
+  await expectText(recipient.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.ask.zh);
+  await expect(recipient.getByTestId("lesson-title")).toHaveText(QUIZ_SCENARIO.title.zh);
+  await expectText(recipient.getByTestId("caption"), "Node 5 goes down.");
+  await recipient.getByTestId("option-1").click();
+  await expectText(recipient.getByTestId("lesson-answer"), "能");
+  await recipient.reload();
+  await expectText(recipient.getByTestId("lesson-answer"), "能");
+  await expect(recipient.getByTestId("lesson-title")).toHaveText(QUIZ_SCENARIO.title.zh);
+
+  await recipient.goto("about:blank");
+  await openApp(recipient, linkWithoutText);
+  await expect(recipient.getByTestId("lesson-ask")).toHaveCount(0);
+});
+
+test("a link from a lesson opens the same step", async ({ page, newUserPage }) => {
+  await page.goto("?lesson=split&beat=2");
+  await expectLessonStep(page, "split", 2);
+  const { hash: fragment } = new URL(await shareLink(page));
+  const recipient = await newUserPage();
+  await openApp(recipient, `./${fragment}`);
+  await expectLessonStep(recipient, "split", 2);
+});
+
+test("a link that is too long for a QR code offers a shorter one", async ({ page }) => {
+  await openWithBranches(page);
+  // Fills one branch with requests, then starts another.
+  await press(page, ...repeat("r", 260), "Home", "ArrowRight", "3", "k");
+  await expectNodeState(page, 3, "down");
+  await shareLink(page);
+  await expectText(page.getByTestId("share-none"), /QR code .+ holds at most/);
+  await page.getByTestId("share-lighter").click();
+  expect(await scanQrCode(page)).toBe(await displayedLink(page));
+});
+
+test.describe("on a phone in Chinese", () => {
+  test.use({ ...CHINESE_PHONE, colorScheme: "dark" });
+
+  test("the dialog fits and works without clipboard access", async ({ page }) => {
+    await page.addInitScript(() => Object.defineProperty(globalThis, "isSecureContext", { value: false }));
+    await openPaused(page);
+    const link = await shareLink(page);
+    await expect(page).toHaveURL(link);
+    await expectText(page.getByTestId("share-said"), "复制");
+    await expectNoHorizontalScroll(page);
+    await expectAccessible(page);
+    await page.getByTestId("share-large").tap();
+    await expectNoHorizontalScroll(page);
+    expect(await scanQrCode(page)).toBe(link);
+    await page.getByTestId("close-dialog").filter({ visible: true }).tap();
+    await expect(page.getByTestId("share-link")).toBeHidden();
+  });
+});

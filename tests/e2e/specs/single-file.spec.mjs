@@ -1,0 +1,23 @@
+// The single-file build, opened from disk without a server.
+
+import { pathToFileURL } from "node:url";
+import {
+  EXPLORE, closeDialog, expectSearchStatus, expectVerdict, openApp, openLibraryRun, pause, press, shareLink,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");
+
+test("the single file plays a run, searches in a worker and shares links", async ({ page }) => {
+  await openApp(page, pathToFileURL(process.env.ONE_FILE).href + EXPLORE);
+  await expectVerdict(page, "committed");
+  await pause(page);
+  await openLibraryRun(page, "count-replies-only-leaderless");
+  await pause(page);
+  await press(page, "Home");
+  await page.getByTestId("hunt-open").click();
+  await page.getByTestId("hunt-begin").click();
+  await expectSearchStatus(page, "found");
+  await closeDialog(page);
+  expect(await shareLink(page)).toMatch(/^file:.+#s=/);
+});

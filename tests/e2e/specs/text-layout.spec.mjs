@@ -1,0 +1,56 @@
+// No text is clipped or overlaps, and no node is covered, in a sample of states. screenshots.mjs checks all states.
+
+import { openApp, pause, press, skipAnimation, waitForStableLayout } from "../support/app.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
+import { findObscuredContent } from "../support/layout.mjs";
+
+const TIERS = [
+  { name: "a laptop and the narrowest phone", details: {}, viewports: [[1366, 650], [320, 640]] },
+  // The last two are a laptop zoomed to 200% and 400%.
+  { name: "other screens", details: SOAK, viewports: [[1920, 1080], [390, 844], [683, 325], [341, 163]] },
+];
+
+/** Checks the current state in both languages and each viewport. */
+async function expectNothingObscured(page, viewports, state) {
+  for (const lang of ["en", "zh"]) {
+    for (const [width, height] of viewports) {
+      await page.setViewportSize({ width, height });
+      await waitForStableLayout(page);
+      expect.soft(await findObscuredContent(page), `${state} at ${width}x${height} in ${lang}`).toEqual([]);
+    }
+    await press(page, "l");
+  }
+}
+
+for (const { name, details, viewports } of TIERS) {
+  test.describe(`on ${name}`, details, () => {
+    test("nothing is obscured in a lesson", async ({ page }) => {
+      await page.goto("?lesson=split&beat=2");
+      await skipAnimation(page);
+      await expect(page.getByTestId("learn-tell")).toBeVisible();
+      await expectNothingObscured(page, viewports, "question");
+      await press(page, "1");
+      await skipAnimation(page);
+      await expect(page.getByTestId("learn-next")).toBeVisible();
+      await expectNothingObscured(page, viewports, "answer");
+    });
+
+    test("nothing is obscured on slides", async ({ page }) => {
+      await page.goto("?lecture=quorums&beat=7");
+      await expect(page.getByTestId("wall-ask")).toBeVisible();
+      await expectNothingObscured(page, viewports, "question");
+      await press(page, "PageDown", "PageDown");
+      await expect(page.locator(".present-options .right")).toBeVisible();
+      await expectNothingObscured(page, viewports, "answer");
+      await press(page, "1", "2", "Enter");
+      await expectNothingObscured(page, viewports, "slide 12");
+    });
+
+    test("nothing is obscured in a run with a fault", async ({ page }) => {
+      await openApp(page);
+      await pause(page);
+      await press(page, "1", "k", "Escape");
+      await expectNothingObscured(page, viewports, "node 1 down");
+    });
+  });
+}

@@ -1,0 +1,87 @@
+// A violated property stops the run and is explained, and the right settings prevent it.
+
+import {
+  expectPartitions, expectPaused, expectPlaying, expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused,
+  openProperties, openSettings, press, readRun, setMaxSpeed, submitField, waitForRun,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+test("disabling a rule causes a violation in a partition, and the run stops at that event", async ({ page }) => {
+  await openPaused(page);
+  await press(page, "s", "1", "2", "Enter");
+  await expectPartitions(page, "3 4 5|1 2");
+  await openSettings(page);
+  await page.getByTestId("rule-count_replies_only").check();
+  // The run restarts with the same actions.
+  await expectPartitions(page, "3 4 5|1 2");
+  await setMaxSpeed(page);
+  await expectVerdict(page, "broken");
+  await expectPaused(page);
+  await expectText(page.getByTestId("verdict-body"), "only nodes 1 and 2 had it");
+
+  await openProperties(page);
+  const violation = page.locator("[data-promise][data-standing=broken]");
+  // The entry includes an explanation.
+  await expectText(violation, /.{41}/);
+  const { step } = await readRun(page);
+  await page.getByTestId("step-back").click();
+  await expect(violation).toHaveCount(0);
+  await press(page, "End");
+  await violation.first().getByTestId("jump-to-break").click();
+  await expectRun(page, { step });
+});
+
+test.describe("the quorum register", () => {
+  // The status line mentions quorum intersection only if there is space.
+  test.use({ viewport: { width: 1440, height: 900 } });
+
+  const expectQuorumsIntersect = (page, intersect) =>
+    expect(page.locator(`[data-testid=verdict] [data-testid=overlap-line].${intersect ? "given" : "not-given"}`)).toBeVisible();
+
+  async function playToViolation(page, scenario) {
+    await openApp(page);
+    await setMaxSpeed(page);
+    await openLibraryRun(page, scenario);
+    await expectVerdict(page, "broken");
+    await expectPaused(page);
+  }
+
+  async function expectLinearizableUntil(page, micros) {
+    await waitForRun(page, ({ at }) => at >= micros);
+    await expectPlaying(page);
+    await openProperties(page);
+    await expect(page.locator("[data-promise=linearizable]")).toHaveAttribute("data-standing", "holds");
+  }
+
+  test("returns a stale read with R + W <= N, but not with R = W = 2", async ({ page }) => {
+    await playToViolation(page, "register-stale-read");
+    await expectText(page.getByTestId("verdict-body"), "B read x = 4, although A had already written x = 7");
+    await expectQuorumsIntersect(page, false);
+    await openProperties(page);
+    const conflictingOperations = page.locator('[data-testid=history-row][data-clash=""]');
+    await expect(conflictingOperations).toHaveCount(2);
+    // A response links to the message that carried it.
+    await conflictingOperations.first().getByTestId("show-answer").click();
+    await expect(page.getByTestId("fate")).toBeVisible();
+    await expectText(page.getByTestId("inspector"), /x = 4|value 4/);
+
+    await openSettings(page);
+    await submitField(page, "param-read", "2");
+    await submitField(page, "param-write", "2");
+    await expectQuorumsIntersect(page, true);
+    await expectLinearizableUntil(page, 2_500_000);
+  });
+
+  test.describe("in Chinese", () => {
+    test.use({ locale: "zh-CN" });
+
+    test("needs write-back during a concurrent write, even with R + W > N", async ({ page }) => {
+      await playToViolation(page, "register-new-then-old");
+      await expectText(page.getByTestId("verdict-body"), "C 读到 x = 4，而在此之前，B 已经读到 x = 7");
+      await expectQuorumsIntersect(page, true);
+      await openSettings(page);
+      await page.getByTestId("param-write_back").check();
+      await expectLinearizableUntil(page, 4_000_000);
+    });
+  });
+});

@@ -1,0 +1,243 @@
+// Actions and assertions on the app's UI. URLs are relative to the context's `baseURL`.
+
+import { expect as baseExpect } from "@playwright/test";
+import { readFile } from "node:fs/promises";
+
+const TIMEOUT = 45_000;
+
+/** Polling options for state that changes with every animation frame. */
+export const FAST_POLL = { intervals: [20, 50], timeout: TIMEOUT };
+
+// Configured here rather than in the config file because the standalone scripts use these helpers too.
+export const expect = baseExpect.configure({ timeout: TIMEOUT });
+
+// ---- Navigation ----
+
+export const EXPLORE = "?view=explore";
+
+/** Navigates to `url` and waits until the app has replaced the loading screen. */
+export async function openApp(page, url = EXPLORE) {
+  await page.goto(url);
+  await page.locator("#page:not(:has(.boot))").waitFor();
+}
+
+/** Opens the default run, paused at time 0, and returns its state. */
+export async function openPaused(page) {
+  await openApp(page);
+  await pause(page);
+  await press(page, "Home");
+  return expectRun(page, { at: 0 });
+}
+
+export async function clickMenuItem(page, testId) {
+  await page.getByTestId("menu").click();
+  await page.getByTestId(testId).click();
+}
+
+export async function openLibraryRun(page, id) {
+  await page.getByTestId("library").click();
+  await page.getByTestId("shelf-runs").click();
+  await page.getByTestId(`offer-${id}`).click();
+}
+
+/** Opens the program editor from the library and returns its text area. */
+export async function openEditor(page) {
+  await page.getByTestId("library").click();
+  await page.getByTestId("own-begin").click();
+  await expect(page.getByTestId("program")).toBeVisible();
+  return page.getByTestId("program");
+}
+
+export async function openSettings(page) {
+  if (!(await page.getByTestId("settings").isVisible())) await page.getByTestId("settings-open").click();
+  await expect(page.getByTestId("seed")).toBeAttached();
+}
+
+/** Opens the panel with the properties and the client history. */
+export async function openProperties(page) {
+  if (!(await page.getByTestId("promises").isVisible())) await page.getByTestId("promises-open").click();
+  await expect(page.getByTestId("promises")).toBeVisible();
+}
+
+/** Opens the share dialog and returns its link. */
+export async function shareLink(page) {
+  await clickMenuItem(page, "share");
+  await expect(page.getByTestId("share-link")).toBeVisible();
+  return page.getByTestId("share-link").inputValue();
+}
+
+/** Presses Escape and waits for the dialog's close event. Until then, the app ignores shortcuts. */
+export async function closeDialog(page) {
+  const pending = await page.locator("dialog[open]").evaluateHandle((dialog) => ({
+    closed: new Promise((resolve) => dialog.addEventListener("close", () => resolve(), { once: true })),
+  }));
+  await press(page, "Escape");
+  await pending.evaluate(({ closed }) => closed);
+}
+
+// ---- Input ----
+
+export async function press(page, ...keys) {
+  for (const key of keys) await page.keyboard.press(key);
+}
+
+export const repeat = (key, count) => Array(count).fill(key);
+
+/** Fills a field and commits the value with Enter. */
+export async function submitField(page, testId, value) {
+  await page.getByTestId(testId).fill(value);
+  await page.getByTestId(testId).press("Enter");
+}
+
+/** Returns the center of a node in viewport coordinates. */
+export async function nodeCenter(page, node) {
+  const box = await page.getByTestId(`node-${node}`).locator(".ring").boundingBox();
+  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+}
+
+export const midpoint = (a, b) => ({ x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 });
+
+// ---- Files ----
+
+/** Runs `trigger` and answers the file chooser that it opens with a JSON file. */
+export async function chooseFile(page, trigger, text) {
+  const [chooser] = await Promise.all([page.waitForEvent("filechooser"), trigger()]);
+  await chooser.setFiles({ name: "scenario.json", mimeType: "application/json", buffer: Buffer.from(text) });
+}
+
+/** Opens a scenario object through the files dialog. */
+export async function openScenario(page, scenario) {
+  await clickMenuItem(page, "files");
+  await chooseFile(page, () => page.getByTestId("open-file").click(), JSON.stringify(scenario));
+  await expect(page.getByTestId("files-sheet")).toBeHidden();
+}
+
+/** Runs `trigger` and returns the name and content of the file that it downloads. */
+export async function download(page, trigger) {
+  const [file] = await Promise.all([page.waitForEvent("download"), trigger()]);
+  const bytes = await readFile(await file.path());
+  return { name: file.suggestedFilename(), bytes, text: bytes.toString() };
+}
+
+// ---- Playback ----
+
+/** Returns the state of the run. `at` is the simulated time in microseconds. */
+export async function readRun(page) {
+  const { hash, step, at, end, inFlight } = await page.getByTestId("run").evaluate((root) => ({ ...root.dataset }));
+  return { hash, step: Number(step), at: Number(at), end: Number(end), inFlight: Number(inFlight) };
+}
+
+/** Waits until the run's state has the `expected` fields, and returns it. */
+export async function expectRun(page, expected) {
+  let run;
+  await expect.poll(async () => (run = await readRun(page)), FAST_POLL).toMatchObject(expected);
+  return run;
+}
+
+/** Waits until the run's state satisfies `predicate`, and returns it. */
+export async function waitForRun(page, predicate, timeout = TIMEOUT) {
+  let run;
+  await expect(async () => {
+    run = await readRun(page);
+    expect(predicate(run), `${predicate} for ${JSON.stringify(run)}`).toBe(true);
+  }).toPass({ ...FAST_POLL, timeout });
+  return run;
+}
+
+export const expectPlaying = (page) => expect(page.getByTestId("run")).toHaveAttribute("data-playing", "yes");
+
+export const expectPaused = (page) => expect(page.getByTestId("run")).toHaveAttribute("data-playing", "no");
+
+/** Asserts that simulated time, which otherwise advances with every frame, stays where it is. */
+export async function expectTimeFrozen(page) {
+  const { at } = await readRun(page);
+  await waitForFrames(page, 12);
+  expect((await readRun(page)).at).toBe(at);
+}
+
+export async function pause(page) {
+  // Checks and clicks in one task: a run that stops by itself in between would be resumed.
+  await page.getByTestId("play").evaluate((button) => {
+    if (document.querySelector("[data-testid=run]").dataset.playing === "yes") button.click();
+  });
+  await expectPaused(page);
+}
+
+export const setMaxSpeed = (page) => page.getByTestId("speed").selectOption({ index: 5 });
+
+/** Skips the animation before a lesson's question or answer, unless it has already ended. */
+export async function skipAnimation(page) {
+  await expect(page.getByTestId("card")).toBeVisible();
+  await page.getByTestId("learn-skip").evaluateAll(([button]) => button?.click());
+}
+
+// ---- Rendering ----
+
+export const waitForFrames = (page, count) =>
+  page.evaluate(async (count) => {
+    for (let frame = 0; frame < count; frame += 1) await new Promise(requestAnimationFrame);
+  }, count);
+
+/** Waits until fonts have loaded, the page has been redrawn and CSS animations have ended. */
+export const waitForStableLayout = (page) =>
+  page.evaluate(async () => {
+    await document.fonts.ready;
+    await new Promise(requestAnimationFrame);
+    await new Promise(requestAnimationFrame);
+    const running = document.getAnimations().filter((animation) => animation.playState === "running");
+    await Promise.allSettled(running.map((animation) => animation.finished));
+  });
+
+// ---- Assertions ----
+
+const normalizeSpaces = (text) => text.replace(/\s+/g, " ").trim();
+
+/** Returns an element's rendered text, with line breaks and non-breaking spaces as plain spaces. */
+export const readText = async (locator) => normalizeSpaces(await locator.innerText());
+
+/**
+ * Waits until a visible match of `locator` contains `expected`, a string or a regular expression.
+ * Unlike `toContainText`, this requires visibility and normalizes spaces for regular expressions too.
+ */
+export async function expectText(locator, expected) {
+  const visibleTexts = async () => {
+    const visible = locator.filter({ visible: true });
+    const texts = await visible.evaluateAll((elements) => elements.map((e) => e.innerText ?? e.textContent));
+    return texts.map(normalizeSpaces);
+  };
+  const matcher =
+    expected instanceof RegExp ? expect.stringMatching(expected) : expect.stringContaining(normalizeSpaces(expected));
+  await expect.poll(visibleTexts, { ...FAST_POLL, message: `text of ${locator}` }).toContainEqual(matcher);
+}
+
+/** Waits until an element is visible and has the given attribute value. */
+const expectVisibleWith = (scope, testId, attribute, value) =>
+  expect(scope.locator(`[data-testid="${testId}"][${attribute}="${value}"]`)).toBeVisible();
+
+/** Waits for the status line to be of a kind such as "committed", "blocked", "broken" or "asked". */
+export const expectVerdict = (page, kind) => expectVisibleWith(page, "verdict", "data-kind", kind);
+
+/** Waits for a node to be "up", "down" or "paused". `scope` is a page or one side of a comparison. */
+export const expectNodeState = (scope, node, state) => expectVisibleWith(scope, `node-${node}`, "data-condition", state);
+
+/** Waits for the network's components, written as in "1 2 3|4 5". */
+export const expectPartitions = (page, components) => expectVisibleWith(page, "stage", "data-islands", components);
+
+/** Waits for the number of faulty links. Each direction counts separately. */
+export const expectLinkFaults = (page, count) => expectVisibleWith(page, "stage", "data-faults", count);
+
+export const expectSearchStatus = (page, status) => expectVisibleWith(page, "hunt", "data-stand", status);
+
+export const expectView = (page, view) => expectVisibleWith(page, "run", "data-view", view);
+
+export const expectPressed = (page, testId) => expectVisibleWith(page, testId, "aria-pressed", "true");
+
+export const expectCurrentBranch = (page, branch) => expectVisibleWith(page, `lane-${branch}`, "aria-current", "true");
+
+/** Waits for a step of a lesson, counted from 1. */
+export const expectLessonStep = (page, lesson, step) =>
+  expect(page.locator(`[data-testid=card][data-lesson="${lesson}"][data-beat="${step}"]`)).toBeVisible();
+
+export const expectSlideQuestion = (page, text) => expectText(page.getByTestId("wall-ask"), text);
+
+export const expectLanguage = (page, lang) => expect(page.locator(`html[lang|=${lang}]`)).toBeAttached();

@@ -1,0 +1,41 @@
+// Launch options for the system's browsers. Playwright's own browser builds are never downloaded.
+
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+
+/** Returns the first of `names` on PATH, or else the first name, so that the launch error mentions it. */
+function findOnPath(...names) {
+  const directories = (process.env.PATH ?? "").split(delimiter);
+  const candidates = names.flatMap((name) => directories.map((directory) => join(directory, name)));
+  return candidates.find((path) => existsSync(path)) ?? names[0];
+}
+
+const DISABLED_CHROMIUM_FEATURES = [
+  // Even in headless mode, these start a renderer process for the address bar of every new context.
+  "WebUIOmniboxAimPopup",
+  "WebUIOmniboxFullPopup",
+  "WebUIOmniboxPopup",
+  // Chromium reads only the last `--disable-features`, so Playwright's own list is repeated here.
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "BoundaryEventDispatchTracksNodeRemoval",
+  "DestroyProfileOnBrowserClose",
+  "DialMediaRouteProvider",
+  "GlobalMediaControls",
+  "HttpsUpgrades",
+  "LensOverlay",
+  "MediaRouter",
+  "OptimizationHints",
+  "PaintHolding",
+  "RenderDocument",
+  "ThirdPartyStoragePartitioning",
+  "Translate",
+];
+
+export const chromiumOptions = () => ({
+  executablePath: process.env.CHROMIUM || findOnPath("chromium", "chromium-browser", "google-chrome"),
+  args: [`--disable-features=${DISABLED_CHROMIUM_FEATURES.join(",")}`],
+});
+
+export const firefoxOptions = () => ({
+  executablePath: process.env.FIREFOX || findOnPath("firefox-esr", "firefox"),
+});

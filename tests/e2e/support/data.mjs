@@ -1,0 +1,48 @@
+// Test data: context options, a sample scenario and files from the repository.
+
+import { readFileSync, readdirSync } from "node:fs";
+
+const REPOSITORY = new URL("../../../", import.meta.url);
+
+export const readRepositoryFile = (path) => readFileSync(new URL(path, REPOSITORY), "utf8");
+
+export const readRepositoryJson = (path) => JSON.parse(readRepositoryFile(path));
+
+/** Returns the built-in lessons in course order. */
+export function readLessons() {
+  const names = readdirSync(new URL("static/lessons/", REPOSITORY)).sort();
+  return names.map((name) => readRepositoryJson(`static/lessons/${name}`));
+}
+
+export const LAPTOP = { width: 1366, height: 650 };
+export const PHONE = { width: 390, height: 844 };
+
+export const CHINESE_PHONE = { viewport: PHONE, hasTouch: true, locale: "zh-CN" };
+export const CLIPBOARD_PERMISSIONS = ["clipboard-read", "clipboard-write"];
+
+export const CHINESE_TEXT = /[\u4e00-\u9fff]/;
+
+/** A scenario with a title, a description, captions and a question. */
+export const QUIZ_SCENARIO = {
+  version: 1,
+  title: { en: "One of five is gone", zh: "五个少了一个" },
+  about: { en: "Node 5 goes down, then A writes.", zh: "节点 5 宕机，随后 A 写入。" },
+  protocol: "vote",
+  params: { nodes: 5 },
+  plan: [
+    { at: "300ms", action: { kill: 5 } },
+    { at: "400ms", action: { request: { client: "A", command: { write: { key: "x", value: 7 } } } } },
+  ],
+  captions: [{ at: 0, en: "Five are there." }, { at: "300ms", en: "Node 5 goes down." }],
+  question: {
+    ask_at: "420ms",
+    until: "1s",
+    ask: { en: "Is x = 7 written?", zh: "x = 7 能写成吗？" },
+    options: [
+      { text: { en: "Yes", zh: "能" }, right: true, holds: { answered: { A: 1 } } },
+      { text: { en: "No", zh: "不能" }, holds: { answered: { A: 0 } } },
+    ],
+    happened: { en: "Four voted, and A was told.", zh: "四个节点投了票，A 得到了答复。" },
+    why: { en: "Three of five are enough.", zh: "五个里有三个就够。" },
+  },
+};

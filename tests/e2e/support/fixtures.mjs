@@ -1,0 +1,71 @@
+// Playwright fixtures. Every test gets its own server and fails if any of its pages reports a console
+// error or warning, an uncaught exception, a failed request or a content security policy violation.
+
+import { test as base } from "@playwright/test";
+import { expect, waitForFrames } from "./app.mjs";
+import { startServer } from "./server.mjs";
+
+export { expect };
+
+/** Test details for an exhaustive pass, which runs only with QUORATE_SOAK=1. */
+export const SOAK = { tag: "@soak" };
+
+export const test = base.extend({
+  /** The server for the build under test; see `startServer`. */
+  server: async ({}, use) => {
+    const server = await startServer();
+    await use(server);
+    await server.stop();
+  },
+
+  baseURL: ({ server }, use) => use(server.url),
+
+  /** The errors reported so far. A test that provokes some removes them with `pageErrors.splice(0)`. */
+  pageErrors: async ({}, use) => {
+    const errors = [];
+    await use(errors);
+    expect(errors, "errors reported by the browser").toEqual([]);
+  },
+
+  context: async ({ context, pageErrors, javaScriptEnabled }, use) => {
+    await collectErrors(context, pageErrors);
+    await use(context);
+    if (javaScriptEnabled) await flushErrors(context);
+  },
+
+  /** Opens a page in a separate browser profile. `options` override the test's context options. */
+  newUserPage: async ({ browser, pageErrors }, use) => {
+    const contexts = [];
+    await use(async (options) => {
+      const context = await browser.newContext(options);
+      contexts.push(context);
+      await collectErrors(context, pageErrors);
+      return context.newPage();
+    });
+    for (const context of contexts) {
+      await flushErrors(context);
+      await context.close();
+    }
+  },
+});
+
+async function collectErrors(context, errors) {
+  context.on("console", (message) => {
+    if (["error", "warning"].includes(message.type())) errors.push(`console ${message.type()}: ${message.text()}`);
+  });
+  context.on("weberror", (event) => errors.push(`uncaught: ${event.error().message}`));
+  context.on("response", (response) => {
+    if (response.status() >= 400) errors.push(`${response.status()} for ${response.url()}`);
+  });
+  await context.exposeFunction("reportCspViolation", (text) => errors.push(`CSP: ${text}`));
+  await context.addInitScript(() => {
+    document.addEventListener("securitypolicyviolation", (event) => {
+      globalThis.reportCspViolation(`${event.violatedDirective} blocked ${event.blockedURI || "inline"}`);
+    });
+  });
+}
+
+/** Gives errors caused by a test's last action time to arrive. */
+async function flushErrors(context) {
+  for (const page of context.pages()) await waitForFrames(page, 1);
+}

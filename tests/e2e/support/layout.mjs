@@ -1,0 +1,163 @@
+// Layout checks based on rendered bounding boxes. Each `find…` function returns a list of defects.
+
+import { expect } from "./app.mjs";
+
+export async function expectNoHorizontalScroll(page) {
+  const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+  await expect.poll(overflow, { message: "horizontal overflow in pixels" }).toBeLessThanOrEqual(0);
+}
+
+/** Finds overflow of the lesson card and stage labels that extend beyond the stage. */
+export const findLessonOverflow = (page) =>
+  page.evaluate(() => {
+    const defects = [];
+    const { scrollWidth } = document.documentElement;
+    if (scrollWidth > innerWidth) defects.push(`the page is ${scrollWidth} px wide`);
+
+    const card = document.querySelector(".lesson-card");
+    const excessWidth = card ? card.scrollWidth - card.clientWidth : 0;
+    const excessHeight = card ? card.scrollHeight - card.clientHeight : 0;
+    if (excessWidth > 0) defects.push(`the card is ${excessWidth} px too wide`);
+    // On a phone the card is meant to scroll.
+    if (excessHeight > 0 && innerWidth > 600) defects.push(`the card is ${excessHeight} px too tall`);
+
+    const stage = document.querySelector("[data-testid=stage]").getBoundingClientRect();
+    for (const label of document.querySelectorAll("[data-testid=stage] text")) {
+      const { left, right, top, bottom, width } = label.getBoundingClientRect();
+      if (!width || !label.checkVisibility({ opacityProperty: true, visibilityProperty: true })) continue;
+      const excess = Math.max(stage.left - left, right - stage.right, stage.top - top, bottom - stage.bottom);
+      if (excess > 1) defects.push(`"${label.textContent}" is clipped by ${Math.round(excess)} px`);
+    }
+    return defects;
+  });
+
+/** Finds controls and headings that extend beyond the viewport, and controls that are covered. */
+export const findUnreachableControls = (page) =>
+  page.evaluate(() => {
+    const nameOf = (element) => element.closest("[data-testid]")?.dataset.testid ?? element.localName;
+    const isInScroller = (element) =>
+      element && (/auto|scroll/.test(getComputedStyle(element).overflowY) || isInScroller(element.parentElement));
+    const root = document.querySelector("dialog[open]") ?? document;
+    const elements = [...root.querySelectorAll("button, a, input, select, aside, nav, h1, h2, [data-testid=verdict]")]
+      // The skip link and headings for screen readers are hidden on purpose.
+      .filter((element) => !element.matches(".skip") && getComputedStyle(element).clipPath === "none")
+      .filter((element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true }));
+
+    const defects = [];
+    const { scrollWidth } = document.documentElement;
+    if (scrollWidth > innerWidth) defects.push(`the page is ${scrollWidth} px wide`);
+    for (const element of elements) {
+      const name = nameOf(element);
+      const { left, right, top, bottom } = element.getBoundingClientRect();
+      if (left < -1 || right > innerWidth + 1) defects.push(`${name} spans x = ${left | 0} to ${right | 0}`);
+      if (isInScroller(element)) continue;
+      if (top < -1 || bottom > innerHeight + 1) defects.push(`${name} spans y = ${top | 0} to ${bottom | 0}`);
+      const topmost = document.elementFromPoint((left + right) / 2, (top + bottom) / 2);
+      if (element.matches("button, a, select") && topmost && !element.contains(topmost)) {
+        defects.push(`${name} is covered by ${nameOf(topmost)}`);
+      }
+    }
+    return defects;
+  });
+
+/** Finds text that is clipped, truncated or overlapping, and nodes that are covered. */
+export const findObscuredContent = (page) =>
+  page.evaluate(() => {
+    // Hit testing skips elements that ignore pointer events, as much of the stage does.
+    const hitTestEverything = new CSSStyleSheet();
+    hitTestEverything.replaceSync("* { pointer-events: auto !important; }");
+    document.adoptedStyleSheets.push(hitTestEverything);
+
+    const defects = new Set();
+    const quote = (text) => `"${text.length > 40 ? `${text.slice(0, 38)}…` : text}"`;
+    const nameOf = (element) =>
+      element.closest("[data-testid]:not(.app)")?.dataset.testid ?? (element.getAttribute("class") || element.localName);
+    const isVisible = (element) =>
+      element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && !element.closest(".sr-only, .skip");
+    const topmostAt = (x, y) =>
+      document.elementsFromPoint(x, y).find((element) => !element.matches("canvas") && isVisible(element));
+
+    /** Returns the part of `box` that the ancestors show, and whether scrolling reveals the rest. */
+    const clipToAncestors = (box, element) => {
+      let { left, right, top, bottom } = box;
+      let scrollable = false;
+      for (let ancestor = element; ancestor && ancestor !== document.documentElement; ancestor = ancestor.parentElement) {
+        const { overflowX, overflowY, clipPath, position } = getComputedStyle(ancestor);
+        if (clipPath !== "none") return { left: 0, right: 0, top: 0, bottom: 0, scrollable: true };
+        if (overflowX !== "visible" && ancestor !== element.ownerSVGElement) {
+          const bounds = ancestor.getBoundingClientRect();
+          scrollable ||= /auto|scroll/.test(overflowX + overflowY);
+          left = Math.max(left, bounds.left);
+          right = Math.min(right, bounds.right);
+          top = Math.max(top, bounds.top);
+          bottom = Math.min(bottom, bounds.bottom);
+        }
+        if (position === "fixed") break;
+      }
+      return { left, right, top, bottom, scrollable };
+    };
+
+    // Clipped text.
+    const dialog = document.querySelector("dialog[open]");
+    const lines = [];
+    const walker = document.createTreeWalker(dialog ?? document.body, NodeFilter.SHOW_TEXT);
+    while (walker.nextNode()) {
+      const element = walker.currentNode.parentElement;
+      const text = walker.currentNode.data.trim();
+      if (!text || element.matches("script, style, option, title, .crumb, .crumb *") || !isVisible(element)) continue;
+      const range = document.createRange();
+      range.selectNodeContents(walker.currentNode);
+      for (const line of range.getClientRects()) {
+        // Glyphs fill about two thirds of a line's height.
+        const leading = line.height * 0.2;
+        const box = { left: line.left + 1, right: line.right - 1, top: line.top + leading, bottom: line.bottom - leading };
+        if (box.right - box.left < 2) continue;
+        const { scrollable, ...shown } = clipToAncestors(box, element);
+        // Text that gets no space at all is omitted on purpose.
+        if (shown.right <= shown.left || shown.bottom <= shown.top) continue;
+        const isClipped =
+          shown.left > box.left + 2 || shown.right < box.right - 2 || shown.top > box.top + 2 || shown.bottom < box.bottom - 2;
+        const isOffscreen = box.left < -1 || box.right > innerWidth + 1 || box.top < -1 || box.bottom > innerHeight + 1;
+        if ((isClipped || isOffscreen) && !scrollable) defects.add(`${quote(text)} is clipped in ${nameOf(element)}`);
+        if (shown.right - shown.left > 2 && shown.bottom - shown.top > 2) lines.push({ ...shown, element, text });
+      }
+    }
+
+    // Truncated text. The run's title in the breadcrumb may be truncated, since a click shows it in full.
+    for (const element of (dialog ?? document).querySelectorAll(":not(.crumb, .crumb *)")) {
+      const { textOverflow, webkitLineClamp, fontSize } = getComputedStyle(element);
+      const hasEllipsis = textOverflow === "ellipsis" && element.scrollWidth > element.clientWidth + 1;
+      const isClamped = webkitLineClamp !== "none" && element.scrollHeight > element.clientHeight + parseFloat(fontSize) / 2;
+      if ((hasEllipsis || isClamped) && isVisible(element)) {
+        defects.add(`${quote(element.textContent.trim())} is truncated in ${nameOf(element)}`);
+      }
+    }
+
+    // Overlapping text. Text behind a dialog or a card is hidden and does not count.
+    const exposedLines = lines.filter(({ left, right, top, bottom, element }) => {
+      const topmost = topmostAt((left + right) / 2, (top + bottom) / 2);
+      return topmost && (topmost.contains(element) || element.contains(topmost) || element.closest("svg")?.contains(topmost));
+    });
+    for (const [index, a] of exposedLines.entries()) {
+      for (const b of exposedLines.slice(index + 1)) {
+        const width = Math.min(a.right, b.right) - Math.max(a.left, b.left);
+        const height = Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top);
+        if (width > 1 && height > 1 && a.element !== b.element) defects.add(`${quote(a.text)} overlaps ${quote(b.text)}`);
+      }
+    }
+
+    // Covered nodes. Only a dialog may cover them.
+    const nodes = dialog ? [] : document.querySelectorAll(".app:not(.overlapping) .stage :is(.node, .client)");
+    for (const node of nodes) {
+      const { left, top, width, height } = node.querySelector(".body :first-child").getBoundingClientRect();
+      const [x, y, dx, dy] = [left + width / 2, top + height / 2, width * 0.42, height * 0.42];
+      for (const point of [[x, y], [x - dx, y], [x + dx, y], [x, y - dy], [x, y + dy]]) {
+        const topmost = topmostAt(...point);
+        if (!topmost && !clipToAncestors({}, node).scrollable) defects.add(`${nameOf(node)} is outside the viewport`);
+        if (topmost && !topmost.closest(".stage")) defects.add(`${nameOf(node)} is covered by ${nameOf(topmost)}`);
+      }
+    }
+
+    document.adoptedStyleSheets.pop();
+    return [...defects];
+  });
