@@ -3,7 +3,7 @@
 import { createRequire } from "node:module";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  closeDialog, download, openApp, openLibraryRun, openPaused, press, readRun, repeat, setMaxSpeed, waitForRun,
+  clickMenuItem, closeDialog, download, openApp, openLibraryRun, openPaused, press, readRun, repeat, setMaxSpeed, waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CHINESE_TEXT, CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -104,6 +104,20 @@ test("pictures are valid SVG and PNG in the system's color scheme", async ({ pag
     expect(png).toMatchObject({ width: svg.width * 2, isLight: colorScheme === "light" });
     expect(png.colors).toBeGreaterThan(20);
   }
+});
+
+// Regression test: this sequence used to panic with "RefCell already mutably borrowed".
+test("'Make a picture' from a lesson opens the export dialog", async ({ page }) => {
+  await openApp(page, "./");
+  await page.getByTestId("learn").click();
+  await expect(page.getByTestId("lesson-title")).toBeVisible();
+  await clickMenuItem(page, "slides");
+  await page.getByTestId("slides-picture").click();
+  const crashScreen = page.getByTestId("crash");
+  await expect(page.getByTestId("export-picture").or(crashScreen)).toBeVisible();
+  expect(await crashScreen.allInnerTexts()).toEqual([]);
+  await expect(page.getByTestId("export-stage")).toBeChecked();
+  expect((await save(page)).name).toMatch(/^quorate-.+-stage\.svg$/);
 });
 
 test("an animation is a GIF of the selected interval, and encoding can be canceled", async ({ page }) => {
