@@ -16,7 +16,7 @@
 //! - `learn`, `explore`, `present`, `library`, and `menu` with `share`, `files`, `language` and others;
 //! - `promises` with rows that have `data-promise` and `data-standing`; `hunt` with `data-stand`.
 //!
-//! `tests/e2e/support/page.mjs` uses them.
+//! `tests/e2e/support/app.mjs` uses them.
 
 pub mod app;
 pub mod browser;
