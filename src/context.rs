@@ -1,6 +1,6 @@
 //! What every part of the page needs: the language, and a way to say what a person wants.
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_session::Intent;
 use yew::prelude::*;
 
@@ -15,7 +15,7 @@ pub struct Page {
 
 impl Page {
     /// A text of the page in its language.
-    pub fn t(&self, key: &'static str) -> &'static str {
+    pub fn t(&self, key: TextKey) -> &'static str {
         t(self.lang, key)
     }
 

@@ -9,10 +9,10 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Interval;
 use gloo::utils::window;
 use js_sys::Date;
-use quorate_core::i18n::{Lang, render, t};
+use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::Words;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::{self, Beat, Lesson};
 use quorate_session::course::position::Learning;
@@ -239,7 +239,7 @@ impl Speaker {
     fn draw(&self) -> Html {
         let lang = self.lang;
         let Some(here) = &self.here else {
-            return html! { <main class="speaker"><p class="speaker-wait">{ t(lang, "speaker.wait") }</p></main> };
+            return html! { <main class="speaker"><p class="speaker-wait">{ t(lang, key!("speaker.wait")) }</p></main> };
         };
         let learning = here.learning;
         let of = learning.moments().len();
@@ -262,16 +262,16 @@ impl Speaker {
                 </header>
                 <section class="speaker-notes">{ learning.beat().map(|beat| notes(beat, here)) }</section>
                 <aside>
-                    <h2>{ t(lang, if here.black { "speaker.black" } else { "speaker.screen" }) }</h2>
+                    <h2>{ t(lang, if here.black { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
                     <div class="speaker-wall">{ self.wall() }</div>
-                    <h2>{ t(lang, "speaker.next") }</h2>
+                    <h2>{ t(lang, key!("speaker.next")) }</h2>
                     <p>{ next }</p>
                 </aside>
                 <footer>
-                    { self.button("PageUp", "speaker.back", "outline") }
-                    { self.button("PageDown", "speaker.forward", "primary") }
+                    { self.button("PageUp", key!("speaker.back"), "outline") }
+                    { self.button("PageDown", key!("speaker.forward"), "primary") }
                     <span class="push" />
-                    { self.button("b", "speaker.blacken", "quiet") }
+                    { self.button("b", key!("speaker.blacken"), "quiet") }
                 </footer>
             </main>
         }
@@ -291,7 +291,7 @@ impl Speaker {
     }
 
     /// Does on the wall what this key does there.
-    fn button(&self, key: &'static str, text: &'static str, class: &'static str) -> Html {
+    fn button(&self, key: &'static str, text: TextKey, class: &'static str) -> Html {
         let line = self.line.clone();
         let onclick = move |_: MouseEvent| {
             if let Some(line) = &line {
@@ -338,7 +338,7 @@ fn notes(beat: &'static Beat, here: &Here) -> Html {
         |words: &Words| (!words.is_empty()).then(|| html! { <p>{ rich(words.in_lang(lang)) }</p> });
     let asked = if_asked.and_then(said).map(|words| {
         html! {
-            <div data-testid="speaker-asked"><h2>{ t(lang, "lecture.if_asked") }</h2>{ words }</div>
+            <div data-testid="speaker-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ words }</div>
         }
     });
     if let Some([head, ..]) = here.instead.as_deref() {
@@ -362,7 +362,7 @@ fn notes(beat: &'static Beat, here: &Here) -> Html {
             }) }
             { said(&beat.happened) }
             { said(&beat.why) }
-            if learning.seen && beat.asks() { <p class="soft">{ t(lang, "speaker.seen") }</p> }
+            if learning.seen && beat.asks() { <p class="soft">{ t(lang, key!("speaker.seen")) }</p> }
             { asked }
         </>
     }

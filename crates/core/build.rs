@@ -19,14 +19,19 @@ fn main() -> Result<(), Box<dyn Error>> {
     let english = read(ENGLISH)?;
     let chinese = read(CHINESE)?;
 
-    let mut messages = Vec::new();
+    let mut entries = Vec::new();
     for (key, en) in &english {
         match chinese.get(key) {
             None => println!("cargo::error={key} is missing from {CHINESE}"),
             Some(zh) if format::gaps(en) != format::gaps(zh) => {
                 println!("cargo::error={key} has different placeholders in {CHINESE}");
             }
-            Some(zh) => messages.push((key, [en, zh])),
+            Some(zh) => {
+                let (templates, placeholders) = ([en, zh], format::gaps(en)?);
+                entries.push(format!(
+                    "Entry {{ name: {key:?}, templates: {templates:?}, placeholders: &{placeholders:?} }}"
+                ));
+            }
         }
     }
     for key in chinese.keys().filter(|key| !english.contains_key(*key)) {
@@ -34,7 +39,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     }
 
     let out = Path::new(&env::var("OUT_DIR")?).join("catalog.rs");
-    Ok(fs::write(out, format!("&{messages:?}"))?)
+    Ok(fs::write(out, format!("&[{}]", entries.join(",\n")))?)
 }
 
 fn read(path: &str) -> Result<Locale, Box<dyn Error>> {

@@ -1,7 +1,7 @@
 //! Two runs side by side, in words: what each is, and in what they differ.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocols::view_model::Spec;
 use quorate_session::Side;
@@ -60,7 +60,7 @@ impl App {
             what.push(render(&say!("peer.client", who = client), lang));
         }
         words += &if what.is_empty() {
-            t(lang, "branches.same_now").to_owned()
+            t(lang, key!("branches.same_now")).to_owned()
         } else {
             render(
                 &say!("branches.differ", what = what.join(", ").as_str()),
@@ -100,10 +100,12 @@ fn value(param: &ParamSpec, lang: Lang) -> String {
     match (&param.value, &param.kind) {
         (ParamValue::Word(word), ParamKind::Choice(words)) => {
             let label = words.iter().find(|(known, _)| known == word);
-            label.map_or(word.clone(), |(_, label)| t(lang, label).to_owned())
+            label.map_or(word.clone(), |(_, label)| t(lang, *label).to_owned())
         }
-        (ParamValue::Word(word), ParamKind::Switch) if word == YES => t(lang, "compare.on").into(),
-        (ParamValue::Word(_), ParamKind::Switch) => t(lang, "compare.off").into(),
+        (ParamValue::Word(word), ParamKind::Switch) if word == YES => {
+            t(lang, key!("compare.on")).into()
+        }
+        (ParamValue::Word(_), ParamKind::Switch) => t(lang, key!("compare.off")).into(),
         (ParamValue::Word(word), _) => word.clone(),
         (ParamValue::Number(number), _) => number.to_string(),
     }

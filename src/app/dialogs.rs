@@ -2,7 +2,7 @@
 //! stage.
 
 use quorate_core::i18n::{headline, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_session::Intent;
 use quorate_session::search::state::Status;
 use quorate_session::search::{HuntIntent, labels};
@@ -99,7 +99,7 @@ impl App {
         html! {
             <>
                 { card(session, &self.page()) }
-                { slips("lesson.untrue", session.untrue_in_lesson(), session.lang) }
+                { slips(key!("lesson.untrue"), session.untrue_in_lesson(), session.lang) }
             </>
         }
     }
@@ -151,7 +151,7 @@ impl App {
         html! {
             <p class="files-caption hunt-caption" data-testid="hunt-going-on" hidden={desk.open || session.is_attacking()}>
                 <span>{ render(&text, lang) }</span>
-                <Button id="hunt-look" class="small" wants={Intent::Hunt(HuntIntent::Open)}>{ t(lang, "hunt.look") }</Button>
+                <Button id="hunt-look" class="small" wants={Intent::Hunt(HuntIntent::Open)}>{ t(lang, key!("hunt.look")) }</Button>
             </p>
         }
     }

@@ -5,7 +5,7 @@ use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::{Object, Reflect};
 use quorate_core::i18n::{headline, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::view_model::Moment;
 use quorate_session::share::embed::{self, Frame, Told, VERSION};
 use quorate_session::share::url::Address;
@@ -283,7 +283,7 @@ impl App {
                     <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                     <span class="embed-title" data-testid="embed-title" dir="auto">{ session.run_name() }</span>
                     <a class="embed-open" href={link} target="_blank" rel="noopener" data-testid="embed-open">
-                        { t(session.lang, "embed.open") }
+                        { t(session.lang, key!("embed.open")) }
                     </a>
                 </footer>
                 <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.spoken.text }</p>

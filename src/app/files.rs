@@ -2,8 +2,9 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document_element;
-use quorate_core::i18n::{Lang, either, render, t};
+use quorate_core::i18n::{Lang, TextKey, either, render, t};
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_render::diagram::timescale::Window;
 use quorate_render::export::options::Setting;
@@ -53,7 +54,7 @@ impl App {
                 <FilesSheet key={times} {what} {open} {setting} {captions} refused={session.sheets.files.refused.clone()}
                     opened={session.opened_file().cloned()} player={run} />
                 <div class="files-held" data-testid="drop-here" hidden={!session.sheets.files.held_over}>
-                    <p>{ t(session.lang, "export.drop_here") }</p>
+                    <p>{ t(session.lang, key!("export.drop_here")) }</p>
                 </div>
             </>
         }
@@ -82,7 +83,7 @@ impl App {
             (None, Some(offer)) => (Some(&offer.name), Some(&offer.about)),
             (None, None) => (None, None),
         };
-        let own = (t(session.lang, "file.own"), session.lang);
+        let own = (t(session.lang, key!("file.own")), session.lang);
         let (title, lang) = title.map_or(own, |title| either(session.lang, &title.en, &title.zh));
         let about = about.map(|about| either(session.lang, &about.en, &about.zh));
         let unmet = opened.and_then(|opened| opened.unmet.as_ref());
@@ -95,7 +96,7 @@ impl App {
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>
                 { about.map(|(words, lang)| html! { <p dir="auto" lang={lang.tag()}>{ words }</p> }) }
                 { unmet.map(|unmet| verdict_on(unmet, session.lang)) }
-                { slips("file.idle_head", opened.map_or(&[][..], |opened| &opened.idle), session.lang) }
+                { slips(key!("file.idle_head"), opened.map_or(&[][..], |opened| &opened.idle), session.lang) }
             </section>
         }
     }
@@ -116,7 +117,7 @@ fn tell(scope: &Scope<App>, intent: FilesIntent) {
 }
 
 /// What is for whoever wrote a file, so it is told in passing.
-pub(super) fn slips(head: &'static str, told: &[Say], lang: Lang) -> Html {
+pub(super) fn slips(head: TextKey, told: &[Say], lang: Lang) -> Html {
     if told.is_empty() {
         return Html::default();
     }
@@ -136,8 +137,8 @@ fn lines(told: &[Say], lang: Lang) -> Html {
 /// Whether the file is as it says: it is its own test.
 fn verdict_on(unmet: &[Say], lang: Lang) -> Html {
     let (word, head) = match unmet {
-        [] => ("yes", "file.as_expected"),
-        _ => ("no", "file.not_as_expected"),
+        [] => ("yes", key!("file.as_expected")),
+        _ => ("no", key!("file.not_as_expected")),
     };
     html! {
         <div class="files-held-against" data-testid="as-expected" data-met={word}>

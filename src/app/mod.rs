@@ -18,6 +18,7 @@ use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
 use gloo::utils::document;
 use quorate_core::i18n::t;
+use quorate_core::key;
 use quorate_session::share::url::Address;
 use quorate_session::{Arrival, Effect, Intent, LearnIntent, Session};
 use wasm_bindgen::JsValue;
@@ -206,7 +207,7 @@ impl Component for App {
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let (session, lang) = (&self.session, self.session.lang);
         self.spoken.next = match session.is_asking() {
-            true => t(lang, "verdict.guess").to_owned(),
+            true => t(lang, key!("verdict.guess")).to_owned(),
             false => shell::spoken(&session.stage.shown.stage.scene, lang),
         };
         listen::settle_choices();

@@ -1,7 +1,7 @@
 //! How the page is put together: the bar, the stage with what floats over it, the verdict, and time.
 
 use quorate_core::i18n::{headline, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::VerdictKind;
 use quorate_session::active_run::presets::said;
 use quorate_session::{Intent, Panel, Selection, Shown, Side, View};
@@ -143,7 +143,7 @@ impl App {
                 <OnSide side={Some(side)} key={id}>
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" wants={Intent::Select(Selection::Nothing)}
-                            hint={t(session.lang, "compare.side_hint")} pressed={side == session.stage.side}>{ name }</Button>
+                            hint={t(session.lang, key!("compare.side_hint"))} pressed={side == session.stage.side}>{ name }</Button>
                         { self.stage_of(shown, handle) }
                     </section>
                 </OnSide>
@@ -177,7 +177,7 @@ impl App {
         let is_kept = is_here || session.stage.learning.beat().is_none();
         html! {
             <>
-                <aside class="lesson-card float left" hidden={!is_here} aria-label={t(session.lang, "bar.learn")}>
+                <aside class="lesson-card float left" hidden={!is_here} aria-label={t(session.lang, key!("bar.learn"))}>
                     if is_kept { { self.card() } }
                 </aside>
                 { self.program().unwrap_or_default() }
@@ -266,7 +266,7 @@ impl App {
                 return html! { <aside hidden={true} /> };
             }
             return html! {
-                <aside class="panel float right" data-panel="heard" aria-label={t(lang, "heard.title")}>
+                <aside class="panel float right" data-panel="heard" aria-label={t(lang, key!("heard.title"))}>
                     { heard_table(heard, lang) }
                 </aside>
             };
@@ -283,8 +283,8 @@ impl App {
             Some(_) => Intent::Panel(None),
         };
         html! {
-            <aside class="panel float right" data-panel={id} data-testid="panel" aria-label={t(lang, "panel.right")}>
-                <Button id="panel-close" class="quiet square close" wants={close} label={t(lang, "dialog.close")}>
+            <aside class="panel float right" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.right"))}>
+                <Button id="panel-close" class="quiet square close" wants={close} label={t(lang, key!("dialog.close"))}>
                     { sign(Sign::Close) }
                 </Button>
                 { inside }
@@ -327,8 +327,8 @@ impl App {
     pub(super) fn verdict_line(&self) -> Html {
         let session = &self.session;
         let wall = (session.view == View::Present).then(|| match session.options() {
-            0 => "wall.think",
-            _ => "wall.hands",
+            0 => key!("wall.think"),
+            _ => key!("wall.hands"),
         });
         let line = |shown: &Shown, notice, controls: Html| {
             // What cannot go on answers most questions before they are asked.
@@ -356,7 +356,7 @@ impl App {
             },
         };
         let class = classes!("verdicts", session.stage.beside.is_some().then_some("two"));
-        html! { <section {class} aria-label={t(session.lang, "verdict.label")}>{ lines }</section> }
+        html! { <section {class} aria-label={t(session.lang, key!("verdict.label"))}>{ lines }</section> }
     }
 
     /// The line of time, thin or pulled up.
@@ -365,11 +365,11 @@ impl App {
         let lang = session.lang;
         let tall = self.is_tall();
         let (icon, label) = match tall {
-            true => (Sign::Down, "time.less"),
-            false => (Sign::Up, "time.more"),
+            true => (Sign::Down, key!("time.less")),
+            false => (Sign::Up, key!("time.more")),
         };
         html! {
-            <footer class="time" aria-label={t(lang, "panel.time")}>
+            <footer class="time" aria-label={t(lang, key!("panel.time"))}>
                 <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                 { if tall { self.over_the_lines() } else { html! { <div hidden={true} /> } } }
                 <TimelineView handle={self.timeline.clone()} nodes={session.stage.shown.stage.nodes.len()}
@@ -400,8 +400,8 @@ impl App {
             <div class="last">
                 <span data-testid="event-count">{ render(&count, lang) }</span>
                 <span data-testid="last-event">{ last }</span>
-                <Button id="undo" class="quiet small" wants={Intent::Undo}>{ sign(Sign::Undo) }{ t(lang, "transport.undo") }</Button>
-                <Button id="redo" class="quiet small" wants={Intent::Redo}>{ t(lang, "transport.redo") }</Button>
+                <Button id="undo" class="quiet small" wants={Intent::Undo}>{ sign(Sign::Undo) }{ t(lang, key!("transport.undo")) }</Button>
+                <Button id="redo" class="quiet small" wants={Intent::Redo}>{ t(lang, key!("transport.redo")) }</Button>
             </div>
         }
     }

@@ -10,6 +10,7 @@ use std::panic::PanicHookInfo;
 use gloo::events::EventListener;
 use gloo::utils::{document, window};
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use wasm_bindgen::JsValue;
 use web_sys::{Element, HtmlElement};
 
@@ -65,14 +66,14 @@ fn show(info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     card.set_attribute("aria-labelledby", "crash-title")?;
     card.set_attribute("data-testid", "crash")?;
     let inside = element("div", "crash-card")?;
-    let title = add(&inside, "h1", t(lang, "crash.title"))?;
+    let title = add(&inside, "h1", t(lang, key!("crash.title")))?;
     title.set_attribute("id", "crash-title")?;
-    add(&inside, "p", t(lang, "crash.what"))?;
+    add(&inside, "p", t(lang, key!("crash.what")))?;
     // It may be too long for a small window, and the keyboard scrolls what it can be in.
     let message = add(&inside, "pre", &info.to_string())?;
     message.set_attribute("tabindex", "0")?;
     if !link.is_empty() {
-        let anchor = with_text("a", "", t(lang, "crash.link"))?;
+        let anchor = with_text("a", "", t(lang, key!("crash.link")))?;
         anchor.set_attribute("href", &link)?;
         // In this tab only the fragment changes, which a dead program does not follow.
         begin_anew(&anchor, move || crate::browser::url::show(&link));
@@ -80,7 +81,7 @@ fn show(info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
         line.append_child(&anchor)?;
         inside.append_child(&line)?;
     }
-    let reset = with_text("button", "primary", t(lang, "crash.reset"))?;
+    let reset = with_text("button", "primary", t(lang, key!("crash.reset")))?;
     reset.set_attribute("type", "button")?;
     reset.set_attribute("data-testid", "crash-reset")?;
     inside.append_child(&reset)?;

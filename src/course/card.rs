@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::Words;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::lesson::{self, Beat, Lesson};
 use quorate_session::course::position::{Answer, Learning};
 use quorate_session::intersection::OverlapIntent;
@@ -20,7 +20,7 @@ pub fn card(session: &Session, page: &Page) -> Html {
     let learning = session.stage.learning;
     let place = learning.place;
     let Some(lesson) = lesson::get(place.lesson) else {
-        return html! { <p>{ page.t("learn.none") }</p> };
+        return html! { <p>{ page.t(key!("learn.none")) }</p> };
     };
     let inside = match learning.beat() {
         _ if !session.is_on_lesson() => astray(page),
@@ -64,13 +64,13 @@ fn asked(beat: &Beat, session: &Session, page: &Page) -> Html {
     let answer = session.stage.learning.answer;
     let aside = match answer {
         None if session.is_asking() => {
-            html! { <>{ page.t("learn.waits") }{ " " }{ link("learn-tell", LearnIntent::Tell, page.t("learn.tell")) }</> }
+            html! { <>{ page.t(key!("learn.waits")) }{ " " }{ link("learn-tell", LearnIntent::Tell, page.t(key!("learn.tell"))) }</> }
         }
         None => {
-            html! { <>{ page.t("learn.watch") }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t("learn.skip")) }</> }
+            html! { <>{ page.t(key!("learn.watch")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
         }
         Some(_) => {
-            html! { <>{ page.t("learn.see") }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t("learn.skip")) }</> }
+            html! { <>{ page.t(key!("learn.see")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
         }
     };
     html! {
@@ -104,29 +104,29 @@ fn link(id: &'static str, wants: LearnIntent, words: &'static str) -> Html {
 fn told(beat: &Beat, lesson: &Lesson, learning: Learning, page: &Page) -> Html {
     let lang = page.lang;
     let next = match lesson.beats.get(learning.place.beat + 1) {
-        None => "learn.finish",
-        Some(next) if next.asks() => "learn.next_question",
-        Some(_) => "learn.next",
+        None => key!("learn.finish"),
+        Some(next) if next.asks() => key!("learn.next_question"),
+        Some(_) => key!("learn.next"),
     };
     html! {
         <>
             <h2 class="ask">{ unbroken(beat.ask.in_lang(lang)) }</h2>
             { outcome(beat, learning.answer, page) }
             <div class="happened">
-                <h3>{ page.t("learn.happened") }</h3>
+                <h3>{ page.t(key!("learn.happened")) }</h3>
                 <p data-testid="lesson-happened">{ rich(beat.happened.in_lang(lang)) }</p>
             </div>
             <div>
-                <h3>{ page.t("learn.why") }</h3>
+                <h3>{ page.t(key!("learn.why")) }</h3>
                 <p>{ rich(beat.why.in_lang(lang)) }</p>
                 { beat.numbers().map(|about| html! {
-                    <Button id="learn-numbers" class="link" wants={Intent::Panel(Some(Panel::Numbers(about)))}>{ page.t("learn.numbers") }</Button>
+                    <Button id="learn-numbers" class="link" wants={Intent::Panel(Some(Panel::Numbers(about)))}>{ page.t(key!("learn.numbers")) }</Button>
                 }) }
             </div>
             <Button id="learn-next" class="primary large" wants={Intent::Learn(LearnIntent::Next)}>{ page.t(next) }</Button>
             <p class="aside middle">
-                { page.t("learn.or") }{ " " }
-                <Button id="learn-explore" class="link" wants={Intent::View(View::Explore)}>{ page.t("learn.own_way") }</Button>
+                { page.t(key!("learn.or")) }{ " " }
+                <Button id="learn-explore" class="link" wants={Intent::View(View::Explore)}>{ page.t(key!("learn.own_way")) }</Button>
             </p>
         </>
     }
@@ -147,12 +147,12 @@ pub fn outcome(beat: &Beat, answer: Option<Answer>, page: &Page) -> Html {
     html! {
         <>
             { missed.map(|missed| html! {
-                <p class="missed">{ page.t("learn.yours") }{ " " }{ unbroken(missed.text.in_lang(lang)) }</p>
+                <p class="missed">{ page.t(key!("learn.yours")) }{ " " }{ unbroken(missed.text.in_lang(lang)) }</p>
             }) }
             { right.map(|right| html! {
                 <p class="option right" data-testid="lesson-answer">
                     { sign(Sign::Tick) }<span>{ unbroken(right.text.in_lang(lang)) }</span>
-                    <small>{ if guess.is_some() && missed.is_none() { page.t("learn.right") } else { "" } }</small>
+                    <small>{ if guess.is_some() && missed.is_none() { page.t(key!("learn.right")) } else { "" } }</small>
                 </p>
             }) }
         </>
@@ -182,7 +182,7 @@ fn End(props: &EndProps) -> Html {
             let asks = format!("?lesson={}", js_sys::encode_uri_component(next));
             let onclick = move |_: MouseEvent| url::go_to(&asks);
             html! {
-                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t("learn.next_own") }</button>
+                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t(key!("learn.next_own")) }</button>
             }
         }
         (None, Some(next)) => html! {
@@ -204,42 +204,42 @@ fn End(props: &EndProps) -> Html {
     let task = |text: &Words, begin: Html| {
         html! {
             <div class="task">
-                <h3>{ page.t("task.title") }</h3>
+                <h3>{ page.t(key!("task.title")) }</h3>
                 <p>{ text.in_lang(lang) }</p>
                 { begin }
             </div>
         }
     };
     let on_the_stage = html! {
-        <Button id="task-begin" class="outline" wants={Intent::Learn(LearnIntent::Task(0))}>{ page.t("task.begin") }</Button>
+        <Button id="task-begin" class="outline" wants={Intent::Learn(LearnIntent::Task(0))}>{ page.t(key!("task.begin")) }</Button>
     };
     let on_the_card = || {
         let working = working.clone();
         let onclick = move |_: MouseEvent| working.set(true);
-        html! { <button type="button" class="outline" data-testid="task-begin" {onclick}>{ page.t("task.begin") }</button> }
+        html! { <button type="button" class="outline" data-testid="task-begin" {onclick}>{ page.t(key!("task.begin")) }</button> }
     };
     html! {
         <>
-            <p>{ page.t("learn.end") }</p>
+            <p>{ page.t(key!("learn.end")) }</p>
             { lesson.task.as_ref().map(|it| task(&it.text, on_the_stage)) }
             { lesson.choose.as_ref().map(|it| task(&it.text, on_the_card())) }
             { lesson.sort.as_ref().map(|it| task(&it.text, on_the_card())) }
             { lesson.seen_in.as_ref().map(|seen| html! {
-                <><h3>{ page.t("learn.seen_in") }</h3><p>{ rich(seen.in_lang(lang)) }</p></>
+                <><h3>{ page.t(key!("learn.seen_in")) }</h3><p>{ rich(seen.in_lang(lang)) }</p></>
             }) }
             if lesson.id == "majority" {
-                <Button id="learn-overlap" class="outline" wants={Intent::Overlap(OverlapIntent::Why)}>{ page.t("overlap.why_three") }</Button>
+                <Button id="learn-overlap" class="outline" wants={Intent::Overlap(OverlapIntent::Why)}>{ page.t(key!("overlap.why_three")) }</Button>
             }
             { next }
             // It asks about majorities and about splits.
             if lesson.id != "again" && lesson.number >= 3 {
                 <p class="aside middle">
-                    <Button id="learn-again" class="link" wants={Intent::Learn(LearnIntent::Again)}>{ page.t("again.begin") }</Button>
+                    <Button id="learn-again" class="link" wants={Intent::Learn(LearnIntent::Again)}>{ page.t(key!("again.begin")) }</Button>
                 </p>
             }
             <p class="aside middle">
-                { page.t("learn.or") }{ " " }
-                <Button id="learn-library" class="link" wants={Intent::Use(Tool::Library)}>{ page.t("learn.all") }</Button>
+                { page.t(key!("learn.or")) }{ " " }
+                <Button id="learn-library" class="link" wants={Intent::Use(Tool::Library)}>{ page.t(key!("learn.all")) }</Button>
             </p>
         </>
     }
@@ -248,11 +248,11 @@ fn End(props: &EndProps) -> Html {
 fn astray(page: &Page) -> Html {
     html! {
         <>
-            <p>{ page.t("learn.astray") }</p>
-            <Button id="learn-return" class="primary large" wants={Intent::Learn(LearnIntent::Return)}>{ page.t("learn.return") }</Button>
+            <p>{ page.t(key!("learn.astray")) }</p>
+            <Button id="learn-return" class="primary large" wants={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("learn.return")) }</Button>
             <p class="aside middle">
-                { page.t("learn.or") }{ " " }
-                <Button id="learn-explore" class="link" wants={Intent::View(View::Explore)}>{ page.t("learn.go_on") }</Button>
+                { page.t(key!("learn.or")) }{ " " }
+                <Button id="learn-explore" class="link" wants={Intent::View(View::Explore)}>{ page.t(key!("learn.go_on")) }</Button>
             </p>
         </>
     }

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::localized::Words;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::exercise::parameters::{Setting, Trial, Tried};
 use quorate_course::lesson::{Choose, Sort};
 use quorate_session::Intent;
@@ -74,23 +74,23 @@ pub fn Settings(props: &SettingsProps) -> Html {
             <li {class}>
                 { sign(mark) }
                 <span>{ trial.text.in_lang(lang) }{ " " }{ up }</span>
-                <Button id="trial-watch" class="link" wants={Intent::Reopen(tried.run.clone())}>{ page.t("task.watch") }</Button>
+                <Button id="trial-watch" class="link" wants={Intent::Reopen(tried.run.clone())}>{ page.t(key!("task.watch")) }</Button>
             </li>
         }
     };
     let passed = !tried.is_empty() && tried.iter().all(|tried| tried.passed);
     let said = match (passed, chosen.as_ref() == Some(&choose.best)) {
         _ if tried.is_empty() => "",
-        (false, _) => page.t("task.fails"),
-        (true, false) => page.t("task.works"),
-        (true, true) => page.t("task.best"),
+        (false, _) => page.t(key!("task.fails")),
+        (true, false) => page.t(key!("task.works")),
+        (true, true) => page.t(key!("task.best")),
     };
     html! {
         <div class="exercise" data-testid="exercise">
             <p>{ choose.text.in_lang(lang) }</p>
             { for choose.settings.iter().enumerate().map(setting) }
             <button type="button" class="outline" data-testid="exercise-try" aria-disabled={(!ready).then_some("true")} {onclick}>
-                { page.t("task.begin") }
+                { page.t(key!("task.begin")) }
             </button>
             <div role="status">
                 <ul class="trials">{ for choose.trials.iter().zip(tried.iter()).map(result) }</ul>
@@ -159,7 +159,7 @@ pub fn Sorting(props: &SortingProps) -> Html {
             html! {
                 <>
                     <p data-testid="exercise-said">{ said }</p>
-                    <button type="button" class="outline" data-testid="sort-again" {onclick}>{ page.t("task.again") }</button>
+                    <button type="button" class="outline" data-testid="sort-again" {onclick}>{ page.t(key!("task.again")) }</button>
                 </>
             }
         }

@@ -3,10 +3,10 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, either, render};
+use quorate_core::i18n::{Lang, TextKey, either, render};
 use quorate_core::ids::Micros;
 use quorate_core::localized::{Say, Words};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::lecture::{Lecture, Moment, Shows};
 use quorate_course::lesson::validate::{CARD_MAX, LINE_MAX, NOTES_MAX};
 use quorate_course::lesson::{Beat, Choice};
@@ -44,15 +44,15 @@ pub fn Desk(props: &DeskProps) -> Html {
     let lecture = props.lecture.as_ref().filter(|_| open);
     let moments = lecture.map_or(0, |lecture| lecture.moments.len());
     html! {
-        <Dialog id="lecture-sheet" {open} title={page.t("lecture.title")} closes={Intent::Lecture(LectureIntent::Open(false))}>
+        <Dialog id="lecture-sheet" {open} title={page.t(key!("lecture.title"))} closes={Intent::Lecture(LectureIntent::Open(false))}>
             if open {
                 <div class="desk">
                     { lecture.filter(|_| moments > 0).map(|lecture| put_together(lecture, props.moment.min(moments - 1), page)) }
                     if moments == 0 {
                         <div class="desk-empty" data-testid="lecture-empty">
-                            <p>{ rich(page.t("lecture.empty")) }</p>
-                            { button(page, "lecture-keep", "lecture.keep_now", LectureIntent::Keep, "primary large") }
-                            { button(page, "lecture-ready-made", "lecture.ready_made", LectureIntent::Change(Change::ReadyMade), "large") }
+                            <p>{ rich(page.t(key!("lecture.empty"))) }</p>
+                            { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::Keep, "primary large") }
+                            { button(page, "lecture-ready-made", key!("lecture.ready_made"), LectureIntent::Change(Change::ReadyMade), "large") }
                         </div>
                     }
                     { props.refused.as_ref().map(|why| html! {
@@ -60,15 +60,15 @@ pub fn Desk(props: &DeskProps) -> Html {
                     }) }
                     <footer>
                         if props.can_undo {
-                            { button(page, "lecture-undo", "transport.undo", LectureIntent::Change(Change::Undo), "") }
+                            { button(page, "lecture-undo", key!("transport.undo"), LectureIntent::Change(Change::Undo), "") }
                         }
-                        <span class="soft" role="status">{ page.t(if props.only_here { "lecture.only_here" } else { "lecture.kept_here" }) }</span>
+                        <span class="soft" role="status">{ page.t(if props.only_here { key!("lecture.only_here") } else { key!("lecture.kept_here") }) }</span>
                         <span class="push" />
-                        <Button id="lecture-open-file" wants={Intent::Files(FilesIntent::Choose)}>{ page.t("lecture.open_file") }</Button>
+                        <Button id="lecture-open-file" wants={Intent::Files(FilesIntent::Choose)}>{ page.t(key!("lecture.open_file")) }</Button>
                         if moments > 0 {
-                            { button(page, "lecture-save", "lecture.save", LectureIntent::Save, "") }
-                            { button(page, "lecture-new", "lecture.new", LectureIntent::Change(Change::New), "") }
-                            { button(page, "lecture-delete", "lecture.delete", LectureIntent::Change(Change::Delete), "quiet") }
+                            { button(page, "lecture-save", key!("lecture.save"), LectureIntent::Save, "") }
+                            { button(page, "lecture-new", key!("lecture.new"), LectureIntent::Change(Change::New), "") }
+                            { button(page, "lecture-delete", key!("lecture.delete"), LectureIntent::Change(Change::Delete), "quiet") }
                         }
                     </footer>
                 </div>
@@ -80,7 +80,7 @@ pub fn Desk(props: &DeskProps) -> Html {
 fn button(
     page: &Page,
     id: &'static str,
-    words: &'static str,
+    words: TextKey,
     wants: LectureIntent,
     class: &'static str,
 ) -> Html {
@@ -116,9 +116,9 @@ fn put_together(lecture: &Rc<Lecture>, open: usize, page: &Page) -> Html {
                     <i>{ at + 1 }</i><span>{ name }</span>
                 </Button>
                 if here {
-                    <Button id="own-up" class="quiet square" wants={change(Change::Up(at))} disabled={at == 0} label={page.t("lecture.up")}>{ sign(Sign::Up) }</Button>
-                    <Button id="own-down" class="quiet square" wants={change(Change::Down(at))} disabled={at == last} label={page.t("lecture.down")}>{ sign(Sign::Down) }</Button>
-                    <Button id="own-remove" class="quiet square" wants={change(Change::Remove(at))} label={page.t("lecture.remove")}>{ sign(Sign::Close) }</Button>
+                    <Button id="own-up" class="quiet square" wants={change(Change::Up(at))} disabled={at == 0} label={page.t(key!("lecture.up"))}>{ sign(Sign::Up) }</Button>
+                    <Button id="own-down" class="quiet square" wants={change(Change::Down(at))} disabled={at == last} label={page.t(key!("lecture.down"))}>{ sign(Sign::Down) }</Button>
+                    <Button id="own-remove" class="quiet square" wants={change(Change::Remove(at))} label={page.t(key!("lecture.remove"))}>{ sign(Sign::Close) }</Button>
                 }
             </li>
         }
@@ -131,16 +131,16 @@ fn put_together(lecture: &Rc<Lecture>, open: usize, page: &Page) -> Html {
     html! {
         <>
             <div class="desk-head">
-                <input type="text" data-testid="lecture-name" aria-label={page.t("lecture.name")} maxlength={LINE_MAX.to_string()}
+                <input type="text" data-testid="lecture-name" aria-label={page.t(key!("lecture.name"))} maxlength={LINE_MAX.to_string()}
                     value={lecture.title.in_lang(lang).to_owned()} onchange={on_title} />
                 <Button id="lecture-present" class="primary large" wants={Intent::Lecture(LectureIntent::Present(0))}>
-                    { sign(Sign::Present) }{ page.t("bar.present") }
+                    { sign(Sign::Present) }{ page.t(key!("bar.present")) }
                 </Button>
             </div>
             <div class="desk-moments">
                 <ol>{ for lecture.moments.iter().enumerate().map(row) }</ol>
-                { button(page, "lecture-keep", "lecture.keep_now", LectureIntent::Keep, "") }
-                <label class="desk-field">{ page.t("lecture.closing") }
+                { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::Keep, "") }
+                <label class="desk-field">{ page.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
@@ -170,23 +170,23 @@ impl Form {
                 { match &self.moment.beat {
                     Shows::Own(beat) => html! { <>{ self.own(beat) }{ self.stops() }</> },
                     Shows::Lesson(place) => html! {
-                        <p>{ place.beat().map(|beat| beat.ask.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t("lecture.of_lesson") }</span></p>
+                        <p>{ place.beat().map(|beat| beat.ask.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
                     },
                 } }
-                { self.lines("own-notes", "lecture.notes", &notes, move |moment, text| {
+                { self.lines("own-notes", key!("lecture.notes"), &notes, move |moment, text| {
                     let mut words = moment.notes().cloned().unwrap_or_default();
                     put(&mut words, lang, text);
                     moment.notes = Some(words);
                 }) }
-                { self.lines("own-if-asked", "lecture.if_asked", &if_asked, move |moment, text| {
+                { self.lines("own-if-asked", key!("lecture.if_asked"), &if_asked, move |moment, text| {
                     put(moment.if_asked.get_or_insert_default(), lang, text);
                 }) }
                 <div class="desk-numbers">
                     { self.times() }
-                    <NumberField id="own-minutes" label={self.page.t("lecture.minutes")} min={0} max={90}
+                    <NumberField id="own-minutes" label={self.page.t(key!("lecture.minutes"))} min={0} max={90}
                         value={self.moment.minutes.unwrap_or(0)} on_change={minutes} />
                 </div>
-                { button(&self.page, "own-present", "lecture.from_here", LectureIntent::Present(self.at), "") }
+                { button(&self.page, "own-present", key!("lecture.from_here"), LectureIntent::Present(self.at), "") }
             </>
         }
     }
@@ -204,10 +204,10 @@ impl Form {
         );
         html! {
             <>
-                { self.line("own-card", "lecture.card", &beat.card, name(&beat.card, &run), CARD_MAX, move |beat, text| put(&mut beat.card, lang, text)) }
-                { self.line("own-ask", "lecture.ask", &beat.ask, None, LINE_MAX, move |beat, text| put(&mut beat.ask, lang, text)) }
+                { self.line("own-card", key!("lecture.card"), &beat.card, name(&beat.card, &run), CARD_MAX, move |beat, text| put(&mut beat.card, lang, text)) }
+                { self.line("own-ask", key!("lecture.ask"), &beat.ask, None, LINE_MAX, move |beat, text| put(&mut beat.ask, lang, text)) }
                 <fieldset class="desk-options">
-                    <legend>{ self.page.t("lecture.options") }</legend>
+                    <legend>{ self.page.t(key!("lecture.options")) }</legend>
                     { for (0..OPTIONS_MAX).map(|at| self.option(beat, at)) }
                 </fieldset>
             </>
@@ -247,7 +247,7 @@ impl Form {
                 <input type="text" data-testid={format!("own-option-{}", at + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={LINE_MAX.to_string()}
                     value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
                 <button type="button" class="small" data-testid={format!("own-right-{}", at + 1)} hidden={option.is_none()}
-                    aria-pressed={right.to_string()} onclick={on_right}>{ self.page.t("lecture.right") }</button>
+                    aria-pressed={right.to_string()} onclick={on_right}>{ self.page.t(key!("lecture.right")) }</button>
             </div>
         }
     }
@@ -276,12 +276,12 @@ impl Form {
             let text = either(lang, &caption.en, &caption.zh).0.to_owned();
             html! {
                 <li key={format!("{} {text}", caption.at.0)}>
-                    <NumberField id={format!("own-stop-{}-at", at + 1)} label={self.page.t("lecture.stop_at")} unit="ms" min={0} max={LATEST} step={50}
+                    <NumberField id={format!("own-stop-{}-at", at + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={LATEST} step={50}
                         value={ms(caption.at)} on_change={on_time} />
-                    <textarea rows="2" data-testid={format!("own-stop-{}", at + 1)} aria-label={self.page.t("lecture.stop")} maxlength={CARD_MAX.to_string()}
+                    <textarea rows="2" data-testid={format!("own-stop-{}", at + 1)} aria-label={self.page.t(key!("lecture.stop"))} maxlength={CARD_MAX.to_string()}
                         value={text} onchange={on_text} />
-                    <button type="button" class="quiet square" data-testid={format!("own-stop-{}-drop", at + 1)} aria-label={self.page.t("lecture.stop_drop")}
-                        title={self.page.t("lecture.stop_drop")} onclick={on_drop}>{ sign(Sign::Close) }</button>
+                    <button type="button" class="quiet square" data-testid={format!("own-stop-{}-drop", at + 1)} aria-label={self.page.t(key!("lecture.stop_drop"))}
+                        title={self.page.t(key!("lecture.stop_drop"))} onclick={on_drop}>{ sign(Sign::Close) }</button>
                 </li>
             }
         };
@@ -290,7 +290,7 @@ impl Form {
         }
         html! {
             <fieldset class="desk-stops">
-                <legend>{ self.page.t("lecture.stops") }</legend>
+                <legend>{ self.page.t(key!("lecture.stops")) }</legend>
                 <ol>{ for self.moment.captions.iter().enumerate().map(row) }</ol>
             </fieldset>
         }
@@ -313,9 +313,9 @@ impl Form {
         });
         html! {
             <>
-                <NumberField id="own-begins" label={self.page.t("lecture.begins")} unit="ms" min={0} max={LATEST} step={100}
+                <NumberField id="own-begins" label={self.page.t(key!("lecture.begins"))} unit="ms" min={0} max={LATEST} step={100}
                     value={ms(beat.ask_at)} on_change={begins} />
-                <NumberField id="own-ends" label={self.page.t("lecture.ends")} hint={self.page.t("lecture.ends_hint")} unit="ms" min={ms(beat.ask_at)} max={LATEST} step={100}
+                <NumberField id="own-ends" label={self.page.t(key!("lecture.ends"))} hint={self.page.t(key!("lecture.ends_hint"))} unit="ms" min={ms(beat.ask_at)} max={LATEST} step={100}
                     value={ms(beat.until)} on_change={ends} />
             </>
         }
@@ -324,7 +324,7 @@ impl Form {
     fn line(
         &self,
         id: &'static str,
-        label: &'static str,
+        label: TextKey,
         words: &Words,
         placeholder: Option<String>,
         most: usize,
@@ -341,7 +341,7 @@ impl Form {
     fn lines(
         &self,
         id: &'static str,
-        label: &'static str,
+        label: TextKey,
         words: &Words,
         change: impl Fn(&mut Moment, String) + 'static,
     ) -> Html {

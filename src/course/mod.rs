@@ -8,6 +8,7 @@ pub mod presentation;
 pub mod task;
 
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use quorate_course::lecture::Moment;
 use quorate_course::lesson::{self, Beat};
 use quorate_run::PROTOCOLS;
@@ -26,13 +27,13 @@ pub fn name_of(beat: &Beat, lang: Lang) -> String {
     }
     let mut protocols = PROTOCOLS.iter();
     let protocol = protocols.find(|(id, ..)| *id == beat.run.protocol);
-    protocol.map_or(String::new(), |(_, name, _)| t(lang, name).to_owned())
+    protocol.map_or(String::new(), |(_, name, _)| t(lang, *name).to_owned())
 }
 
 /// What a moment of a lecture is called.
 pub fn called(moment: &Moment, lang: Lang) -> String {
     match moment.beat.beat() {
-        _ if moment.overlap => t(lang, "overlap.title").to_owned(),
+        _ if moment.overlap => t(lang, key!("overlap.title")).to_owned(),
         Some(beat) => name_of(beat, lang),
         None => String::new(),
     }

@@ -2,7 +2,7 @@
 //! speaks needs while the pointer moves.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::lecture::{self, Shows};
 use quorate_course::lesson::{self, Beat, Choice};
 use quorate_render::qr;
@@ -44,17 +44,17 @@ pub fn head(session: &Session, page: &Page) -> Html {
             { session.stage.detour.as_ref().map(|detour| html! {
                 <p class="detour" data-testid="detour">
                     { render(&say!("wall.detour", what = detour.what.clone()), page.lang) }
-                    <Button id="detour-back" class="primary" wants={Intent::Learn(LearnIntent::Return)}>{ page.t("wall.back") }</Button>
+                    <Button id="detour-back" class="primary" wants={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("wall.back")) }</Button>
                 </p>
             }) }
             <div class="present-tools">
                 { place.map(|place| html! {
-                    <Button id="moments" wants={Intent::Learn(LearnIntent::List(true))} hint={page.t("keys.moments")}>{ place }</Button>
+                    <Button id="moments" wants={Intent::Learn(LearnIntent::List(true))} hint={page.t(key!("keys.moments"))}>{ place }</Button>
                 }) }
-                <Button id="keep-here" wants={Intent::Lecture(LectureIntent::Keep)} hint={page.t("lecture.keep_hint")}>{ page.t("lecture.keep") }</Button>
-                <Button id="speaker-open" wants={Intent::Learn(LearnIntent::Speaker)}>{ page.t("keys.speaker") }</Button>
-                <Button id="present-end" wants={Intent::View(View::Learn)} hint={page.t("keys.end")}>
-                    { sign(Sign::Close) }{ page.t("wall.end") }
+                <Button id="keep-here" wants={Intent::Lecture(LectureIntent::Keep)} hint={page.t(key!("lecture.keep_hint"))}>{ page.t(key!("lecture.keep")) }</Button>
+                <Button id="speaker-open" wants={Intent::Learn(LearnIntent::Speaker)}>{ page.t(key!("keys.speaker")) }</Button>
+                <Button id="present-end" wants={Intent::View(View::Learn)} hint={page.t(key!("keys.end"))}>
+                    { sign(Sign::Close) }{ page.t(key!("wall.end")) }
                 </Button>
             </div>
             { session.wanted.map(|wanted| html! { <p class="wanted">{ wanted }<kbd>{ "Enter" }</kbd></p> }) }
@@ -97,7 +97,7 @@ pub fn closing(address: &str, page: &Page) -> Html {
                 <figure>{ picture(&code, address, lang) }<figcaption>{ address }</figcaption></figure>
             }) }
             if !is_for_phones(address) {
-                <Button id="closing-phones" class="while-awake" wants={Intent::Use(Tool::Share)}>{ page.t("wall.phones") }</Button>
+                <Button id="closing-phones" class="while-awake" wants={Intent::Use(Tool::Share)}>{ page.t(key!("wall.phones")) }</Button>
             }
         </section>
     }
@@ -142,7 +142,7 @@ pub fn moments(open: bool, learning: Learning, page: &Page) -> Html {
     let moments = learning.moments().into_iter().enumerate();
     let moments = moments.filter(|_| open).map(moment);
     html! {
-        <Dialog id="moments-sheet" {open} title={page.t("wall.moments")} closes={Intent::Learn(LearnIntent::List(false))}>
+        <Dialog id="moments-sheet" {open} title={page.t(key!("wall.moments"))} closes={Intent::Learn(LearnIntent::List(false))}>
             <ol class="moments">{ for moments }</ol>
         </Dialog>
     }

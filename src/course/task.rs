@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::exercise::challenge::{Judgement, Tool};
 use quorate_course::lesson::Task;
 use quorate_session::{Intent, LearnIntent, Session};
@@ -27,32 +27,31 @@ pub fn task_line(session: &Session, task: &Task, number: usize, page: &Page) -> 
             <b>{ task.text.in_lang(page.lang) }</b>
             <span data-testid="task-said">{ said.map(|said| render(&said, page.lang)) }</span>
             if then {
-                { button("task-next", "small primary", LearnIntent::Task(number + 1), "task.next") }
+                { button("task-next", "small primary", LearnIntent::Task(number + 1), key!("task.next")) }
             }
             if over {
-                { button("task-again", "small", LearnIntent::Task(number), "task.again") }
+                { button("task-again", "small", LearnIntent::Task(number), key!("task.again")) }
             }
             if task.is_in_vain() && !searched {
-                { button("task-search", "small", LearnIntent::GiveUp, "task.search") }
+                { button("task-search", "small", LearnIntent::GiveUp, key!("task.search")) }
             }
-            { button("task-leave", "small quiet", LearnIntent::Return, "task.leave") }
+            { button("task-leave", "small quiet", LearnIntent::Return, key!("task.leave")) }
         </p>
     }
 }
 
 fn foul(tool: Tool) -> Say {
     let key = match tool {
-        Tool::Kill => "task.foul.kill",
-        Tool::Disks => "task.foul.disks",
-        Tool::Pause => "task.foul.pause",
-        Tool::Links => "task.foul.links",
-        Tool::Messages => "task.foul.messages",
-        Tool::Clocks => "task.foul.clocks",
-        Tool::Lies => "task.foul.lies",
-        Tool::Orders => "task.foul.orders",
+        Tool::Kill => key!("task.foul.kill"),
+        Tool::Disks => key!("task.foul.disks"),
+        Tool::Pause => key!("task.foul.pause"),
+        Tool::Links => key!("task.foul.links"),
+        Tool::Messages => key!("task.foul.messages"),
+        Tool::Clocks => key!("task.foul.clocks"),
+        Tool::Lies => key!("task.foul.lies"),
+        Tool::Orders => key!("task.foul.orders"),
     };
-    let args = Vec::new();
-    Say { key, args }
+    key.into()
 }
 
 fn done(actions: usize, par: usize) -> Say {

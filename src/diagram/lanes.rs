@@ -2,6 +2,7 @@
 //! there.
 
 use quorate_core::i18n::render;
+use quorate_core::key;
 use quorate_render::diagram::Sheet;
 use quorate_render::text_metrics::{shorten, width};
 use quorate_run::Run;
@@ -60,7 +61,7 @@ pub fn Lanes(props: &LanesProps) -> Html {
         <div class="lanes" data-testid="lane-tree">
             <svg width={num(width * shown.unit)} height={num(height * shown.unit)}
                 viewBox={format!("0 0 {width:.1} {height:.1}")} role="group"
-                aria-label={page.t("stage.lanes")}>
+                aria-label={page.t(key!("stage.lanes"))}>
                 { for lanes.map(|(row, lane)| one(&page, shown, row, lane)) }
             </svg>
         </div>
@@ -99,7 +100,7 @@ fn one(page: &Page, shown: &LanesShown, row: usize, lane: &Lane) -> Html {
         ),
     };
     let name = lane.name.as_ref().map_or_else(
-        || page.t("stage.first_lane").to_owned(),
+        || page.t(key!("stage.first_lane")).to_owned(),
         |name| render(name, page.lang),
     );
     // Beside the end of the lane, or over it when there is no room.

@@ -10,8 +10,8 @@ pub mod painter;
 pub mod recorded_history;
 pub mod timeline;
 
-use quorate_core::i18n::{Lang, render, span, t};
-use quorate_core::say;
+use quorate_core::i18n::{Lang, TextKey, render, span, t};
+use quorate_core::{key, say};
 use quorate_render::diagram::spacetime::Size;
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
@@ -61,10 +61,10 @@ pub fn DiagramView(props: &DiagramProps) -> Html {
         Callback::from(move |event: MouseEvent| handlers.double(&event))
     };
     html! {
-        <section class="diagram" data-testid="diagram" aria-label={t(lang, "diagram.title")}>
+        <section class="diagram" data-testid="diagram" aria-label={t(lang, key!("diagram.title"))}>
             { head(handle, &told, lang) }
             <div key="axis" class="timeline-axis diagram-axis" role="application" tabindex="0" data-testid="diagram-axis"
-                aria-label={t(lang, "diagram.title")} aria-describedby="diagram-words" ref={root}
+                aria-label={t(lang, key!("diagram.title"))} aria-describedby="diagram-words" ref={root}
                 {onkeydown} onpointerdown={pointer(Handlers::press)} onpointermove={pointer(Handlers::move_to)}
                 onpointerup={pointer(Handlers::release)} onpointercancel={pointer(Handlers::cancel)}
                 onpointerleave={pointer(Handlers::leave)} {ondblclick}>
@@ -93,21 +93,21 @@ fn head(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
     };
     html! {
         <div key="head" class="diagram-head">
-            <h2 class="eyebrow">{ t(lang, "diagram.title") }</h2>
-            <div class="diagram-tools" role="toolbar" aria-label={t(lang, "diagram.tools")}>
+            <h2 class="eyebrow">{ t(lang, key!("diagram.title")) }</h2>
+            <div class="diagram-tools" role="toolbar" aria-label={t(lang, key!("diagram.tools"))}>
                 if told.any_background {
                     <button type="button" class="small" data-testid="diagram-fold"
-                        title={t(lang, "diagram.fold_hint")} aria-pressed={(!told.unfolded).to_string()}
+                        title={t(lang, key!("diagram.fold_hint"))} aria-pressed={(!told.unfolded).to_string()}
                         onclick={fold}>
-                        { t(lang, "diagram.fold") }
+                        { t(lang, key!("diagram.fold")) }
                     </button>
                 }
                 { kinds(handle, told, lang) }
-                { zoom("diagram-out", filled_icons::MINUS, "stage.zoom_out", |axis| axis.zoom(None, 2.0)) }
-                { zoom("diagram-in", filled_icons::PLUS, "stage.zoom_in", |axis| axis.zoom(None, 0.5)) }
-                { zoom("diagram-fit", filled_icons::WIDE, "stage.zoom_fit", TimeAxis::fit) }
+                { zoom("diagram-out", filled_icons::MINUS, key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
+                { zoom("diagram-in", filled_icons::PLUS, key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
+                { zoom("diagram-fit", filled_icons::WIDE, key!("stage.zoom_fit"), TimeAxis::fit) }
                 <Button id="diagram-close" wants={Intent::Use(Tool::Diagram)} icon={filled_icons::CLOSE}
-                    label={t(lang, "diagram.close")} class="square quiet" />
+                    label={t(lang, key!("diagram.close"))} class="square quiet" />
             </div>
         </div>
     }
@@ -117,10 +117,10 @@ fn head(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
 fn kinds(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
     let hidden = &told.hidden;
     let label = match hidden.len() as u32 {
-        0 => t(lang, "diagram.kinds").to_owned(),
+        0 => t(lang, key!("diagram.kinds")).to_owned(),
         count => render(&say!("diagram.kinds_hidden", count = count), lang),
     };
-    let choice = |kind: &'static str| {
+    let choice = |kind: TextKey| {
         let handle = handle.clone();
         let hide_or_show = move |_| {
             handle.tell(|painter| {
@@ -132,7 +132,7 @@ fn kinds(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
             });
         };
         html! {
-            <label key={kind} class="check">
+            <label key={kind.name()} class="check">
                 <input type="checkbox" data-testid={format!("kind-{kind}")}
                     checked={!hidden.contains(&kind)} onchange={hide_or_show} />
                 <span>{ outline_of(t(lang, kind)) }</span>
@@ -181,11 +181,11 @@ fn words(told: &Told, lang: Lang, handlers: &Handlers) -> Html {
                     </span>
                     <button type="button" class="small" data-testid="diagram-go"
                         onclick={move |_| handlers.go_to_chosen()}>
-                        { t(lang, "diagram.go") }
+                        { t(lang, key!("diagram.go")) }
                     </button>
                 </>
             } else {
-                <span class="soft">{ t(lang, "diagram.hint") }</span>
+                <span class="soft">{ t(lang, key!("diagram.hint")) }</span>
             }
         </p>
     }

@@ -1,6 +1,6 @@
 //! Shows a diagram of the run on the page, and draws it anew when it has changed.
 
-use quorate_core::i18n::{Lang, render, span};
+use quorate_core::i18n::{Lang, TextKey, render, span};
 use quorate_core::say;
 use quorate_render::diagram::spacetime::Size;
 use quorate_render::diagram::timescale::Window;
@@ -43,10 +43,10 @@ pub struct Chosen {
 pub struct Told {
     pub chosen: Option<Chosen>,
     /// Every kind of message that was seen, in the order in which they came.
-    pub kinds: Vec<&'static str>,
+    pub kinds: Vec<TextKey>,
     pub any_background: bool,
     /// Kinds of messages that are not shown.
-    pub hidden: Vec<&'static str>,
+    pub hidden: Vec<TextKey>,
     /// Messages in the background are shown one by one, not counted.
     pub unfolded: bool,
     pub lanes: LanesShown,

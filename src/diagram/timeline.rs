@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::{span, t};
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_render::diagram::Found;
 use quorate_render::diagram::spacetime::Size;
 use quorate_render::geometry::Point;
@@ -61,7 +62,7 @@ pub fn TimelineView(props: &TimelineProps) -> Html {
     html! {
         <div class="timeline">
             <div key="axis" class="timeline-axis" role="slider" tabindex="0" data-testid="timeline"
-                aria-label={t(lang, "stage.time")} aria-orientation="horizontal" aria-valuemin="0"
+                aria-label={t(lang, key!("stage.time"))} aria-orientation="horizontal" aria-valuemin="0"
                 aria-valuemax={millis(props.end)} aria-valuenow={millis(props.now)}
                 aria-valuetext={span(props.now, lang)} ref={root} {onkeydown}
                 onpointerdown={pointer(Handlers::press)} onpointermove={pointer(Handlers::move_to)}
@@ -70,14 +71,14 @@ pub fn TimelineView(props: &TimelineProps) -> Html {
                 { inside }
             </div>
             <div key="tools" class="timeline-tools">
-                { zoom("zoom-out", "−", "stage.zoom_out", |axis| axis.zoom(None, 2.0)) }
-                { zoom("zoom-in", "+", "stage.zoom_in", |axis| axis.zoom(None, 0.5)) }
-                { zoom("zoom-fit", "↔", "stage.zoom_fit", TimeAxis::fit) }
+                { zoom("zoom-out", "−", key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
+                { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
+                { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
                 // Where the controls of time have no room for it.
                 <Button key="diagram" id="diagram-narrow" wants={Intent::Use(Tool::Diagram)}
-                    icon={filled_icons::DIAGRAM} label={t(lang, "transport.diagram")} class="narrow-only" />
+                    icon={filled_icons::DIAGRAM} label={t(lang, key!("transport.diagram"))} class="narrow-only" />
                 <Button key="branches" id="branches-narrow" wants={Intent::Use(Tool::Branches)}
-                    icon={filled_icons::BRANCHES} label={t(lang, "transport.branches")} class="narrow-only" />
+                    icon={filled_icons::BRANCHES} label={t(lang, key!("transport.branches"))} class="narrow-only" />
             </div>
             <Lanes key="lanes" shown={told.lanes} />
         </div>

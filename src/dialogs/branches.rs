@@ -1,7 +1,7 @@
 //! The sheet of branches: what each is, and to show, compare, name or delete it.
 
 use quorate_core::i18n::{Lang, headline, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::Run;
 use quorate_run::view_model::{BranchId, Kept, Lane};
 use quorate_session::search::labels::grouped;
@@ -45,20 +45,20 @@ pub fn Branches(props: &BranchesProps) -> Html {
     let (page, tree) = (&use_page(), props.tree.as_ref());
     let lang = page.lang;
     html! {
-        <Dialog id="branches-sheet" open={tree.is_some()} title={t(lang, "branches.title")}
+        <Dialog id="branches-sheet" open={tree.is_some()} title={t(lang, key!("branches.title"))}
             closes={Intent::Lanes(LaneIntent::Close)}>
             if let Some(tree) = tree {
                 <>
-                    <p>{ t(lang, "branches.about") }</p>
+                    <p>{ t(lang, key!("branches.about")) }</p>
                     <ul class="branch-list">
                         { for in_order(&tree.lanes).map(|(depth, lane)| row(page, tree, depth, lane)) }
                     </ul>
                     if tree.sheet.deleted {
                         <p class="branch-deleted" role="status">
-                            <span>{ t(lang, "branches.deleted") }</span>
+                            <span>{ t(lang, key!("branches.deleted")) }</span>
                             <Button id="branch-back" wants={Intent::Lanes(LaneIntent::BringBack)}
                                 class="small">
-                                { t(lang, "branches.bring_back") }
+                                { t(lang, key!("branches.bring_back")) }
                             </Button>
                         </p>
                     }
@@ -93,7 +93,7 @@ fn in_order(lanes: &[Lane]) -> impl Iterator<Item = (usize, &Lane)> {
 pub fn name_of(lane: &Lane, lang: Lang) -> String {
     match &lane.name {
         Some(name) => headline(name, lang),
-        None => t(lang, "transport.main_lane").to_owned(),
+        None => t(lang, key!("transport.main_lane")).to_owned(),
     }
 }
 
@@ -111,8 +111,8 @@ fn row(page: &Page, tree: &Tree, depth: usize, lane: &Lane) -> Html {
         .iter()
         .any(|other| other.parent.is_some_and(|(parent, _)| parent == id));
     let reason = match lane.parent {
-        None => Some("branches.first_stays"),
-        Some(_) if left => Some("branches.others_left"),
+        None => Some(key!("branches.first_stays")),
+        Some(_) if left => Some(key!("branches.others_left")),
         Some(_) => None,
     };
     let head = if tree.sheet.renaming == Some(id) {
@@ -122,7 +122,7 @@ fn row(page: &Page, tree: &Tree, depth: usize, lane: &Lane) -> Html {
             <div class="branch-name">
                 <b>{ name.clone() }</b>
                 if here {
-                    <span class="branch-here">{ t(lang, "branches.here") }</span>
+                    <span class="branch-here">{ t(lang, key!("branches.here")) }</span>
                 }
             </div>
         }
@@ -134,18 +134,18 @@ fn row(page: &Page, tree: &Tree, depth: usize, lane: &Lane) -> Html {
             <div class="branch-facts">{ facts.join(" · ") }</div>
             <div class="branch-tools" role="group" aria-label={name}>
                 <Button id="branch-go" wants={Intent::Lane(id)} class="small" disabled={here}>
-                    { t(lang, "branches.go") }
+                    { t(lang, key!("branches.go")) }
                 </Button>
                 <Button id="branch-compare" wants={Intent::Lanes(LaneIntent::Compare(id))} class="small"
                     disabled={here}>
-                    { t(lang, "branches.compare") }
+                    { t(lang, key!("branches.compare")) }
                 </Button>
                 <Button id="branch-rename" wants={Intent::Lanes(LaneIntent::Naming(Some(id)))} class="small">
-                    { t(lang, "branches.rename") }
+                    { t(lang, key!("branches.rename")) }
                 </Button>
                 <Button id="branch-delete" wants={Intent::Lanes(LaneIntent::Remove(id))} class="small"
-                    hint={t(lang, reason.unwrap_or("branches.delete"))} disabled={reason.is_some()}>
-                    { t(lang, "branches.delete") }
+                    hint={t(lang, reason.unwrap_or(key!("branches.delete")))} disabled={reason.is_some()}>
+                    { t(lang, key!("branches.delete")) }
                 </Button>
             </div>
         </li>
@@ -173,10 +173,10 @@ fn naming(page: &Page, lane: &Lane) -> Html {
     html! {
         <form class="branch-naming" {onsubmit}>
             <input type="text" autofocus={true} maxlength={NAME_MAX.to_string()}
-                aria-label={t(lang, "branches.name")} data-testid="branch-field" {onfocus}
+                aria-label={t(lang, key!("branches.name"))} data-testid="branch-field" {onfocus}
                 value={name_of(lane, lang)} />
             <button type="submit" class="small primary" data-testid="branch-keep">
-                { t(lang, "branches.keep_name") }
+                { t(lang, key!("branches.keep_name")) }
             </button>
         </form>
     }

@@ -4,8 +4,8 @@
 use std::rc::Rc;
 
 use gloo::utils::window;
-use quorate_core::i18n::{render, t};
-use quorate_core::say;
+use quorate_core::i18n::{TextKey, render, t};
+use quorate_core::{key, say};
 use quorate_course::experiments::{Knob, QUESTIONS, Question};
 use quorate_render::export::svg;
 use quorate_render::picture::Theme;
@@ -128,13 +128,13 @@ impl Component for Desk {
         let knobs = self.question().knobs.iter().enumerate();
         html! {
             <div class="numbers">
-                <select data-testid="numbers-question" aria-label={t(lang, "numbers.title")}
+                <select data-testid="numbers-question" aria-label={t(lang, key!("numbers.title"))}
                     onchange={link.callback(|event: Event| Msg::Ask(chosen_option(&event)))}>
                     { for QUESTIONS.iter().enumerate().map(|(at, one)| html! {
                         <option key={one.id} selected={at == self.question}>{ t(lang, one.asks) }</option>
                     }) }
                 </select>
-                <figure ref={self.figure.clone()} data-testid="numbers-picture" title={t(lang, "numbers.point")}
+                <figure ref={self.figure.clone()} data-testid="numbers-picture" title={t(lang, key!("numbers.point"))}
                     onpointermove={link.callback(|event: PointerEvent| Msg::Point(event.client_x()))}
                     onclick={link.callback(|_| Msg::Watch(1))}>
                     { Html::from_html_unchecked(picture.into()) }
@@ -145,7 +145,7 @@ impl Component for Desk {
                 </div>
                 <div class="runs">{ self.running(ctx) }{ self.to_watch(ctx) }</div>
                 <details class="fold">
-                    <summary>{ t(lang, "numbers.table") }</summary>
+                    <summary>{ t(lang, key!("numbers.table")) }</summary>
                     { table(&self.answers(ctx, WIDE)) }
                     { self.to_save(ctx) }
                 </details>
@@ -267,7 +267,7 @@ impl Desk {
                 { slider.draw(ctx, Msg::Look) }
                 { row.map(|row| html! {
                     <dl class="sr-only" data-testid="numbers-here">
-                        { row.measured.map(|it| field("numbers.measured", format_measured(it, question.unit))) }
+                        { row.measured.map(|it| field(key!("numbers.measured"), format_measured(it, question.unit))) }
                         { for curves(row.curves) }
                     </dl>
                 }) }
@@ -287,22 +287,22 @@ impl Desk {
                 <>
                     { why }
                     <button type="button" class="primary" data-testid="numbers-begin" hidden={self.runs >= SEEDS}
-                        onclick={link.callback(|_| Msg::Begin)}>{ t(lang, "numbers.begin") }</button>
+                        onclick={link.callback(|_| Msg::Begin)}>{ t(lang, key!("numbers.begin")) }</button>
                 </>
             };
         }
         let going = say!("numbers.going", count = self.runs, of = SEEDS);
         let pause = if self.paused {
-            "hunt.go_on"
+            key!("hunt.go_on")
         } else {
-            "hunt.pause"
+            key!("hunt.pause")
         };
         html! {
             <div class="actions" data-testid="numbers-going">
                 <progress max={SEEDS.to_string()} value={self.runs.to_string()} aria-label={render(&going, lang)} />
                 <span role="status">{ render(&going, lang) }</span>
                 <button type="button" onclick={link.callback(|_| Msg::Pause)}>{ t(lang, pause) }</button>
-                <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, "hunt.stop") }</button>
+                <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("hunt.stop")) }</button>
             </div>
         }
     }
@@ -315,11 +315,11 @@ impl Desk {
         let slow = summary.and_then(|summary| summary.slowest_seed);
         let odd = summary.and_then(|summary| summary.odd_seed);
         let seeds = [
-            ("watch-one", "numbers.watch", Some(1)),
-            ("watch-slow", "numbers.watch_slow", slow),
-            ("watch-odd", "numbers.watch_odd", odd),
+            ("watch-one", key!("numbers.watch"), Some(1)),
+            ("watch-slow", key!("numbers.watch_slow"), slow),
+            ("watch-odd", key!("numbers.watch_odd"), odd),
         ];
-        let watch = |(id, name, seed): (&'static str, &'static str, Option<u64>)| {
+        let watch = |(id, name, seed): (&'static str, TextKey, Option<u64>)| {
             let seed = seed?;
             let onclick = ctx.link().callback(move |_| Msg::Watch(seed));
             let name = t(ctx.props().page.lang, name);
@@ -339,8 +339,8 @@ impl Desk {
         let save_table = save(name("csv"), "text/csv", answers.csv());
         html! {
             <div class="actions">
-                <button type="button" data-testid="numbers-svg" onclick={save_picture}>{ t(lang, "numbers.save_svg") }</button>
-                <button type="button" data-testid="numbers-csv" onclick={save_table}>{ t(lang, "numbers.save_csv") }</button>
+                <button type="button" data-testid="numbers-svg" onclick={save_picture}>{ t(lang, key!("numbers.save_svg")) }</button>
+                <button type="button" data-testid="numbers-csv" onclick={save_table}>{ t(lang, key!("numbers.save_csv")) }</button>
             </div>
         }
     }
@@ -382,7 +382,7 @@ fn table(answers: &Answers<'_>) -> Html {
             <thead><tr>
                 <th>{ t(lang, question.across) }</th>
                 { for question.curves.iter().map(|curve| html! { <th>{ t(lang, curve.name) }</th> }) }
-                <th>{ t(lang, "numbers.measured") }</th>
+                <th>{ t(lang, key!("numbers.measured")) }</th>
             </tr></thead>
             <tbody>{ for answers.rows().into_iter().map(|row| html! {
                 <tr key={row.at}>

@@ -2,6 +2,7 @@
 
 use gloo::utils::document;
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use quorate_session::Intent;
 use quorate_session::input::keys::SHEET;
 use wasm_bindgen::JsCast as _;
@@ -37,7 +38,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
         }
     });
     let title_id = format!("{}-title", props.id);
-    let label = page.t("dialog.close");
+    let label = page.t(key!("dialog.close"));
     // Closed by Esc, the page must hear of it, and at once, for the next key; closed by the page, it
     // knows. A browser may close it without asking: then there is only the second event.
     let onclose = {
@@ -72,18 +73,18 @@ fn leave_field() {
 
 pub fn help_sheet(open: bool, lang: Lang) -> Html {
     html! {
-        <Dialog id="help-sheet" {open} title={t(lang, "help.title")} closes={Intent::CloseHelp}>
+        <Dialog id="help-sheet" {open} title={t(lang, key!("help.title"))} closes={Intent::CloseHelp}>
           if open {
-            <p>{ rich(t(lang, "help.mouse")) }</p>
+            <p>{ rich(t(lang, key!("help.mouse"))) }</p>
             <dl class="keys">
                 for (keys, text) in SHEET {
-                    <div key={*text} class="field">
+                    <div key={text.name()} class="field">
                         <dt>
                             for key in *keys {
                                 <kbd key={*key}>{ *key }</kbd>
                             }
                         </dt>
-                        <dd>{ t(lang, text) }</dd>
+                        <dd>{ t(lang, *text) }</dd>
                     </div>
                 }
             </dl>

@@ -1,7 +1,7 @@
 //! The sheet for sharing: a link to the moment shown, what it is to hold, and its QR code.
 
-use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::i18n::{Lang, TextKey, render, t};
+use quorate_core::{key, say};
 use quorate_render::export::options::What;
 use quorate_render::qr::{self, Code};
 use quorate_session::Intent;
@@ -24,9 +24,9 @@ pub struct ShareSheetProps {
 pub fn ShareSheet(props: &ShareSheetProps) -> Html {
     let (page, sharing) = (&use_page(), props.sharing.as_ref());
     let (title, body) = match sharing {
-        Some(sharing) if sharing.slides => ("slides.title", slides(page, sharing)),
-        Some(sharing) => ("share.title", body(page, sharing)),
-        None => ("share.title", Html::default()),
+        Some(sharing) if sharing.slides => (key!("slides.title"), slides(page, sharing)),
+        Some(sharing) => (key!("share.title"), body(page, sharing)),
+        None => (key!("share.title"), Html::default()),
     };
     html! {
         <Dialog id="share-sheet" open={sharing.is_some()} title={page.t(title)} closes={Intent::Share(ShareIntent::Close)}>
@@ -44,19 +44,19 @@ fn slides(page: &Page, sharing: &Sharing) -> Html {
     let share = |id, class, words, intent| button(id, class, words, Intent::Share(intent));
     html! {
         <div class="slides">
-            <p>{ rich(page.t("slides.web")) }</p>
-            <div class="share-row">{ share("share-frame", "primary", "share.frame", ShareIntent::CopyFrame) }</div>
-            <p>{ rich(page.t("slides.office")) }</p>
+            <p>{ rich(page.t(key!("slides.web"))) }</p>
+            <div class="share-row">{ share("share-frame", "primary", key!("share.frame"), ShareIntent::CopyFrame) }</div>
+            <p>{ rich(page.t(key!("slides.office"))) }</p>
             <div class="share-row">
-                { make("slides-film", "slides.film", What::Film) }
-                { share("share-copy", "", "share.copy", ShareIntent::Copy) }
+                { make("slides-film", key!("slides.film"), What::Film) }
+                { share("share-copy", "", key!("share.copy"), ShareIntent::Copy) }
             </div>
-            <p>{ rich(page.t("slides.paper")) }</p>
-            <div class="share-row">{ make("slides-picture", "slides.picture", What::Stage) }</div>
+            <p>{ rich(page.t(key!("slides.paper"))) }</p>
+            <div class="share-row">{ make("slides-picture", key!("slides.picture"), What::Stage) }</div>
             { one_file().map(|address| html! {
                 <>
-                    <p>{ rich(page.t("slides.offline")) }</p>
-                    <a class="download" href={address} download="quorate.html">{ page.t("bar.one_file") }</a>
+                    <p>{ rich(page.t(key!("slides.offline"))) }</p>
+                    <a class="download" href={address} download="quorate.html">{ page.t(key!("bar.one_file")) }</a>
                 </>
             }) }
             <p class="share-said" role="status" data-testid="share-said">{ said(sharing.copied).map(|key| page.t(key)) }</p>
@@ -70,11 +70,11 @@ pub fn one_file() -> Option<String> {
     link.get_attribute("href")
 }
 
-fn said(copied: Copied) -> Option<&'static str> {
+fn said(copied: Copied) -> Option<TextKey> {
     match copied {
         Copied::NotYet => None,
-        Copied::Done => Some("share.copied"),
-        Copied::Refused => Some("share.copy_by_hand"),
+        Copied::Done => Some(key!("share.copied")),
+        Copied::Refused => Some(key!("share.copy_by_hand")),
     }
 }
 
@@ -83,10 +83,10 @@ fn body(page: &Page, sharing: &Sharing) -> Html {
     let link = sharing.link();
     let code = qr::code(&link);
     let (large, size) = match sharing.large {
-        true => (Some("large"), "share.small"),
-        false => (None, "share.large"),
+        true => (Some("large"), key!("share.small")),
+        false => (None, key!("share.large")),
     };
-    let said = said(sharing.copied).unwrap_or("share.what");
+    let said = said(sharing.copied).unwrap_or(key!("share.what"));
     let choice = |id: &'static str, on: bool, intent: fn(bool) -> ShareIntent, words: String| {
         html! {
             <Switch {id} {on} onchange={page.wants(Intent::Share(intent(!on)))}>{ words }</Switch>
@@ -105,10 +105,10 @@ fn body(page: &Page, sharing: &Sharing) -> Html {
                 { link_field(&link, lang) }
                 <div class="share-row">
                     <Button id="share-copy" wants={Intent::Share(ShareIntent::Copy)} class="primary">
-                        { t(lang, "share.copy") }
+                        { t(lang, key!("share.copy")) }
                     </Button>
-                    <Button id="share-frame" wants={Intent::Share(ShareIntent::CopyFrame)} hint={page.t("share.frame_hint")}>
-                        { t(lang, "share.frame") }
+                    <Button id="share-frame" wants={Intent::Share(ShareIntent::CopyFrame)} hint={page.t(key!("share.frame_hint"))}>
+                        { t(lang, key!("share.frame")) }
                     </Button>
                     if code.is_some() {
                         <Button id="share-large" wants={Intent::Share(ShareIntent::Large(!sharing.large))}
@@ -119,13 +119,13 @@ fn body(page: &Page, sharing: &Sharing) -> Html {
                 </div>
                 <p class="share-said" role="status" data-testid="share-said">{ t(lang, said) }</p>
                 if !is_for_phones(&link) {
-                    <p class="share-far" data-testid="share-far">{ rich(t(lang, "share.far")) }</p>
+                    <p class="share-far" data-testid="share-far">{ rich(t(lang, key!("share.far"))) }</p>
                 }
                 if !is_for_phones(&sharing.own_page) {
                     { public_address(page, &link) }
                 }
                 <fieldset class="share-choices">
-                    <legend>{ t(lang, "share.with") }</legend>
+                    <legend>{ t(lang, key!("share.with")) }</legend>
                     if sharing.branches > 1 {
                         { choice(
                             "share-branches",
@@ -135,14 +135,14 @@ fn body(page: &Page, sharing: &Sharing) -> Html {
                         ) }
                     }
                     if sharing.has_words() {
-                        { choice("share-words", sharing.with_words, ShareIntent::Words, page.t("share.with_words").to_owned()) }
+                        { choice("share-words", sharing.with_words, ShareIntent::Words, page.t(key!("share.with_words")).to_owned()) }
                     }
                     { choice("share-lang", sharing.with_lang, ShareIntent::Lang, render(&spoken, lang)) }
                     { choice(
                         "share-layout",
                         sharing.with_layout,
                         ShareIntent::Layout,
-                        page.t("share.with_layout").to_owned(),
+                        page.t(key!("share.with_layout")).to_owned(),
                     ) }
                 </fieldset>
             </div>
@@ -159,7 +159,7 @@ fn public_address(page: &Page, link: &str) -> Html {
         Intent::Share(ShareIntent::Public(input.value()))
     });
     html! {
-        <label class="desk-field">{ page.t("share.public") }
+        <label class="desk-field">{ page.t(key!("share.public")) }
             <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={known} {onchange} />
         </label>
     }
@@ -173,7 +173,7 @@ fn link_field(link: &str, lang: Lang) -> Html {
     };
     html! {
         <input type="text" class="share-link" readonly=true data-testid="share-link"
-            aria-label={t(lang, "share.title")} {onfocus} value={link.to_owned()} />
+            aria-label={t(lang, key!("share.title"))} {onfocus} value={link.to_owned()} />
     }
 }
 
@@ -182,7 +182,7 @@ pub fn picture(code: &Code, link: &str, lang: Lang) -> Html {
     let side = code.side.to_string();
     html! {
         <svg class="share-code" viewBox={format!("0 0 {side} {side}")} role="img"
-            aria-label={t(lang, "share.code")} data-testid="share-code"
+            aria-label={t(lang, key!("share.code"))} data-testid="share-code"
             data-letters={link.len().to_string()} shape-rendering="crispEdges">
             <rect width={side.clone()} height={side} fill="#fff" />
             <path d={code.dark.clone()} fill="#000" />
@@ -203,7 +203,7 @@ fn too_long(sharing: &Sharing, link: &str, lang: Lang) -> Html {
             <p>{ render(&why, lang) }</p>
             if sharing.branches > 1 && sharing.with_branches {
                 <Button id="share-lighter" wants={Intent::Share(ShareIntent::Branches(false))}>
-                    { t(lang, "share.lighter") }
+                    { t(lang, key!("share.lighter")) }
                 </Button>
             }
         </div>

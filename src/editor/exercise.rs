@@ -1,5 +1,6 @@
 //! The task above the program that is written for it.
 
+use quorate_core::key;
 use quorate_session::Intent;
 use quorate_session::course::coding::{Exercise, ExerciseIntent};
 use yew::prelude::*;
@@ -21,13 +22,13 @@ pub fn card(exercise: Exercise, page: &Page) -> Html {
     html! {
         <section class={classes!("writing-task", exercise.solved.then_some("solved"))} data-testid="program-task">
             <Button id="program-task-leave" class="quiet square close" wants={Intent::Exercise(ExerciseIntent::Leave)}
-                label={page.t("own.task.leave")}>{ sign(Sign::Close) }</Button>
+                label={page.t(key!("own.task.leave"))}>{ sign(Sign::Close) }</Button>
             <h2>{ task.title.in_lang(page.lang) }</h2>
             if exercise.solved {
                 <p>{ rich(task.idea.in_lang(page.lang)) }</p>
                 if next.task().is_some() {
                     <Button id="program-task-next" class="small" wants={Intent::Exercise(ExerciseIntent::Begin(next.number))}>
-                        { page.t("own.task.next") }
+                        { page.t(key!("own.task.next")) }
                     </Button>
                 }
             } else {
@@ -37,7 +38,7 @@ pub fn card(exercise: Exercise, page: &Page) -> Html {
                 }
                 if more {
                     <Button id="program-task-more" class="quiet small" wants={Intent::Exercise(ExerciseIntent::Hint)}>
-                        { page.t("own.task.hint") }
+                        { page.t(key!("own.task.hint")) }
                     </Button>
                 }
             }

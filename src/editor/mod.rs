@@ -7,8 +7,9 @@ pub mod text_area;
 
 use std::rc::Rc;
 
-use quorate_core::i18n::render;
+use quorate_core::i18n::{TextKey, render};
 use quorate_core::ids::NodeId;
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_course::exercise::coding;
 use quorate_session::Intent;
@@ -46,22 +47,22 @@ pub struct ProgramProps {
 }
 
 /// Words that a program can have and Python does not, with what they mean.
-const WORDS: [(&str, &str); 15] = [
-    ("ask", "own.word.ask"),
-    ("nodes", "own.word.nodes"),
-    ("others", "own.word.others"),
-    ("majority", "own.word.majority"),
-    ("disk", "own.word.disk"),
-    ("self", "own.word.self"),
-    ("write", "own.word.write"),
-    ("read", "own.word.read"),
-    ("start", "own.word.start"),
-    ("sleep", "own.word.sleep"),
-    ("random", "own.word.random"),
-    ("decide", "own.word.decide"),
-    ("lead", "own.word.lead"),
-    ("assert", "own.word.assert"),
-    ("within", "own.word.within"),
+const WORDS: [(&str, TextKey); 15] = [
+    ("ask", key!("own.word.ask")),
+    ("nodes", key!("own.word.nodes")),
+    ("others", key!("own.word.others")),
+    ("majority", key!("own.word.majority")),
+    ("disk", key!("own.word.disk")),
+    ("self", key!("own.word.self")),
+    ("write", key!("own.word.write")),
+    ("read", key!("own.word.read")),
+    ("start", key!("own.word.start")),
+    ("sleep", key!("own.word.sleep")),
+    ("random", key!("own.word.random")),
+    ("decide", key!("own.word.decide")),
+    ("lead", key!("own.word.lead")),
+    ("assert", key!("own.word.assert")),
+    ("within", key!("own.word.within")),
 ];
 
 #[component]
@@ -71,7 +72,7 @@ pub fn Program(props: &ProgramProps) -> Html {
     let word = use_state_eq(String::new);
     // A narrow window has room for the program or the stage.
     let is_open = use_state_eq(|| true);
-    let tab = |open: bool, key: &'static str, id: &'static str| {
+    let tab = |open: bool, key: TextKey, id: &'static str| {
         let is_open = is_open.clone();
         let pressed = (*is_open == open).to_string();
         let onclick = Callback::from(move |_: MouseEvent| is_open.set(open));
@@ -85,9 +86,9 @@ pub fn Program(props: &ProgramProps) -> Html {
         Callback::from(move |found| word.set(found))
     };
     let (wants, does) = match (props.attacking, props.exercise) {
-        (true, _) => (HuntIntent::Stop, "own.stop"),
-        (false, Some(_)) => (HuntIntent::Attack, "own.check"),
-        (false, None) => (HuntIntent::Attack, "own.break"),
+        (true, _) => (HuntIntent::Stop, key!("own.stop")),
+        (false, Some(_)) => (HuntIntent::Attack, key!("own.check")),
+        (false, None) => (HuntIntent::Attack, key!("own.break")),
     };
     // What was found is to be watched.
     {
@@ -110,22 +111,22 @@ pub fn Program(props: &ProgramProps) -> Html {
                 if let Some(line) = props.mend {
                     { " " }
                     <button type="button" class="link" data-testid="program-mend" onclick={move |_: MouseEvent| go_to_line(line)}>
-                        { page.t("own.mend") }
+                        { page.t(key!("own.mend")) }
                     </button>
                 }
             </p>
         },
         (None, Some((word, key))) => html! {
-            <p class="says" data-testid="program-says"><code>{ *word }</code>{ " " }{ rich(page.t(key)) }</p>
+            <p class="says" data-testid="program-says"><code>{ *word }</code>{ " " }{ rich(page.t(*key)) }</p>
         },
         (None, None) => {
             let about = lacks(&props.text).map(|key| page.t(key));
             let about = about.or(props.about.as_deref());
             html! {
                 <div class="says" data-testid="program-says">
-                    { rich(about.unwrap_or(page.t("own.type"))) }{ " " }
+                    { rich(about.unwrap_or(page.t(key!("own.type")))) }{ " " }
                     <details class="words">
-                        <summary>{ page.t("own.words") }</summary>
+                        <summary>{ page.t(key!("own.words")) }</summary>
                         <dl>
                             for (word, means) in WORDS {
                                 <dt key={word}><code>{ word }</code></dt>
@@ -138,10 +139,10 @@ pub fn Program(props: &ProgramProps) -> Html {
         }
     };
     html! {
-        <aside class={classes!("program", "float", "left", is_open.then_some("open"))} aria-label={page.t("own.param.program")} data-testid="program-panel">
+        <aside class={classes!("program", "float", "left", is_open.then_some("open"))} aria-label={page.t(key!("own.param.program"))} data-testid="program-panel">
             <div class="views tabs" role="group">
-                { tab(true, "own.param.program", "tab-program") }
-                { tab(false, "own.stage", "tab-stage") }
+                { tab(true, key!("own.param.program"), "tab-program") }
+                { tab(false, key!("own.stage"), "tab-stage") }
             </div>
             <div class="examples">
                 { examples(&props.examples, &page) }
@@ -150,7 +151,7 @@ pub fn Program(props: &ProgramProps) -> Html {
                     wants={Intent::Hunt(wants)}>{ page.t(does) }</Button>
             </div>
             { props.exercise.map(|exercise| exercise::card(exercise, &page)) }
-            <Editor text={props.text.clone()} label={page.t("own.param.program")}
+            <Editor text={props.text.clone()} label={page.t(key!("own.param.program"))}
                 wrong={props.wrong.as_ref().map(|(line, _)| *line)} at={props.at.clone()} {on_write} {on_word} />
             <div role="status">{ says }</div>
         </aside>
@@ -168,8 +169,8 @@ fn examples(examples: &[Offer], page: &Page) -> Html {
         }
     });
     html! {
-        <select data-testid="program-examples" aria-label={page.t("own.examples")} data-at="0" {onchange}>
-            <option selected={true}>{ page.t("own.examples") }</option>
+        <select data-testid="program-examples" aria-label={page.t(key!("own.examples"))} data-at="0" {onchange}>
+            <option selected={true}>{ page.t(key!("own.examples")) }</option>
             for example in examples {
                 <option key={example.id}>{ said(page.lang, &example.name).to_owned() }</option>
             }
@@ -186,8 +187,8 @@ fn tasks(solved: &Progress, page: &Page) -> Html {
                 None => Intent::Panel(None),
             });
     html! {
-        <select data-testid="program-tasks" aria-label={page.t("own.tasks")} data-at="0" {onchange}>
-            <option selected={true}>{ page.t("own.tasks") }</option>
+        <select data-testid="program-tasks" aria-label={page.t(key!("own.tasks"))} data-at="0" {onchange}>
+            <option selected={true}>{ page.t(key!("own.tasks")) }</option>
             for (at, task) in coding::all().iter().enumerate() {
                 <option key={at}>
                     { at + 1 }{ if solved.has(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(page.lang) }

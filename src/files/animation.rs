@@ -8,7 +8,7 @@ use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
 use quorate_core::i18n::{Lang, either, render, t};
 use quorate_core::ids::Micros;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_render::export::animation::{Film, Shot, shots};
 use quorate_render::export::options::{Choice, Setting};
 use quorate_render::export::stage::{self, Kind};
@@ -90,7 +90,7 @@ pub fn FilmButton(props: &FilmButtonProps) -> Html {
                 <>
                     <button key="stop" type="button" data-testid="stop-film"
                         onclick={move |_| stop.set(true)}>
-                        { t(lang, "export.film.stop") }
+                        { t(lang, key!("export.film.stop")) }
                     </button>
                     <p class="files-progress" role="status" data-testid="film-progress">
                         { render(&say!("export.film.done", done = done as u32, all = all as u32), lang) }
@@ -98,7 +98,7 @@ pub fn FilmButton(props: &FilmButtonProps) -> Html {
                 </>
             } else {
                 <button key="make" type="button" class="primary" data-testid="save-export" onclick={make}>
-                    { t(lang, "export.film.make") }
+                    { t(lang, key!("export.film.make")) }
                 </button>
             }
         </div>

@@ -1,6 +1,7 @@
 //! What to save, and how.
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::{Lang, TextKey, t};
+use quorate_core::key;
 use quorate_render::export::Span;
 use quorate_render::export::options::{Choice, Part, What};
 use yew::prelude::*;
@@ -30,7 +31,7 @@ pub fn what_list(lang: Lang, choice: Choice, set: &Callback<Choice>) -> Html {
     };
     html! {
         <fieldset class="files-what">
-            <legend class="sr-only">{ t(lang, "export.what") }</legend>
+            <legend class="sr-only">{ t(lang, key!("export.what")) }</legend>
             { for What::ALL.map(option) }
         </fieldset>
     }
@@ -57,17 +58,17 @@ pub fn options(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -
             }
             if choice.what == What::Film {
                 <>
-                    <NumberField id="export-seconds" label={t(lang, "export.film.length")} min={1} max={30}
+                    <NumberField id="export-seconds" label={t(lang, key!("export.film.length"))} min={1} max={30}
                         value={choice.seconds}
                         on_change={set.reform(move |seconds| Choice { seconds, ..choice })} />
-                    { switch("export-tells", t(lang, "export.film.tells"), choice.tells, tells) }
+                    { switch("export-tells", t(lang, key!("export.film.tells")), choice.tells, tells) }
                 </>
             }
             if choice.what == What::Sequence {
-                { switch("export-folded", t(lang, "export.fold"), choice.folded, fold) }
+                { switch("export-folded", t(lang, key!("export.fold")), choice.folded, fold) }
             }
             if choice.what == What::Scenario {
-                { switch("export-expect", t(lang, "export.expect"), choice.expect, expect) }
+                { switch("export-expect", t(lang, key!("export.expect")), choice.expect, expect) }
             }
         </>
     }
@@ -83,7 +84,7 @@ fn switch(id: &'static str, label: &'static str, on: bool, flip: Callback<Event>
 }
 
 fn parts(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -> Html {
-    let button = |(part, word, label): (Part, &str, &'static str)| {
+    let button = |(part, word, label): (Part, &str, TextKey)| {
         let choose = set.reform(move |_: MouseEvent| choice.of_part(part, span));
         html! {
             <button key={word} type="button" data-testid={format!("export-part-{word}")}
@@ -94,18 +95,18 @@ fn parts(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -> Html
     };
     html! {
         <fieldset class="files-part">
-            <legend>{ t(lang, "export.part") }</legend>
+            <legend>{ t(lang, key!("export.part")) }</legend>
             <div class="seg">{ for Part::ALL.map(button) }</div>
             if choice.part == Part::Last {
-                <NumberField id="export-last-count" label={t(lang, "export.last")} min={1} max={EVENTS_MAX}
+                <NumberField id="export-last-count" label={t(lang, key!("export.last"))} min={1} max={EVENTS_MAX}
                     value={choice.last} on_change={set.reform(move |last| Choice { last, ..choice })} />
             }
             if choice.part == Part::Between {
                 <div class="files-times">
-                    <NumberField id="export-from" label={t(lang, "export.from")} min={0} max={MS_MAX}
+                    <NumberField id="export-from" label={t(lang, key!("export.from"))} min={0} max={MS_MAX}
                         value={choice.from_ms}
                         on_change={set.reform(move |from_ms| Choice { from_ms, ..choice })} />
-                    <NumberField id="export-to" label={t(lang, "export.to")} min={0} max={MS_MAX}
+                    <NumberField id="export-to" label={t(lang, key!("export.to"))} min={0} max={MS_MAX}
                         value={choice.to_ms} on_change={set.reform(move |to_ms| Choice { to_ms, ..choice })} />
                 </div>
             }

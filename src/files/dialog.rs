@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_render::export::options::{Choice, Setting, What};
 use quorate_render::export::svg;
 use quorate_session::files::FilesIntent;
@@ -62,7 +62,7 @@ pub fn FilesSheet(props: &FilesSheetProps) -> Html {
         choice.span(&player, props.setting.window)
     };
     html! {
-        <Dialog id="files-sheet" open={props.open} title={t(lang, "export.title")}
+        <Dialog id="files-sheet" open={props.open} title={t(lang, key!("export.title"))}
             closes={Intent::Files(FilesIntent::Close)}>
             if props.open {
                 <div class="files">
@@ -85,9 +85,9 @@ fn head(refused: Option<&Say>, lang: Lang) -> Html {
     html! {
         <div class="files-open">
             <Button id="open-file" wants={Intent::Files(FilesIntent::Choose)}>
-                { t(lang, "export.open") }
+                { t(lang, key!("export.open")) }
             </Button>
-            <span>{ t(lang, "export.drop") }</span>
+            <span>{ t(lang, key!("export.drop")) }</span>
             if let Some(why) = refused {
                 <p class="files-refused" role="alert" data-testid="file-refused">
                     { render(&say!("file.refused", why = why.clone()), lang) }
@@ -173,19 +173,19 @@ fn Output(props: &OutputProps) -> Html {
                     if choice.what.is_picture() {
                         <>
                             <button type="button" class="primary" data-testid="save-export" onclick={save}>
-                                { page.t("export.svg") }
+                                { page.t(key!("export.svg")) }
                             </button>
                             <button type="button" data-testid="save-png" onclick={save_painted}>
-                                { page.t("export.png") }
+                                { page.t(key!("export.png")) }
                             </button>
                         </>
                     } else {
                         <>
                             <button type="button" class="primary" data-testid="save-export" onclick={save}>
-                                { page.t("export.save") }
+                                { page.t(key!("export.save")) }
                             </button>
                             <button type="button" data-testid="copy-export" onclick={copy}>
-                                { page.t("export.copy") }
+                                { page.t(key!("export.copy")) }
                             </button>
                         </>
                     }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_render::picture::{Picture, Theme};
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
@@ -44,7 +44,7 @@ pub fn Preview(props: &PreviewProps) -> Html {
         // Wider than a phone, it can be scrolled, by keys as well.
         Made::Picture(picture) => html! {
             <div key="picture" class="files-room" tabindex="0" role="group"
-                aria-label={t(lang, "export.preview")}>
+                aria-label={t(lang, key!("export.preview"))}>
                 <canvas class="files-picture" role="img" data-testid="export-picture"
                     aria-label={picture.title.clone()} ref={props.canvas.clone()} />
             </div>
@@ -54,7 +54,7 @@ pub fn Preview(props: &PreviewProps) -> Html {
             let more = end.map(|at| text[at..].chars().count() as u32);
             html! {
                 <div key="text" class="files-text">
-                    <pre tabindex="0" data-testid="export-text" aria-label={t(lang, "export.preview")}>
+                    <pre tabindex="0" data-testid="export-text" aria-label={t(lang, key!("export.preview"))}>
                         { end.map_or_else(|| text.to_string(), |at| text[..at].to_owned()) }
                     </pre>
                     if let Some(count) = more {

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{ClientId, NodeId, Peer, Peers};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::view_model::{NodeDetail, Stage};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
@@ -62,12 +62,12 @@ pub fn Lies(props: &LiesProps) -> Html {
                 </dl>
             }
             <details data-testid="lies">
-                <summary>{ t(lang, if lies { "node.lie_more" } else { "node.lie" }) }</summary>
-                <p class="soft small-text">{ t(lang, "node.lie_hint") }</p>
+                <summary>{ t(lang, if lies { key!("node.lie_more") } else { key!("node.lie") }) }</summary>
+                <p class="soft small-text">{ t(lang, key!("node.lie_hint")) }</p>
                 <div class="actions">{ for peers.map(peer) }</div>
                 <div class="actions">
                     <Button id="lie" class="danger" wants={Intent::Act(Action::Lie { node, to: *chosen })}>
-                        { t(lang, "node.lie") }
+                        { t(lang, key!("node.lie")) }
                     </Button>
                 </div>
             </details>

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{command, headline, render, t, written};
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Spec;
 use quorate_run::view_model::ClientDetail;
 use quorate_session::Intent;
@@ -89,8 +89,8 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
         move |event: Event| target.set((chosen_option(&event) as u8).checked_sub(1).map(NodeId))
     };
     let (class, state) = match detail.waiting {
-        Some(_) => ("wait", "client.waits"),
-        None => ("plain", "client.idle"),
+        Some(_) => ("wait", key!("client.waits")),
+        None => ("plain", key!("client.idle")),
     };
     html! {
         <>
@@ -101,29 +101,29 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
             <dl hidden={detail.waiting.is_none() && detail.queued == 0}>
                 if let Some((asked, node, tries)) = detail.waiting {
                     <>
-                        { row(t(lang, "client.waits_for"), command(asked, lang)) }
-                        { row(t(lang, "client.asked"), render(&say!("peer.node", who = node), lang)) }
-                        { row(t(lang, "client.tries"), tries.to_string()) }
+                        { row(t(lang, key!("client.waits_for")), command(asked, lang)) }
+                        { row(t(lang, key!("client.asked")), render(&say!("peer.node", who = node), lang)) }
+                        { row(t(lang, key!("client.tries")), tries.to_string()) }
                     </>
                 }
-                { row(t(lang, "client.queued"), detail.queued.to_string()) }
+                { row(t(lang, key!("client.queued")), detail.queued.to_string()) }
             </dl>
-            <form class="ask-form" data-testid="ask-form" aria-label={t(lang, "client.form")}
+            <form class="ask-form" data-testid="ask-form" aria-label={t(lang, key!("client.form"))}
                 onsubmit={|event: SubmitEvent| event.prevent_default()}>
                 <div class="param">
-                    <label for="ask-key">{ t(lang, "client.key") }</label>
+                    <label for="ask-key">{ t(lang, key!("client.key")) }</label>
                     <select id="ask-key" data-testid="ask-key" onchange={on_key}>
                         for at in 0..Key::COUNT {
                             <option key={at} selected={Key(at) == *key}>{ Key(at).letter() }</option>
                         }
                     </select>
                 </div>
-                <NumberField id="ask-value" label={t(lang, "client.value")} min={0} max={VALUE_MAX} {value}
+                <NumberField id="ask-value" label={t(lang, key!("client.value"))} min={0} max={VALUE_MAX} {value}
                     on_change={on_value} {on_wrong} />
                 <div class="param">
-                    <label for="ask-node">{ t(lang, "client.at") }</label>
+                    <label for="ask-node">{ t(lang, key!("client.at")) }</label>
                     <select id="ask-node" data-testid="ask-node" onchange={on_target}>
-                        <option selected={target.is_none()}>{ t(lang, "client.any_node") }</option>
+                        <option selected={target.is_none()}>{ t(lang, key!("client.any_node")) }</option>
                         for node in (0..props.nodes).map(NodeId) {
                             <option key={node.0} selected={*target == Some(node)}>
                                 { headline(&say!("peer.node", who = node), lang) }
@@ -133,18 +133,18 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
                 </div>
                 <div class="actions">
                     <button type="button" class="primary" data-testid="ask-write" onclick={ask(write)}>
-                        { t(lang, "client.write") }
+                        { t(lang, key!("client.write")) }
                         { " " }
                         { written(*key, value) }
                     </button>
                     if spec.appends {
-                        <button type="button" data-testid="ask-append" title={t(lang, "client.append_hint")}
+                        <button type="button" data-testid="ask-append" title={t(lang, key!("client.append_hint"))}
                             onclick={ask(append)}>
                             { command(append, lang) }
                         </button>
                     }
                     if spec.swaps {
-                        <button type="button" data-testid="ask-swap" title={t(lang, "client.swap_hint")}
+                        <button type="button" data-testid="ask-swap" title={t(lang, key!("client.swap_hint"))}
                             onclick={ask(swap)}>
                             { command(swap, lang) }
                         </button>

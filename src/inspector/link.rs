@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::Peer;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::view_model::LinkFault;
 use quorate_session::Intent;
 use quorate_sim::action::{Action, LinkTrouble};
@@ -30,8 +30,12 @@ pub fn panel(a: Peer, b: Peer, faults: &[LinkFault], lang: Lang) -> Html {
     let (there, back) = (fault(a, b), fault(b, a));
     let (from, to, both) = (a, b, true);
     let (cut, class, label) = match there.cut && back.cut {
-        true => (Action::Mend { from, to, both }, "primary", "link.mend"),
-        false => (Action::Cut { from, to, both }, "danger", "link.cut"),
+        true => (
+            Action::Mend { from, to, both },
+            "primary",
+            key!("link.mend"),
+        ),
+        false => (Action::Cut { from, to, both }, "danger", key!("link.cut")),
     };
     let slow = there.trouble.slow_percent.is_some();
     let lossy = there.trouble.loss_permille.is_some();
@@ -51,11 +55,11 @@ pub fn panel(a: Peer, b: Peer, faults: &[LinkFault], lang: Lang) -> Html {
                 <Button id="cut" wants={Intent::Act(cut)} {class}>{ t(lang, label) }</Button>
                 <Button id="slow" wants={trouble(!slow, lossy)} pressed={slow}
                     hint={render(&slow_hint, lang)}>
-                    { t(lang, "link.slow") }
+                    { t(lang, key!("link.slow")) }
                 </Button>
                 <Button id="lossy" wants={trouble(slow, !lossy)} pressed={lossy}
                     hint={render(&lossy_hint, lang)}>
-                    { t(lang, "link.lossy") }
+                    { t(lang, key!("link.lossy")) }
                 </Button>
             </div>
             { direction(there, lang) }
@@ -68,15 +72,15 @@ fn direction(fault: LinkFault, lang: Lang) -> Html {
     let LinkFault { from, to, .. } = fault;
     let both = false;
     let (cut, label) = match fault.cut {
-        true => (Action::Mend { from, to, both }, "link.mend_one"),
-        false => (Action::Cut { from, to, both }, "link.cut_one"),
+        true => (Action::Mend { from, to, both }, key!("link.mend_one")),
+        false => (Action::Cut { from, to, both }, key!("link.cut_one")),
     };
     let (class, state) = if fault.cut {
-        ("bad", "link.is_cut")
+        ("bad", key!("link.is_cut"))
     } else if fault.trouble != LinkTrouble::default() {
-        ("wait", "link.is_troubled")
+        ("wait", key!("link.is_troubled"))
     } else {
-        ("ok", "link.is_fine")
+        ("ok", key!("link.is_fine"))
     };
     html! {
         <div class="row direction">

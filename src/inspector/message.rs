@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, headline, render, span, t};
 use quorate_core::ids::Micros;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::view_model::{Fate, Loss, MessageDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
@@ -23,7 +23,7 @@ pub fn panel(detail: &MessageDetail, now: Micros, lang: Lang) -> Html {
     // To after the event, when it has been sent.
     let cause = detail.cause.step + 1;
     let (class, fate) = match now < detail.sent {
-        true => ("plain", t(lang, "fate.not_sent").to_owned()),
+        true => ("plain", t(lang, key!("fate.not_sent")).to_owned()),
         false => fate(detail.fate, detail.due, now, lang),
     };
     html! {
@@ -36,30 +36,30 @@ pub fn panel(detail: &MessageDetail, now: Micros, lang: Lang) -> Html {
                 { peer_name(key.from, lang) }
                 { " → " }
                 { peer_name(key.to, lang) }
-                <span class="pill plain" hidden={key.copy == 0}>{ t(lang, "message.copy") }</span>
+                <span class="pill plain" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
             </p>
             <div class="actions">
                 <Button id="deliver" wants={Intent::Act(Action::DeliverNow(key))} class="primary"
                     disabled={settled}>
-                    { t(lang, "message.deliver") }
+                    { t(lang, key!("message.deliver")) }
                 </Button>
                 <Button id="drop" wants={Intent::Act(Action::Drop(key))} class="danger" disabled={settled}>
-                    { t(lang, "message.drop") }
+                    { t(lang, key!("message.drop")) }
                 </Button>
                 <Button id="delay" wants={Intent::Act(Action::Delay { message: key, by: DELAY_BY })}
                     disabled={settled}>
                     { render(&say!("message.delay", by = DELAY_BY), lang) }
                 </Button>
                 <Button id="duplicate" wants={Intent::Act(Action::Duplicate(key))} disabled={settled}>
-                    { t(lang, "message.duplicate") }
+                    { t(lang, key!("message.duplicate")) }
                 </Button>
             </div>
             <dl>
                 { field_rows(&detail.face.fields, lang) }
-                { row(t(lang, "message.sent"), span(detail.sent, lang)) }
-                { row(t(lang, "message.due"), span(detail.due, lang)) }
+                { row(t(lang, key!("message.sent")), span(detail.sent, lang)) }
+                { row(t(lang, key!("message.due")), span(detail.due, lang)) }
             </dl>
-            <h2 class="eyebrow">{ t(lang, "message.cause") }</h2>
+            <h2 class="eyebrow">{ t(lang, key!("message.cause")) }</h2>
             <Button id="cause" wants={Intent::GoToStep(cause)} class="jump">
                 <span>{ headline(&detail.cause.what, lang) }</span>
                 <span class="soft">{ span(detail.cause.at, lang) }</span>
@@ -72,12 +72,12 @@ pub fn panel(detail: &MessageDetail, now: Micros, lang: Lang) -> Html {
 fn fate(fate: Fate, due: Micros, now: Micros, lang: Lang) -> (&'static str, String) {
     match fate {
         // It has been delivered at this very moment, and the clock stands still.
-        Fate::UnderWay if due <= now => ("yes", t(lang, "fate.arrives").to_owned()),
+        Fate::UnderWay if due <= now => ("yes", t(lang, key!("fate.arrives")).to_owned()),
         Fate::UnderWay => {
             let left = due.minus(now);
             ("wait", render(&say!("fate.under_way", left = left), lang))
         }
-        Fate::AtTheDoor => ("wait", t(lang, "fate.at_the_door").to_owned()),
+        Fate::AtTheDoor => ("wait", t(lang, key!("fate.at_the_door")).to_owned()),
         Fate::Delivered(at) => ("ok", render(&say!("fate.delivered", at = at), lang)),
         Fate::Lost(at, loss) => {
             let why = match loss {

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, headline, render, t};
 use quorate_core::ids::Micros;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::{Field, Spec};
 use quorate_run::view_model::{MessageDetail, Stage};
 use quorate_session::Selection;
@@ -60,19 +60,19 @@ pub fn inspector(props: &Inspected, page: &Page) -> Html {
         Selection::Link(a, b) => link::panel(a, b, &stage.faults, lang),
         Selection::Message(_) => match &props.message {
             Some(detail) => message::panel(detail, now, lang),
-            None => html! { <p class="soft">{ t(lang, "inspect.message_gone") }</p> },
+            None => html! { <p class="soft">{ t(lang, key!("inspect.message_gone")) }</p> },
         },
         Selection::Nodes(nodes) if !nodes.is_empty() => html! {
             <>
                 <h2>{ render(&say!("inspect.nodes", nodes = nodes), lang) }</h2>
-                <p class="soft">{ t(lang, "inspect.nodes_hint") }</p>
+                <p class="soft">{ t(lang, key!("inspect.nodes_hint")) }</p>
             </>
         },
         Selection::Nothing | Selection::Nodes(_) => nothing(),
     };
     html! {
         <section class="card inspector" data-panel="inspect" data-testid="inspector"
-            aria-label={t(lang, "inspect.label")} data-selected={title(props.selection, lang)}>
+            aria-label={t(lang, key!("inspect.label"))} data-selected={title(props.selection, lang)}>
             { inside }
         </section>
     }
@@ -80,13 +80,13 @@ pub fn inspector(props: &Inspected, page: &Page) -> Html {
 
 fn nothing(lang: Lang, splitting: bool) -> Html {
     let hint = if splitting {
-        "inspect.splitting"
+        key!("inspect.splitting")
     } else {
-        "inspect.nothing"
+        key!("inspect.nothing")
     };
     html! {
         <div class="empty">
-            <h2 class="eyebrow">{ t(lang, "inspect.label") }</h2>
+            <h2 class="eyebrow">{ t(lang, key!("inspect.label")) }</h2>
             <p class="soft">{ rich(t(lang, hint)) }</p>
         </div>
     }
@@ -100,7 +100,7 @@ pub fn title(selection: Selection, lang: Lang) -> String {
         Selection::Node(who) => headline(&say!("peer.node", who = who), lang),
         Selection::Client(who) => headline(&say!("peer.client", who = who), lang),
         Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
-        Selection::Message(_) => t(lang, "inspect.message").to_owned(),
+        Selection::Message(_) => t(lang, key!("inspect.message")).to_owned(),
         Selection::Nodes(_) => render(&say!("inspect.nodes", nodes = selection.nodes()), lang),
     }
 }

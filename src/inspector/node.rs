@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, headline, render, t};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::{NodeDetail, Stage};
 use quorate_session::Intent;
@@ -29,12 +29,12 @@ pub fn panel(detail: &NodeDetail, now: Micros, stage: &Rc<Stage>, page: &Page) -
     // That a node runs goes without saying.
     let condition = match detail.condition {
         Condition::Up => None,
-        Condition::Paused => Some(("wait", "node.paused")),
-        Condition::Down => Some(("bad", "node.down")),
+        Condition::Paused => Some(("wait", key!("node.paused"))),
+        Condition::Down => Some(("bad", key!("node.down"))),
     };
     let (pause, pause_label) = match detail.condition {
-        Condition::Paused => (Action::Resume(who), "node.resume"),
-        Condition::Up | Condition::Down => (Action::Pause(who), "node.pause"),
+        Condition::Paused => (Action::Resume(who), key!("node.resume")),
+        Condition::Up | Condition::Down => (Action::Pause(who), key!("node.pause")),
     };
     html! {
         <>
@@ -47,8 +47,8 @@ pub fn panel(detail: &NodeDetail, now: Micros, stage: &Rc<Stage>, page: &Page) -
                 if let Some((class, name)) = condition {
                     <span class={classes!("pill", class)} data-testid="condition">{ t(lang, name) }</span>
                 }
-                <span class="pill bad" hidden={!stage.is_cut_off(who)}>{ t(lang, "node.cut_off") }</span>
-                <span class="pill bad" hidden={detail.stories.is_empty()}>{ t(lang, "stage.lies") }</span>
+                <span class="pill bad" hidden={!stage.is_cut_off(who)}>{ t(lang, key!("node.cut_off")) }</span>
+                <span class="pill bad" hidden={detail.stories.is_empty()}>{ t(lang, key!("stage.lies")) }</span>
             </div>
             if let Some(tally) = detail.face.tally.as_ref().filter(|tally| !tally.blocks) {
                 { ballot(tally, stage, lang) }
@@ -56,26 +56,26 @@ pub fn panel(detail: &NodeDetail, now: Micros, stage: &Rc<Stage>, page: &Page) -
             <div class="actions">
                 if detail.condition == Condition::Down {
                     <Button id="restart" wants={Intent::Act(Action::Restart(who))} class="primary"
-                        hint={t(lang, "node.restart_hint")}>
-                        { t(lang, "node.restart") }
+                        hint={t(lang, key!("node.restart_hint"))}>
+                        { t(lang, key!("node.restart")) }
                     </Button>
                 } else {
                     <Button id="kill" wants={Intent::Act(Action::Kill(who))} class="danger"
-                        hint={t(lang, "node.kill_hint")}>
-                        { t(lang, "node.kill") }
+                        hint={t(lang, key!("node.kill_hint"))}>
+                        { t(lang, key!("node.kill")) }
                     </Button>
                 }
                 <Button id="lose-disk" wants={Intent::Act(Action::LoseDisk(who))}
-                    hint={t(lang, "node.lose_disk_hint")} disabled={detail.disk_lost}>
-                    { t(lang, "node.lose_disk") }
+                    hint={t(lang, key!("node.lose_disk_hint"))} disabled={detail.disk_lost}>
+                    { t(lang, key!("node.lose_disk")) }
                 </Button>
-                <Button id="pause" wants={Intent::Act(pause)} hint={t(lang, "node.pause_hint")}
+                <Button id="pause" wants={Intent::Act(pause)} hint={t(lang, key!("node.pause_hint"))}
                     disabled={detail.condition == Condition::Down}>
                     { t(lang, pause_label) }
                 </Button>
                 <Button id="isolate" wants={Intent::Act(Action::Isolate(who))}
-                    hint={t(lang, "node.isolate_hint")}>
-                    { t(lang, "node.isolate") }
+                    hint={t(lang, key!("node.isolate_hint"))}>
+                    { t(lang, key!("node.isolate")) }
                 </Button>
             </div>
             <dl>
@@ -85,16 +85,16 @@ pub fn panel(detail: &NodeDetail, now: Micros, stage: &Rc<Stage>, page: &Page) -
                         <dt>{ render(name, lang) }</dt>
                         <dd>
                             { render(&say!("node.timer_left", left = due.minus(now)), lang) }
-                            <Button id={RINGS[at.min(3)]} class="tiny" hint={t(lang, "node.ring_hint")}
+                            <Button id={RINGS[at.min(3)]} class="tiny" hint={t(lang, key!("node.ring_hint"))}
                                 wants={Intent::Act(Action::Ring { node: who, timer: at as u8 })}
                                 disabled={detail.condition != Condition::Up}>
-                                { t(lang, "node.ring") }
+                                { t(lang, key!("node.ring")) }
                             </Button>
                         </dd>
                     </div>
                 }
                 if detail.condition == Condition::Down {
-                    { row(t(lang, "node.seen_on_disk"), t(lang, if detail.disk_lost { "stage.disk_lost" } else { "node.disk_only" })) }
+                    { row(t(lang, key!("node.seen_on_disk")), t(lang, if detail.disk_lost { key!("stage.disk_lost") } else { key!("node.disk_only") })) }
                 }
             </dl>
             if !detail.orders.is_empty() && detail.condition == Condition::Up {
@@ -118,7 +118,7 @@ fn orders(detail: &NodeDetail, lang: Lang) -> Html {
     };
     html! {
         <details class="orders" data-testid="orders">
-            <summary>{ t(lang, "node.orders") }</summary>
+            <summary>{ t(lang, key!("node.orders")) }</summary>
             <div class="actions">
                 for (at, (words, order)) in detail.orders.iter().enumerate() {
                     <Button key={at} id="order" wants={tell(*order)}>{ headline(words, lang) }</Button>
@@ -143,7 +143,7 @@ fn skew(node: NodeId, runs: i16, page: &Page) -> Html {
     html! {
         <>
             <label class="param">
-                <span>{ t(lang, "node.skew") }</span>
+                <span>{ t(lang, key!("node.skew")) }</span>
                 <select data-testid="skew" data-at={at.to_string()} {onchange}>
                     for permille in SKEWS {
                         <option key={permille} selected={permille == runs}>
@@ -152,7 +152,7 @@ fn skew(node: NodeId, runs: i16, page: &Page) -> Html {
                     }
                 </select>
             </label>
-            <p class="soft small-text" hidden={runs == 0}>{ t(lang, "node.skew_hint") }</p>
+            <p class="soft small-text" hidden={runs == 0}>{ t(lang, key!("node.skew_hint")) }</p>
         </>
     }
 }
@@ -160,7 +160,7 @@ fn skew(node: NodeId, runs: i16, page: &Page) -> Html {
 fn skew_name(permille: i16, lang: Lang) -> String {
     let percent = i64::from(permille.unsigned_abs() / 10);
     match permille {
-        0 => t(lang, "node.skew_none").to_owned(),
+        0 => t(lang, key!("node.skew_none")).to_owned(),
         1.. => render(&say!("node.skew_slow", percent = percent), lang),
         _ => render(&say!("node.skew_fast", percent = percent), lang),
     }

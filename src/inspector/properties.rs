@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, command, render, span, t, written};
 use quorate_core::op::{Command, Response};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::view_model::{Moment, PromiseState, Seen, Standing};
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
@@ -13,10 +13,10 @@ pub fn promises(promises: &[PromiseState], lang: Lang) -> Html {
     html! {
         <section class="card" data-panel="promises" data-testid="promises">
             <div class="card-head">
-                <h2 class="eyebrow">{ t(lang, "promises.title") }</h2>
+                <h2 class="eyebrow">{ t(lang, key!("promises.title")) }</h2>
                 <Button id="hunt-open" wants={Intent::Use(Tool::Hunt)} class="small"
-                    hint={t(lang, "tools.hunt_hint")}>
-                    { t(lang, "tools.hunt") }
+                    hint={t(lang, key!("tools.hunt_hint"))}>
+                    { t(lang, key!("tools.hunt")) }
                 </Button>
             </div>
             <ul class="rows">{ for promises.iter().map(|state| promise_row(state, lang)) }</ul>
@@ -26,12 +26,12 @@ pub fn promises(promises: &[PromiseState], lang: Lang) -> Html {
 
 fn promise_row(state: &PromiseState, lang: Lang) -> Html {
     let (class, word, key) = match state.standing {
-        Standing::Holds => ("ok", "holds", "promises.holds"),
-        Standing::Pending => ("wait", "pending", "promises.pending"),
-        Standing::Waits => ("wait", "waits", "promises.waits"),
-        Standing::Reached => ("ok", "reached", "promises.reached"),
-        Standing::Broken => ("bad", "broken", "promises.broken"),
-        Standing::NotMade => ("plain", "not_made", "promises.not_made"),
+        Standing::Holds => ("ok", "holds", key!("promises.holds")),
+        Standing::Pending => ("wait", "pending", key!("promises.pending")),
+        Standing::Waits => ("wait", "waits", key!("promises.waits")),
+        Standing::Reached => ("ok", "reached", key!("promises.reached")),
+        Standing::Broken => ("bad", "broken", key!("promises.broken")),
+        Standing::NotMade => ("plain", "not_made", key!("promises.not_made")),
     };
     // What was overdue broke at a time and by no event.
     let to_break = |moment: Moment| match moment.step {
@@ -67,8 +67,8 @@ pub fn history(history: &[Seen], many_clients: bool, lang: Lang) -> Html {
     let newest_first = history.iter().rev();
     html! {
         <section class="card" data-panel="promises" data-testid="history">
-            <h2 class="eyebrow">{ t(lang, "history.title") }</h2>
-            <p class="soft" hidden={!history.is_empty()}>{ t(lang, "history.empty") }</p>
+            <h2 class="eyebrow">{ t(lang, key!("history.title")) }</h2>
+            <p class="soft" hidden={!history.is_empty()}>{ t(lang, key!("history.empty")) }</p>
             <ul class="rows">
                 { for newest_first.map(|seen| history_row(seen, many_clients, lang)) }
             </ul>
@@ -78,34 +78,48 @@ pub fn history(history: &[Seen], many_clients: bool, lang: Lang) -> Html {
 
 fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
     let (class, word, state) = match seen.answered {
-        None => ("wait", "waiting", t(lang, "history.waiting").to_owned()),
+        None => (
+            "wait",
+            "waiting",
+            t(lang, key!("history.waiting")).to_owned(),
+        ),
         Some((_, Response::Done { value })) => match (seen.command, value) {
             (Command::Read { key }, Some(value)) => ("ok", "answered", written(key, value)),
             (Command::Read { .. }, None) => (
                 "ok",
                 "answered",
-                t(lang, "history.nothing_there").to_owned(),
+                t(lang, key!("history.nothing_there")).to_owned(),
             ),
-            _ => ("ok", "committed", t(lang, "history.committed").to_owned()),
+            _ => (
+                "ok",
+                "committed",
+                t(lang, key!("history.committed")).to_owned(),
+            ),
         },
-        Some((_, Response::Swapped { worked: true })) => {
-            ("ok", "committed", t(lang, "history.swapped").to_owned())
-        }
+        Some((_, Response::Swapped { worked: true })) => (
+            "ok",
+            "committed",
+            t(lang, key!("history.swapped")).to_owned(),
+        ),
         Some((_, Response::Swapped { worked: false })) => (
             "plain",
             "answered",
-            t(lang, "history.not_swapped").to_owned(),
+            t(lang, key!("history.not_swapped")).to_owned(),
         ),
-        Some((_, Response::Failed)) => ("no", "failed", t(lang, "history.failed").to_owned()),
-        Some((_, Response::Unsure)) => ("wait", "unsure", t(lang, "history.unsure").to_owned()),
-        Some((_, Response::Redirect(_) | Response::Busy)) => {
-            ("wait", "waiting", t(lang, "history.waiting").to_owned())
+        Some((_, Response::Failed)) => ("no", "failed", t(lang, key!("history.failed")).to_owned()),
+        Some((_, Response::Unsure)) => {
+            ("wait", "unsure", t(lang, key!("history.unsure")).to_owned())
         }
+        Some((_, Response::Redirect(_) | Response::Busy)) => (
+            "wait",
+            "waiting",
+            t(lang, key!("history.waiting")).to_owned(),
+        ),
     };
     let what = match seen.command {
         Command::Write { .. } => format!(
             "{} {}",
-            t(lang, "history.write"),
+            t(lang, key!("history.write")),
             command(seen.command, lang)
         ),
         _ => command(seen.command, lang),
@@ -128,15 +142,15 @@ fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
                 { what }
                 <span class="soft small-text">{ span_if(seen, lang) }</span>
                 if seen.clashes {
-                    <span class="clash-sign">{ t(lang, "history.clash") }</span>
+                    <span class="clash-sign">{ t(lang, key!("history.clash")) }</span>
                 }
             </span>
             <span class="row-end">
                 // Why it was answered so is in the message that brought the answer, and in what came before.
                 if seen.answered.is_some() {
                     <Button id="show-answer" wants={Intent::ShowAnswer(seen.client, seen.number)}
-                        class="tiny" hint={t(lang, "history.look_hint")}>
-                        { t(lang, "history.look") }
+                        class="tiny" hint={t(lang, key!("history.look_hint"))}>
+                        { t(lang, key!("history.look")) }
                     </Button>
                 }
                 <span class={classes!("pill", class)}>{ state }</span>

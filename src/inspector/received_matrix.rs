@@ -1,6 +1,7 @@
 //! Who heard what from whom, while somebody lies: a cell fills when its message arrives.
 
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use quorate_run::view_model::Heard;
 use yew::prelude::*;
 
@@ -30,13 +31,13 @@ pub fn heard_table(heard: &[Heard], lang: Lang) -> Html {
     let nodes = heard.first().map_or(0, |row| row.said.len());
     html! {
         <section class="heard" data-testid="heard">
-            <h2>{ t(lang, "heard.title") }</h2>
-            <p>{ t(lang, "heard.how") }</p>
+            <h2>{ t(lang, key!("heard.title")) }</h2>
+            <p>{ t(lang, key!("heard.how")) }</p>
             <table>
                 <thead><tr>
-                    <th scope="col">{ t(lang, "heard.from") }</th>
+                    <th scope="col">{ t(lang, key!("heard.from")) }</th>
                     { for (1..=nodes).map(|node| html! { <th scope="col">{ node }</th> }) }
-                    <th scope="col">{ t(lang, "heard.same") }</th>
+                    <th scope="col">{ t(lang, key!("heard.same")) }</th>
                 </tr></thead>
                 <tbody>{ for heard.iter().map(row) }</tbody>
             </table>

@@ -1,8 +1,9 @@
 //! Who has said what to a node that is counting: a cell for everybody who has a seat. It fills as answers
 //! arrive.
 
-use quorate_core::i18n::{Lang, headline, t};
+use quorate_core::i18n::{Lang, TextKey, headline, t};
 use quorate_core::ids::NodeId;
+use quorate_core::key;
 use quorate_protocols::view_model::Condition;
 use quorate_protocols::view_model::tally::Tally;
 use quorate_run::view_model::Stage;
@@ -13,7 +14,7 @@ pub fn ballot(tally: &Tally, stage: &Stage, lang: Lang) -> Html {
         let (class, key) = said(tally, stage, node);
         html! { <li key={node.0} {class} data-said={class}><b>{ node.label() }</b>{ t(lang, key) }
             if lies(stage, node) {
-                <i>{ t(lang, "stage.lies") }</i>
+                <i>{ t(lang, key!("stage.lies")) }</i>
             }
         </li> }
     };
@@ -31,15 +32,15 @@ fn lies(stage: &Stage, node: NodeId) -> bool {
 }
 
 /// What a node has said, or why nothing is to be expected of it.
-fn said(tally: &Tally, stage: &Stage, node: NodeId) -> (&'static str, &'static str) {
+fn said(tally: &Tally, stage: &Stage, node: NodeId) -> (&'static str, TextKey) {
     let condition = stage.nodes.get(node.index()).map(|node| node.condition);
     match condition {
-        _ if tally.yes.contains(node) => ("yes", "ballot.yes"),
-        _ if tally.no.contains(node) => ("no", "ballot.no"),
-        _ if tally.possible.contains(node) => ("possible", "ballot.asked"),
-        Some(Condition::Down) => ("gone", "ballot.down"),
-        Some(Condition::Paused) => ("gone", "ballot.paused"),
-        _ if stage.is_split() => ("gone", "ballot.cut_off"),
-        _ => ("gone", "ballot.silent"),
+        _ if tally.yes.contains(node) => ("yes", key!("ballot.yes")),
+        _ if tally.no.contains(node) => ("no", key!("ballot.no")),
+        _ if tally.possible.contains(node) => ("possible", key!("ballot.asked")),
+        Some(Condition::Down) => ("gone", key!("ballot.down")),
+        Some(Condition::Paused) => ("gone", key!("ballot.paused")),
+        _ if stage.is_split() => ("gone", key!("ballot.cut_off")),
+        _ => ("gone", key!("ballot.silent")),
     }
 }

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::common::intersection::Overlap;
 use quorate_render::geometry::{Point, at};
 use quorate_session::intersection::{Groups, OverlapIntent, Step, Told};
@@ -19,8 +19,8 @@ const ENOUGH: usize = 3;
 pub fn card(groups: &Groups, of_run: &[Overlap], told: &Told, is_first: bool, page: &Page) -> Html {
     let lang = page.lang;
     let part = |apart: bool| match apart {
-        true => "overlap.apart",
-        false => "overlap.together",
+        true => key!("overlap.apart"),
+        false => key!("overlap.together"),
     };
     let apart = groups.is_apart();
     html! {
@@ -41,7 +41,7 @@ pub fn card(groups: &Groups, of_run: &[Overlap], told: &Told, is_first: bool, pa
                 <Button id="overlap-part" class="outline" wants={Intent::Overlap(OverlapIntent::Part(!apart))}>{ page.t(part(!apart)) }</Button>
             }
             if groups.step == Step::Read && groups.is_told() {
-                <Button id="overlap-watch" class="outline" wants={Intent::Overlap(OverlapIntent::Watch)}>{ page.t("overlap.watch") }</Button>
+                <Button id="overlap-watch" class="outline" wants={Intent::Overlap(OverlapIntent::Watch)}>{ page.t(key!("overlap.watch")) }</Button>
             }
             { next(groups, is_first, page) }
         </section>
@@ -51,17 +51,17 @@ pub fn card(groups: &Groups, of_run: &[Overlap], told: &Told, is_first: bool, pa
 fn steps(here: Step, page: &Page) -> Html {
     let step = |step: Step| {
         let (name, id) = match step {
-            Step::Three => ("overlap.three", "overlap-three"),
-            Step::Two => ("overlap.two", "overlap-two"),
-            Step::Rules => ("overlap.rules", "overlap-rules"),
-            Step::Read => ("overlap.read", "overlap-read"),
-            Step::Vote => ("overlap.vote", "overlap-vote"),
+            Step::Three => (key!("overlap.three"), "overlap-three"),
+            Step::Two => (key!("overlap.two"), "overlap-two"),
+            Step::Rules => (key!("overlap.rules"), "overlap-rules"),
+            Step::Read => (key!("overlap.read"), "overlap-read"),
+            Step::Vote => (key!("overlap.vote"), "overlap-vote"),
         };
         html! {
             <Button {id} key={id} label={page.t(name)} pressed={step == here} wants={Intent::Overlap(OverlapIntent::GoTo(step))} />
         }
     };
-    html! { <nav class="overlap-steps" aria-label={page.t("overlap.steps")}>{ for Step::ALL.map(step) }</nav> }
+    html! { <nav class="overlap-steps" aria-label={page.t(key!("overlap.steps"))}>{ for Step::ALL.map(step) }</nav> }
 }
 
 /// All groups that can be the second, each to be tried.
@@ -81,7 +81,7 @@ fn tried(groups: &Groups, page: &Page) -> Html {
             <div class="glyphs">{ for all.iter().map(small) }</div>
             <p class="tried">
                 <span data-testid="overlap-tried">{ render(&say!("overlap.tried", n = n, of = of), page.lang) }</span>
-                <Button id="overlap-afresh" class="link" wants={Intent::Overlap(OverlapIntent::Afresh)}>{ page.t("overlap.afresh") }</Button>
+                <Button id="overlap-afresh" class="link" wants={Intent::Overlap(OverlapIntent::Afresh)}>{ page.t(key!("overlap.afresh")) }</Button>
             </p>
         </>
     }
@@ -132,14 +132,17 @@ fn next(groups: &Groups, is_first: bool, page: &Page) -> Html {
     let step = |step| Intent::Overlap(OverlapIntent::GoTo(step));
     let apart = groups.is_told() && groups.shared().is_empty();
     match groups.step {
-        Step::Three if groups.is_done() => {
-            go("overlap-next", "overlap.three.next", true, step(Step::Two))
-        }
+        Step::Three if groups.is_done() => go(
+            "overlap-next",
+            key!("overlap.three.next"),
+            true,
+            step(Step::Two),
+        ),
         Step::Three if !groups.is_trying() && !groups.tried.is_empty() => {
             let enough = groups.tried.len() >= ENOUGH;
             go(
                 "overlap-rest",
-                "overlap.rest",
+                key!("overlap.rest"),
                 enough,
                 Intent::Overlap(OverlapIntent::TryRest),
             )
@@ -147,20 +150,31 @@ fn next(groups: &Groups, is_first: bool, page: &Page) -> Html {
         // That was the reason; the course has it all again, and more.
         Step::Two if apart && is_first => html! {
             <>
-                { go("overlap-lesson", "overlap.lesson", true, Intent::View(View::Learn)) }
-                { go("overlap-next", "overlap.two.next", false, step(Step::Rules)) }
+                { go("overlap-lesson", key!("overlap.lesson"), true, Intent::View(View::Learn)) }
+                { go("overlap-next", key!("overlap.two.next"), false, step(Step::Rules)) }
             </>
         },
-        Step::Two if apart => go("overlap-next", "overlap.two.next", true, step(Step::Rules)),
-        Step::Rules if groups.of_run.is_none() => {
-            go("overlap-next", "overlap.rules.next", true, step(Step::Read))
-        }
-        Step::Read if groups.is_told() => {
-            go("overlap-next", "overlap.read.next", true, step(Step::Vote))
-        }
+        Step::Two if apart => go(
+            "overlap-next",
+            key!("overlap.two.next"),
+            true,
+            step(Step::Rules),
+        ),
+        Step::Rules if groups.of_run.is_none() => go(
+            "overlap-next",
+            key!("overlap.rules.next"),
+            true,
+            step(Step::Read),
+        ),
+        Step::Read if groups.is_told() => go(
+            "overlap-next",
+            key!("overlap.read.next"),
+            true,
+            step(Step::Vote),
+        ),
         Step::Vote if groups.is_told() => go(
             "overlap-next",
-            "overlap.watch",
+            key!("overlap.watch"),
             true,
             Intent::Overlap(OverlapIntent::Watch),
         ),

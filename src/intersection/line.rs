@@ -1,6 +1,7 @@
 //! One sentence on whether the quorums of a run overlap, which opens the picture.
 
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use quorate_protocols::view_model::Spec;
 use quorate_session::Intent;
 use quorate_session::intersection::OverlapIntent;
@@ -15,11 +16,11 @@ pub fn overlap_line(spec: &Spec, lang: Lang) -> Html {
     }
     let missed = spec.overlaps.iter().position(|overlap| !overlap.is_given());
     let (class, text) = match missed {
-        None => ("given", "overlap.given"),
-        Some(_) => ("not-given", "overlap.not_given"),
+        None => ("given", key!("overlap.given")),
+        Some(_) => ("not-given", key!("overlap.not_given")),
     };
     let wants = Intent::Overlap(OverlapIntent::OfRun(missed.unwrap_or_default()));
     html! {
-        <Button id="overlap-line" class={classes!("overlap-line", class)} {wants} hint={t(lang, "overlap.tool_hint")}>{ t(lang, text) }</Button>
+        <Button id="overlap-line" class={classes!("overlap-line", class)} {wants} hint={t(lang, key!("overlap.tool_hint"))}>{ t(lang, text) }</Button>
     }
 }

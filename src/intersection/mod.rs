@@ -7,6 +7,7 @@ pub mod rules;
 
 use quorate_core::i18n::render;
 use quorate_core::ids::NodeId;
+use quorate_core::key;
 use quorate_protocols::common::intersection::Overlap;
 use quorate_render::intersection::Room;
 use quorate_session::Intent;
@@ -73,7 +74,7 @@ pub fn OverlapView(props: &OverlapProps) -> Html {
         Step::Vote => "vote",
     };
     html! {
-        <section class={classes!("overlap", step)} ref={root} tabindex="-1" aria-label={page.t("overlap.title")}
+        <section class={classes!("overlap", step)} ref={root} tabindex="-1" aria-label={page.t(key!("overlap.title"))}
             data-testid="overlap" data-step={step} data-shared={groups.is_told().then(|| groups.shared().len().to_string())}>
             { card::card(groups, &props.of_run, &told, props.is_first, &page) }
             <div class="overlap-ground" ref={ground}>
@@ -84,7 +85,7 @@ pub fn OverlapView(props: &OverlapProps) -> Html {
                 <span>{ rich(&render(&told.sentence, page.lang)) }</span>
                 { told.more.as_ref().map(|more| html! { <small>{ rich(&render(more, page.lang)) }</small> }) }
             </p>
-            <Button id="overlap-close" class="quiet square close" wants={Intent::Overlap(OverlapIntent::Close)} label={page.t("dialog.close")}>
+            <Button id="overlap-close" class="quiet square close" wants={Intent::Overlap(OverlapIntent::Close)} label={page.t(key!("dialog.close"))}>
                 { sign(Sign::Close) }
             </Button>
         </section>

@@ -4,7 +4,7 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use quorate_core::i18n::render;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::Arg;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_render::intersection::{Letter, Member, Motion, Pair, Room, Shown};
 use quorate_session::Intent;
 use quorate_session::intersection::OverlapIntent;
@@ -178,7 +178,7 @@ impl Component for Picture {
         };
         let x = |event: &PointerEvent| f64::from(event.client_x());
         html! {
-            <svg ref={self.root.clone()} class="groups" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t("overlap.stage")}
+            <svg ref={self.root.clone()} class="groups" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t(key!("overlap.stage"))}
                 onpointerdown={link.callback(move |event: PointerEvent| Msg::Hold(x(&event)))}
                 onpointermove={link.callback(move |event: PointerEvent| Msg::Drag(x(&event), event.pointer_id()))}
                 onpointerup={link.callback(|_| Msg::LetGo)} onpointercancel={link.callback(|_| Msg::LetGo)}>

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{headline, render, t};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::common::intersection::Overlap;
 use quorate_session::Intent;
 use quorate_session::intersection::{Groups, Kind, OverlapIntent};
@@ -18,9 +18,9 @@ const WEIGHT_MAX: u8 = 7;
 pub fn rules(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
     let kind = |kind: Kind| {
         let (text, id) = match kind {
-            Kind::Sizes => ("overlap.kind.sizes", "overlap-sizes"),
-            Kind::Weights => ("overlap.kind.weights", "overlap-weights"),
-            Kind::Grid => ("overlap.kind.grid", "overlap-grid"),
+            Kind::Sizes => (key!("overlap.kind.sizes"), "overlap-sizes"),
+            Kind::Weights => (key!("overlap.kind.weights"), "overlap-weights"),
+            Kind::Grid => (key!("overlap.kind.grid"), "overlap-grid"),
         };
         html! {
             <Button {id} key={id} wants={Intent::Overlap(OverlapIntent::Kind(kind))} pressed={kind == groups.kind()}>{ page.t(text) }</Button>
@@ -29,7 +29,7 @@ pub fn rules(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
     html! {
         <>
             { of_run(groups, rules, page) }
-            <div class="views" role="group" aria-label={page.t("overlap.kind")}>{ for [Kind::Sizes, Kind::Weights, Kind::Grid].map(kind) }</div>
+            <div class="views" role="group" aria-label={page.t(key!("overlap.kind"))}>{ for [Kind::Sizes, Kind::Weights, Kind::Grid].map(kind) }</div>
             { ruler(groups, page) }
             if groups.kind() == Kind::Weights {
                 { weight(groups, page) }
@@ -58,7 +58,7 @@ fn of_run(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
         if rules.len() > 1 {
             <div class="of-run">{ for rules.iter().enumerate().map(rule) }</div>
         } else if changed {
-            <Button id="overlap-of-run" class="link" wants={Intent::Overlap(OverlapIntent::OfRun(here))}>{ page.t("overlap.rules.back") }</Button>
+            <Button id="overlap-of-run" class="link" wants={Intent::Overlap(OverlapIntent::OfRun(here))}>{ page.t(key!("overlap.rules.back")) }</Button>
         }
     }
 }
@@ -137,7 +137,7 @@ fn nodes(groups: &Groups, page: &Page) -> Html {
     };
     html! {
         <>
-            <h2>{ page.t("overlap.nodes") }</h2>
+            <h2>{ page.t(key!("overlap.nodes")) }</h2>
             <div class="stairs">{ for SMALL.map(step) }</div>
         </>
     }

@@ -5,8 +5,8 @@ pub mod systems;
 
 use std::rc::Rc;
 
-use quorate_core::i18n::render;
-use quorate_core::say;
+use quorate_core::i18n::{TextKey, render};
+use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::{self, Lesson, Place};
 use quorate_course::real_systems::{SYSTEMS, USES};
@@ -49,7 +49,7 @@ pub fn Library(props: &LibraryProps) -> Html {
     // Closed it is drawn for nobody, and there is much in it.
     if !props.open {
         return html! {
-            <Dialog id="library-sheet" open=false title={page.t("bar.library")} closes={Intent::CloseLibrary}>
+            <Dialog id="library-sheet" open=false title={page.t(key!("bar.library"))} closes={Intent::CloseLibrary}>
                 { Html::default() }
             </Dialog>
         };
@@ -91,38 +91,38 @@ pub fn Library(props: &LibraryProps) -> Html {
     let groups = [
         (
             Shelf::Systems,
-            "library.systems",
+            key!("library.systems"),
             "systems",
             systems::systems(&SYSTEMS, &wanted, &page),
         ),
         (
             Shelf::Systems,
-            "library.uses",
+            key!("library.uses"),
             "uses",
             systems::systems(&USES, &wanted, &page),
         ),
         (
             Shelf::Runs,
-            "library.protocols",
+            key!("library.protocols"),
             "plain-runs",
             list(plain, &wanted, &page),
         ),
         (
             Shelf::Runs,
-            "library.failures",
+            key!("library.failures"),
             "known-failures",
             runs(true),
         ),
-        (Shelf::Runs, "library.runs", "other-runs", runs(false)),
+        (Shelf::Runs, key!("library.runs"), "other-runs", runs(false)),
         (
             Shelf::Articles,
-            "library.claims",
+            key!("library.claims"),
             "claims",
             systems::claims(&wanted, &page),
         ),
     ];
     let is_searched = !wanted.trim().is_empty();
-    let tab = |to: Shelf, key: &'static str, id: &'static str| {
+    let tab = |to: Shelf, key: TextKey, id: &'static str| {
         let shelf = shelf.clone();
         let pressed = (*shelf == to).to_string();
         let onclick = Callback::from(move |_: MouseEvent| shelf.set(to));
@@ -131,16 +131,16 @@ pub fn Library(props: &LibraryProps) -> Html {
     let lessons: Vec<Html> = lessons(props, &wanted, &page);
     let nothing = lessons.is_empty() && groups.iter().all(|(.., offers)| offers.is_empty());
     html! {
-        <Dialog id="library-sheet" open={props.open} title={page.t("bar.library")} closes={Intent::CloseLibrary}>
+        <Dialog id="library-sheet" open={props.open} title={page.t(key!("bar.library"))} closes={Intent::CloseLibrary}>
             <div class="library">
                 <div class="library-search">
                     { sign(Sign::Search) }
                     <input type="search" autofocus={true} {onkeydown} value={(*wanted).clone()} {oninput} data-testid="library-search"
-                        placeholder={page.t("library.find")} aria-label={page.t("library.find")} />
+                        placeholder={page.t(key!("library.find"))} aria-label={page.t(key!("library.find"))} />
                     <span class="library-words">{ for ["split brain", "PreVote", "脑裂", "宕机"].map(word) }</span>
                 </div>
-                <section class="library-lessons" aria-label={page.t("library.lessons")}>
-                    <Button id="lecture" class="lesson lecture" wants={Intent::Learn(LearnIntent::Lecture(None))} hint={page.t("library.lecture")}>
+                <section class="library-lessons" aria-label={page.t(key!("library.lessons"))}>
+                    <Button id="lecture" class="lesson lecture" wants={Intent::Learn(LearnIntent::Lecture(None))} hint={page.t(key!("library.lecture"))}>
                         { sign(Sign::Present) }<span>{ lecture::ready_made().title.in_lang(page.lang) }</span>
                     </Button>
                     <p class="lengths">{ for [10, 25, 45].map(|minutes| html! {
@@ -154,24 +154,24 @@ pub fn Library(props: &LibraryProps) -> Html {
                         </Button>
                     }) }
                     <Button id="own-begin" class="lesson lecture" wants={Intent::BeginProgram}>
-                        { sign(Sign::Write) }<span>{ page.t("own.begin") }</span>
+                        { sign(Sign::Write) }<span>{ page.t(key!("own.begin")) }</span>
                     </Button>
                     if props.own.is_empty() {
                         <Button id="lecture-make" class="lesson lecture" wants={Intent::Lecture(LectureIntent::Open(true))}>
-                            { sign(Sign::Keep) }<span>{ page.t("lecture.make") }</span>
+                            { sign(Sign::Keep) }<span>{ page.t(key!("lecture.make")) }</span>
                         </Button>
                     }
                     <div class="head">
-                        <h3>{ page.t("library.lessons") }</h3>
+                        <h3>{ page.t(key!("library.lessons")) }</h3>
                         <span>{ render(&say!("library.done", count = props.progress.count() as u32, of = of_all()), page.lang) }</span>
                     </div>
                     <ol>{ for lessons }</ol>
                 </section>
                 <div class="library-shelf">
-                    <div class="views shelves" role="group" aria-label={page.t("library.shelves")} hidden={is_searched}>
-                        { tab(Shelf::Systems, "library.shelf.systems", "shelf-systems") }
-                        { tab(Shelf::Runs, "library.shelf.runs", "shelf-runs") }
-                        { tab(Shelf::Articles, "library.shelf.articles", "shelf-articles") }
+                    <div class="views shelves" role="group" aria-label={page.t(key!("library.shelves"))} hidden={is_searched}>
+                        { tab(Shelf::Systems, key!("library.shelf.systems"), "shelf-systems") }
+                        { tab(Shelf::Runs, key!("library.shelf.runs"), "shelf-runs") }
+                        { tab(Shelf::Articles, key!("library.shelf.articles"), "shelf-articles") }
                     </div>
                     { for groups.into_iter().map(|(on, title, id, offers)| html! {
                         <section key={id} data-testid={id} hidden={offers.is_empty() || !is_searched && on != *shelf}>
@@ -179,7 +179,7 @@ pub fn Library(props: &LibraryProps) -> Html {
                             <ul class={id}>{ for offers }</ul>
                         </section>
                     }) }
-                    <p class="soft" data-testid="library-nothing" hidden={!nothing}>{ page.t("library.nothing") }</p>
+                    <p class="soft" data-testid="library-nothing" hidden={!nothing}>{ page.t(key!("library.nothing")) }</p>
                 </div>
             </div>
         </Dialog>
@@ -200,7 +200,7 @@ fn lessons(props: &LibraryProps, wanted: &str, page: &Page) -> Vec<Html> {
                     class={classes!("lesson", done.then_some("done"), here.then_some("here"))}>
                     <i>{ if done { sign(Sign::Tick) } else { html! { lesson.number } } }</i>
                     <span>{ lesson.title.in_lang(lang) }</span>
-                    <small>{ if here { page.t("library.here") } else { "" } }</small>
+                    <small>{ if here { page.t(key!("library.here")) } else { "" } }</small>
                 </Button>
             </li>
         }
@@ -208,7 +208,7 @@ fn lessons(props: &LibraryProps, wanted: &str, page: &Page) -> Vec<Html> {
     let coming = |lesson: &Lesson| {
         html! {
             <li key={lesson.id.clone()} class="lesson coming">
-                <i>{ lesson.number }</i><span>{ lesson.title.in_lang(lang) }</span><small>{ page.t("library.coming") }</small>
+                <i>{ lesson.number }</i><span>{ lesson.title.in_lang(lang) }</span><small>{ page.t(key!("library.coming")) }</small>
             </li>
         }
     };

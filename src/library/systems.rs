@@ -1,7 +1,7 @@
 //! Cards of real systems, and what the source articles say beside what is true.
 
 use quorate_core::i18n::render;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::real_systems::{CLAIMS, Claim, Seen, System, Tried};
 use quorate_session::active_run::presets::found;
 use quorate_session::{Intent, LearnIntent};
@@ -58,7 +58,7 @@ fn card(system: &'static System, page: &Page) -> Html {
                 Seen::Run(scenario) => Intent::Example(&system.name, scenario),
                 beat => show(beat),
             };
-            html! { <Button {id} {wants} hint={page.t("library.see")}>{ inside }</Button> }
+            html! { <Button {id} {wants} hint={page.t(key!("library.see"))}>{ inside }</Button> }
         }
         None => html! { <div data-testid={id}>{ inside }</div> },
     };
@@ -82,7 +82,7 @@ fn tried(system: &System, page: &Page) -> Option<Html> {
     let (_, how) = all.first()?;
     Some(html! {
         <small class="tried" title={how.clone()}>
-            <b>{ page.t("library.tried") }</b>
+            <b>{ page.t(key!("library.tried")) }</b>
             { for all.iter().map(|(told, _)| html! { <span>{ told }</span> }) }
         </small>
     })
@@ -96,8 +96,8 @@ pub fn claims(wanted: &str, page: &Page) -> Vec<Html> {
             let id = format!("{id}-{}", claim.id);
             seen.map(|seen| html! { <Button {id} class="link" wants={show(seen)}>{ page.t(key) }</Button> })
         };
-        let see = link("claim", claim.seen(), "library.see");
-        let code = link("code", claim.code(), "library.code");
+        let see = link("claim", claim.seen(), key!("library.see"));
+        let code = link("code", claim.code(), key!("library.code"));
         html! {
             <li key={claim.id.clone()}>
                 <small>{ render(&article, lang) }</small>

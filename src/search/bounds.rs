@@ -2,7 +2,7 @@
 
 use quorate_check::cluster::budgets::Cost;
 use quorate_core::i18n::{Lang, render, span, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::search::MEGABYTE;
 use quorate_session::Intent;
 use quorate_session::search::state::{Desk, Subject};
@@ -33,25 +33,25 @@ pub fn bounds(page: &Page, desk: &Desk) -> Html {
     html! {
         <div class="hunt-bounds">
             <p>{ rich(&render(&say!("hunt.intro", at = &*at), lang)) }</p>
-            <h3 class="eyebrow">{ t(lang, "hunt.allow") }</h3>
+            <h3 class="eyebrow">{ t(lang, key!("hunt.allow")) }</h3>
             { for offered(&labels::USUAL).map(budget) }
-            <NumberField id="hunt-requests" label={t(lang, "hunt.requests")} min={0} max={REQUESTS_MOST}
+            <NumberField id="hunt-requests" label={t(lang, key!("hunt.requests"))} min={0} max={REQUESTS_MOST}
                 value={u32::from(job.requests)}
                 on_change={change(page, |count| HuntIntent::Requests(count as u8))} />
             <details class="hunt-rare">
-                <summary>{ t(lang, "hunt.rarely") }</summary>
-                <p class="soft small-text">{ t(lang, "hunt.rarely.why") }</p>
+                <summary>{ t(lang, key!("hunt.rarely")) }</summary>
+                <p class="soft small-text">{ t(lang, key!("hunt.rarely.why")) }</p>
                 { for offered(&labels::RARE).map(budget) }
-                <NumberField id="hunt-most-states" label={t(lang, "hunt.states")} min={STATES.0}
+                <NumberField id="hunt-most-states" label={t(lang, key!("hunt.states"))} min={STATES.0}
                     max={STATES.1} step={100} value={job.states / 1_000}
                     on_change={change(page, |count| HuntIntent::States(count * 1_000))} />
-                <NumberField id="hunt-most-memory" label={t(lang, "hunt.memory")} min={MEGABYTES.0}
+                <NumberField id="hunt-most-memory" label={t(lang, key!("hunt.memory"))} min={MEGABYTES.0}
                     max={MEGABYTES.1} step={100} value={(job.bytes / MEGABYTE) as u32}
                     on_change={change(page, HuntIntent::Megabytes)} />
             </details>
             <Switch id="hunt-ahead" on={job.ahead}
                 onchange={page.wants(Intent::Hunt(HuntIntent::Ahead(!job.ahead)))}>
-                { t(lang, "hunt.ahead") }
+                { t(lang, key!("hunt.ahead")) }
             </Switch>
             { warnings(subject, lang) }
         </div>
@@ -60,9 +60,9 @@ pub fn bounds(page: &Page, desk: &Desk) -> Html {
 
 fn budget(page: &Page, cost: Cost, most: u32) -> Html {
     let name = labels::budget(cost);
-    let id = format!("hunt-{}", name.trim_start_matches("hunt.budget."));
+    let id = format!("hunt-{}", name.name().trim_start_matches("hunt.budget."));
     html! {
-        <NumberField key={name} {id} label={t(page.lang, name)} min={0} max={MOST} value={most}
+        <NumberField key={name.name()} {id} label={t(page.lang, name)} min={0} max={MOST} value={most}
             on_change={change(page, move |count| HuntIntent::Allow(cost, count as u8))} />
     }
 }
@@ -86,7 +86,7 @@ fn warnings(subject: &Subject, lang: Lang) -> Html {
         }
     }
     if subject.scenario.clients.count == 1 {
-        notes.push(t(lang, "hunt.one_client").to_owned());
+        notes.push(t(lang, key!("hunt.one_client")).to_owned());
     }
     html! {
         <ul class="hunt-warnings" data-testid="hunt-warnings" hidden={notes.is_empty()}>

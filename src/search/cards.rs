@@ -2,7 +2,7 @@
 
 use quorate_check::cluster::budgets::Cost;
 use quorate_core::i18n::{Lang, headline, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::search::{Coverage, Finding};
 use quorate_session::Intent;
 use quorate_session::search::state::{Desk, Failure, Status, Subject};
@@ -36,21 +36,21 @@ fn card(subject: &Subject, at: usize, finding: &Finding, lang: Lang) -> Html {
     html! {
         <section key={at} class="hunt-card broken" data-testid="hunt-finding"
             data-promise={finding.promise.clone()}>
-            <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, "hunt.found") }</h3>
+            <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("hunt.found")) }</h3>
             <p class="hunt-promise">{ headline(&say!("bar.broken", promise = promise), lang) }</p>
             <p class="soft">
                 { render(&say!("hunt.found.steps", count = count), lang) }
                 if finding.in_the_end {
-                    <span>{ " " }{ t(lang, "hunt.found.in_the_end") }</span>
+                    <span>{ " " }{ t(lang, key!("hunt.found.in_the_end")) }</span>
                 }
             </p>
             if !has_times {
-                <p>{ t(lang, "hunt.found.no_times") }</p>
+                <p>{ t(lang, key!("hunt.found.no_times")) }</p>
             }
             <div class="hunt-row">
                 if has_times {
                     <Button id="hunt-watch" wants={Intent::Hunt(HuntIntent::Watch(at))} class="primary">
-                        { t(lang, "hunt.watch") }
+                        { t(lang, key!("hunt.watch")) }
                     </Button>
                 }
             </div>
@@ -73,25 +73,25 @@ pub fn coverage(desk: &Desk, lang: Lang) -> Html {
         return html! { <div hidden=true /> };
     };
     let nothing = match coverage {
-        coverage if coverage.is_all() => "hunt.nothing.all",
-        coverage if coverage.was_stopped() => "hunt.nothing.stopped",
-        _ => "hunt.nothing.part",
+        coverage if coverage.is_all() => key!("hunt.nothing.all"),
+        coverage if coverage.was_stopped() => key!("hunt.nothing.stopped"),
+        _ => key!("hunt.nothing.part"),
     };
     html! {
         <section class="hunt-card" data-testid="hunt-coverage">
             if desk.findings.is_empty() {
                 <>
-                    <h3>{ t(lang, "hunt.nothing") }</h3>
+                    <h3>{ t(lang, key!("hunt.nothing")) }</h3>
                     <p data-testid="hunt-nothing">{ t(lang, nothing) }</p>
                 </>
             }
-            <h4 class="eyebrow">{ t(lang, "hunt.covered") }</h4>
+            <h4 class="eyebrow">{ t(lang, key!("hunt.covered")) }</h4>
             <ul>
                 for (at, pass) in coverage.passes.iter().enumerate() {
                     <li key={at}>{ labels::covered(pass, lang) }</li>
                 }
             </ul>
-            <h4 class="eyebrow">{ t(lang, "hunt.not_covered") }</h4>
+            <h4 class="eyebrow">{ t(lang, key!("hunt.not_covered")) }</h4>
             <ul>
                 for (at, note) in not_covered(desk, coverage, subject, lang).iter().enumerate() {
                     <li key={at}>{ rich(note) }</li>
@@ -115,7 +115,7 @@ fn not_covered(desk: &Desk, coverage: &Coverage, subject: &Subject, lang: Lang) 
         notes.push(render(&say!("hunt.not.ran_out", list = &*list), lang));
     }
     if coverage.decided == Some(false) && desk.findings.is_empty() {
-        notes.push(t(lang, "hunt.not.undecided").to_owned());
+        notes.push(t(lang, key!("hunt.not.undecided")).to_owned());
     }
     if coverage.left_out > 0 {
         let count = coverage.left_out;
@@ -125,19 +125,19 @@ fn not_covered(desk: &Desk, coverage: &Coverage, subject: &Subject, lang: Lang) 
         let list = labels::promises(&subject.spec, &coverage.unjudged, lang);
         notes.push(render(&say!("hunt.not.unjudged", list = &*list), lang));
     }
-    notes.push(t(lang, "hunt.not.times").to_owned());
+    notes.push(t(lang, key!("hunt.not.times")).to_owned());
     notes
 }
 
 /// The worker is gone: what that means, and what it said.
 pub fn failure(failed: &Failure, lang: Lang) -> Html {
     let why = match failed.began {
-        true => "hunt.failed.why",
-        false => "hunt.failed.load",
+        true => key!("hunt.failed.why"),
+        false => key!("hunt.failed.load"),
     };
     html! {
         <section class="hunt-card failed" role="alert" data-testid="hunt-failed">
-            <h3>{ t(lang, "hunt.failed") }</h3>
+            <h3>{ t(lang, key!("hunt.failed")) }</h3>
             <p>{ t(lang, why) }</p>
             <p class="soft small-text" hidden={failed.said.is_empty()}>
                 { render(&say!("hunt.failed.said", what = &*failed.said), lang) }

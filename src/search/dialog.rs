@@ -1,7 +1,7 @@
 //! The sheet: what may go wrong, how far the search has come, and what came of it.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::search::Progress;
 use quorate_session::Intent;
 use quorate_session::search::state::{Desk, Status};
@@ -26,7 +26,7 @@ pub fn hunt_sheet(desk: &Desk, here: bool, page: &Page) -> Html {
         Status::Left => "left",
     };
     html! {
-        <Dialog id="hunt-sheet" open={desk.open} title={t(lang, "hunt.title")}
+        <Dialog id="hunt-sheet" open={desk.open} title={t(lang, key!("hunt.title"))}
             closes={Intent::Hunt(HuntIntent::Close)}>
             if desk.open {
                 <div class="hunt" data-testid="hunt" data-stand={stand}>
@@ -35,7 +35,7 @@ pub fn hunt_sheet(desk: &Desk, here: bool, page: &Page) -> Html {
                     { match &desk.status {
                         Status::SetUp => bounds(page, desk),
                         Status::Failed(failed) => failure(failed, lang),
-                        Status::Left => html! { <p class="hunt-note">{ t(lang, "hunt.kept") }</p> },
+                        Status::Left => html! { <p class="hunt-note">{ t(lang, key!("hunt.kept")) }</p> },
                         _ => progress(desk, lang),
                     } }
                     { coverage(desk, lang) }
@@ -59,7 +59,7 @@ fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
                     { render(&say!("hunt.elsewhere", at = subject.job.from), lang) }
                     { " " }
                     <Button id="hunt-go-there" wants={Intent::Hunt(HuntIntent::GoThere)} class="small">
-                        { t(lang, "hunt.go_there") }
+                        { t(lang, key!("hunt.go_there")) }
                     </Button>
                 </p>
             }
@@ -71,7 +71,7 @@ fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
 fn progress(desk: &Desk, lang: Lang) -> Html {
     let Some(now) = desk.progress else {
         let starting = desk.status == Status::Starting || desk.status == Status::Searching;
-        return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, "hunt.starting") }</p> };
+        return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, key!("hunt.starting")) }</p> };
     };
     if desk.status == Status::Done {
         return html! { <div hidden=true /> };
@@ -87,7 +87,7 @@ fn progress(desk: &Desk, lang: Lang) -> Html {
     html! {
         <div class="hunt-progress" data-testid="hunt-progress">
             <p class="hunt-line">{ render(&searching, lang) }</p>
-            <progress max="100" value={share.to_string()} aria-label={t(lang, "hunt.count.share")} />
+            <progress max="100" value={share.to_string()} aria-label={t(lang, key!("hunt.count.share"))} />
             { counts(&now, desk, lang) }
         </div>
     }
@@ -103,26 +103,26 @@ fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
         (
             "hunt-states",
             labels::grouped(now.states.into()),
-            "hunt.count.states",
+            key!("hunt.count.states"),
             Some(render(&most, lang)),
         ),
         (
             "hunt-depth",
             now.depth.saturating_sub(1).to_string(),
-            "hunt.count.depth",
+            key!("hunt.count.depth"),
             None,
         ),
-        ("hunt-speed", speed, "hunt.count.speed", None),
+        ("hunt-speed", speed, key!("hunt.count.speed"), None),
         (
             "hunt-waiting",
             labels::grouped(now.waiting.into()),
-            "hunt.count.waiting",
+            key!("hunt.count.waiting"),
             None,
         ),
         (
             "hunt-memory",
             labels::grouped(desk.memory >> 20),
-            "hunt.count.memory",
+            key!("hunt.count.memory"),
             None,
         ),
     ];
@@ -145,26 +145,29 @@ fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
 
 /// The buttons that fit how it stands.
 fn what_next(desk: &Desk, lang: Lang) -> Html {
-    let stop = ("hunt-stop", "hunt.stop", HuntIntent::Stop);
+    let stop = ("hunt-stop", key!("hunt.stop"), HuntIntent::Stop);
     let go_on = |label| ("hunt-go-on", label, HuntIntent::GoOn);
     let again = |less, label| ("hunt-again", label, HuntIntent::Again { less });
-    let set_up = ("hunt-set-up", "hunt.begin_anew", HuntIntent::SetUp);
+    let set_up = ("hunt-set-up", key!("hunt.begin_anew"), HuntIntent::SetUp);
     // Whether the first of them is what one wants most, and all of them.
     let (main, buttons) = match &desk.status {
-        Status::SetUp => (true, vec![("hunt-begin", "hunt.begin", HuntIntent::Begin)]),
+        Status::SetUp => (
+            true,
+            vec![("hunt-begin", key!("hunt.begin"), HuntIntent::Begin)],
+        ),
         Status::Starting => (false, vec![stop]),
         Status::Searching => {
-            let pause = ("hunt-pause", "hunt.pause", HuntIntent::Pause);
+            let pause = ("hunt-pause", key!("hunt.pause"), HuntIntent::Pause);
             (false, vec![pause, stop])
         }
-        Status::Paused => (true, vec![go_on("hunt.go_on"), stop]),
-        Status::Found => (false, vec![go_on("hunt.go_on_searching"), stop]),
-        Status::Done => (false, vec![again(false, "hunt.again"), set_up]),
-        Status::Left => (true, vec![again(false, "hunt.again"), set_up]),
+        Status::Paused => (true, vec![go_on(key!("hunt.go_on")), stop]),
+        Status::Found => (false, vec![go_on(key!("hunt.go_on_searching")), stop]),
+        Status::Done => (false, vec![again(false, key!("hunt.again")), set_up]),
+        Status::Left => (true, vec![again(false, key!("hunt.again")), set_up]),
         Status::Failed(failed) if failed.began => {
-            (true, vec![again(true, "hunt.failed.less"), set_up])
+            (true, vec![again(true, key!("hunt.failed.less")), set_up])
         }
-        Status::Failed(_) => (true, vec![again(false, "hunt.failed.again"), set_up]),
+        Status::Failed(_) => (true, vec![again(false, key!("hunt.failed.again")), set_up]),
     };
     html! {
         <div class="hunt-next">
@@ -182,13 +185,13 @@ fn what_next(desk: &Desk, lang: Lang) -> Html {
 fn said(desk: &Desk, lang: Lang) -> String {
     let key = match desk.status {
         Status::SetUp => return String::new(),
-        Status::Starting => "hunt.starting",
-        Status::Searching => "hunt.said.searching",
-        Status::Paused => "hunt.said.paused",
-        Status::Left => "hunt.kept",
-        Status::Failed(_) => "hunt.failed",
-        Status::Found | Status::Done if !desk.findings.is_empty() => "hunt.found",
-        Status::Found | Status::Done => "hunt.nothing",
+        Status::Starting => key!("hunt.starting"),
+        Status::Searching => key!("hunt.said.searching"),
+        Status::Paused => key!("hunt.said.paused"),
+        Status::Left => key!("hunt.kept"),
+        Status::Failed(_) => key!("hunt.failed"),
+        Status::Found | Status::Done if !desk.findings.is_empty() => key!("hunt.found"),
+        Status::Found | Status::Done => key!("hunt.nothing"),
     };
     t(lang, key).to_owned()
 }

@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{CLIENTS_MAX, Micros};
+use quorate_core::key;
 use quorate_core::op::Key;
 use quorate_protocols::params::BadParam;
 use quorate_protocols::view_model::Spec;
@@ -65,18 +66,18 @@ pub fn Settings(props: &SettingsProps) -> Html {
             { params::params(&form) }
             { rules::rules(&form) }
             <details class="fold">
-                <summary><h2 class="eyebrow">{ t(lang, "settings.network") }</h2></summary>
+                <summary><h2 class="eyebrow">{ t(lang, key!("settings.network")) }</h2></summary>
                 { network::network(&form) }
             </details>
             <details class="fold">
-                <summary><h2 class="eyebrow">{ t(lang, "settings.clients") }</h2></summary>
+                <summary><h2 class="eyebrow">{ t(lang, key!("settings.clients")) }</h2></summary>
                 { clients(&form) }
             </details>
             { seed(&form) }
             <div class="actions">
-                <Button id="afresh" wants={Intent::StartAfresh} hint={t(lang, "settings.afresh_hint")}
+                <Button id="afresh" wants={Intent::StartAfresh} hint={t(lang, key!("settings.afresh_hint"))}
                     disabled={!props.touched}>
-                    { t(lang, "settings.afresh") }
+                    { t(lang, key!("settings.afresh")) }
                 </Button>
             </div>
             { about(&props.spec, lang) }
@@ -94,41 +95,41 @@ fn clients(form: &Form) -> Html {
     };
     html! {
         <>
-            <NumberField id="clients" label={t(lang, "clients.count")} min={1} max={u32::from(CLIENTS_MAX)}
+            <NumberField id="clients" label={t(lang, key!("clients.count"))} min={1} max={u32::from(CLIENTS_MAX)}
                 value={u32::from(clients.count)}
                 on_change={change(|clients, count| clients.count = count as u8)} />
-            <NumberField id="patience" label={t(lang, "clients.patience")}
-                hint={t(lang, "clients.patience_hint")} unit={t(lang, "unit.ms")} min={100} max={60_000}
+            <NumberField id="patience" label={t(lang, key!("clients.patience"))}
+                hint={t(lang, key!("clients.patience_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
                 step={100} value={millis(clients.patience)}
                 on_change={change(|clients, span| clients.patience = Micros::from_millis(span.into()))} />
-            <NumberField id="busy" label={t(lang, "clients.busy")} hint={t(lang, "clients.busy_hint")}
-                unit={t(lang, "unit.ms")} min={0} max={60_000} step={100}
+            <NumberField id="busy" label={t(lang, key!("clients.busy"))} hint={t(lang, key!("clients.busy_hint"))}
+                unit={t(lang, key!("unit.ms"))} min={0} max={60_000} step={100}
                 value={clients.busy_every.map_or(0, millis)}
                 on_change={change(|clients, every| {
                     clients.busy_every = (every > 0).then(|| Micros::from_millis(every.into()));
                 })} />
             if form.spec.reads {
-                <NumberField id="reads" label={t(lang, "clients.reads")}
-                    hint={t(lang, "clients.reads_hint")} unit="%" min={0}
+                <NumberField id="reads" label={t(lang, key!("clients.reads"))}
+                    hint={t(lang, key!("clients.reads_hint"))} unit="%" min={0}
                     max={room(clients.swap_percent, clients.append_percent)} step={10}
                     value={u32::from(clients.read_percent)}
                     on_change={change(|clients, percent| clients.read_percent = percent as u8)} />
             }
             if form.spec.swaps {
-                <NumberField id="swaps" label={t(lang, "clients.swaps")}
-                    hint={t(lang, "clients.swaps_hint")} unit="%" min={0}
+                <NumberField id="swaps" label={t(lang, key!("clients.swaps"))}
+                    hint={t(lang, key!("clients.swaps_hint"))} unit="%" min={0}
                     max={room(clients.read_percent, clients.append_percent)} step={10}
                     value={u32::from(clients.swap_percent)}
                     on_change={change(|clients, percent| clients.swap_percent = percent as u8)} />
             }
             if form.spec.appends {
-                <NumberField id="appends" label={t(lang, "clients.appends")}
-                    hint={t(lang, "clients.appends_hint")} unit="%" min={0}
+                <NumberField id="appends" label={t(lang, key!("clients.appends"))}
+                    hint={t(lang, key!("clients.appends_hint"))} unit="%" min={0}
                     max={room(clients.read_percent, clients.swap_percent)} step={10}
                     value={u32::from(clients.append_percent)}
                     on_change={change(|clients, percent| clients.append_percent = percent as u8)} />
             }
-            <NumberField id="keys" label={t(lang, "clients.keys")} min={1} max={u32::from(Key::COUNT)}
+            <NumberField id="keys" label={t(lang, key!("clients.keys"))} min={1} max={u32::from(Key::COUNT)}
                 value={u32::from(clients.keys)}
                 on_change={change(|clients, keys| clients.keys = keys as u8)} />
         </>
@@ -146,10 +147,10 @@ fn seed(form: &Form) -> Html {
     let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
     let set = form.change(|scenario, seed: u32| scenario.seed = u64::from(seed));
     let roll = set.reform(|_: MouseEvent| dice());
-    let label = t(lang, "settings.dice");
+    let label = t(lang, key!("settings.dice"));
     html! {
         <div class="seed">
-            <NumberField id="seed" label={t(lang, "settings.seed")} hint={t(lang, "settings.seed_hint")}
+            <NumberField id="seed" label={t(lang, key!("settings.seed"))} hint={t(lang, key!("settings.seed_hint"))}
                 min={0} max={u32::MAX} value={seed} on_change={set} />
             <button type="button" class="square" data-testid="dice" title={label} aria-label={label}
                 onclick={roll}>
@@ -173,16 +174,16 @@ fn about(spec: &Spec, lang: Lang) -> Html {
     html! {
         <>
             <details class="fold" data-testid="essay">
-                <summary><h2 class="eyebrow">{ t(lang, "settings.essay") }</h2></summary>
+                <summary><h2 class="eyebrow">{ t(lang, key!("settings.essay")) }</h2></summary>
                 for (at, part) in essay.split(" // ").enumerate() {
                     <p key={at}>{ rich(part) }</p>
                 }
             </details>
             <details class="fold" data-testid="simplified">
-                <summary><h2 class="eyebrow">{ t(lang, "settings.simplified") }</h2></summary>
+                <summary><h2 class="eyebrow">{ t(lang, key!("settings.simplified")) }</h2></summary>
                 <ul class="plain-list">
                     for key in spec.simplified {
-                        <li key={*key}>{ t(lang, key) }</li>
+                        <li key={key.name()}>{ t(lang, *key) }</li>
                     }
                 </ul>
             </details>

@@ -2,8 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use quorate_core::i18n::t;
+use quorate_core::i18n::{TextKey, t};
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::NetworkSettings;
 use yew::prelude::*;
@@ -41,11 +42,11 @@ fn shape_index(delay: Delay) -> usize {
     }
 }
 
-const SHAPES: [&str; 4] = [
-    "network.fixed",
-    "network.uniform",
-    "network.exponential",
-    "network.log_normal",
+const SHAPES: [TextKey; 4] = [
+    key!("network.fixed"),
+    key!("network.uniform"),
+    key!("network.exponential"),
+    key!("network.log_normal"),
 ];
 
 pub fn network(form: &Form) -> Html {
@@ -61,20 +62,20 @@ pub fn network(form: &Form) -> Html {
     html! {
         <>
             <div class="param">
-                <label for="delay-shape">{ t(lang, "network.shape") }</label>
+                <label for="delay-shape">{ t(lang, key!("network.shape")) }</label>
                 <select id="delay-shape" data-testid="delay-shape" data-at={shape.to_string()}
                     onchange={on_shape}>
                     for (at, key) in SHAPES.iter().enumerate() {
-                        <option key={at} selected={at == shape}>{ t(lang, key) }</option>
+                        <option key={at} selected={at == shape}>{ t(lang, *key) }</option>
                     }
                 </select>
             </div>
             // Another shape has other fields, with nothing typed in them.
             <div key={shape}>{ numbers(form, network.delay) }</div>
-            { percent(form, "loss", "network.loss", |network| &mut network.loss_permille) }
-            { percent(form, "duplicate", "network.duplicate", |network| &mut network.duplicate_permille) }
+            { percent(form, "loss", key!("network.loss"), |network| &mut network.loss_permille) }
+            { percent(form, "duplicate", key!("network.duplicate"), |network| &mut network.duplicate_permille) }
             <Switch id="reorder" on={network.reorder} onchange={on_reorder}>
-                { t(lang, "network.reorder") }
+                { t(lang, key!("network.reorder")) }
             </Switch>
         </>
     }
@@ -88,7 +89,7 @@ fn numbers(form: &Form, delay: Delay) -> Html {
             millis(
                 form,
                 "delay",
-                "network.delay_fixed",
+                key!("network.delay_fixed"),
                 span,
                 range,
                 Delay::Fixed,
@@ -98,10 +99,10 @@ fn numbers(form: &Form, delay: Delay) -> Html {
             let (below, above) = (0..=to_ms(max), to_ms(min)..=DELAY_MAX);
             html! {
                 <>
-                    { millis(form, "delay-min", "network.least", min, below, move |min| {
+                    { millis(form, "delay-min", key!("network.least"), min, below, move |min| {
                         Delay::Uniform { min, max }
                     }) }
-                    { millis(form, "delay-max", "network.most", max, above, move |max| {
+                    { millis(form, "delay-max", key!("network.most"), max, above, move |max| {
                         Delay::Uniform { min, max }
                     }) }
                 </>
@@ -111,13 +112,13 @@ fn numbers(form: &Form, delay: Delay) -> Html {
             let (any, some) = (0..=DELAY_MAX, 1..=DELAY_MAX);
             html! {
                 <>
-                    { millis(form, "delay-min", "network.least", min, any, move |min| {
+                    { millis(form, "delay-min", key!("network.least"), min, any, move |min| {
                         Delay::Exponential { min, mean }
                     }) }
                     { millis(
                         form,
                         "delay-mean",
-                        "network.mean",
+                        key!("network.mean"),
                         mean,
                         some,
                         move |mean| Delay::Exponential { min, mean },
@@ -142,8 +143,8 @@ fn numbers(form: &Form, delay: Delay) -> Html {
             });
             html! {
                 <>
-                    { millis(form, "delay-median", "network.median", median, some, of_median) }
-                    <NumberField id="delay-spread" label={t(form.page.lang, "network.spread")} unit="‰"
+                    { millis(form, "delay-median", key!("network.median"), median, some, of_median) }
+                    <NumberField id="delay-spread" label={t(form.page.lang, key!("network.spread"))} unit="‰"
                         min={0} max={3_000} step={100} value={spread_permille} on_change={on_spread} />
                 </>
             }
@@ -159,7 +160,7 @@ fn to_ms(span: Micros) -> u32 {
 fn millis(
     form: &Form,
     id: &'static str,
-    name: &'static str,
+    name: TextKey,
     span: Micros,
     range: RangeInclusive<u32>,
     shape: impl Fn(Micros) -> Delay + 'static,
@@ -169,7 +170,7 @@ fn millis(
         scenario.network.delay = shape(Micros::from_millis(ms.into()));
     });
     html! {
-        <NumberField {id} label={t(lang, name)} unit={t(lang, "unit.ms")} min={*range.start()}
+        <NumberField {id} label={t(lang, name)} unit={t(lang, key!("unit.ms"))} min={*range.start()}
             max={*range.end()} step={10} value={to_ms(span)} {on_change} />
     }
 }
@@ -178,7 +179,7 @@ fn millis(
 fn percent(
     form: &Form,
     id: &'static str,
-    name: &'static str,
+    name: TextKey,
     place: fn(&mut NetworkSettings) -> &mut u16,
 ) -> Html {
     let mut network = form.scenario.network;

@@ -1,7 +1,7 @@
 //! The protocol's own parameters: a form made from its spec.
 
 use quorate_core::i18n::{render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue};
 use quorate_run::PROTOCOLS;
 use yew::prelude::*;
@@ -15,7 +15,7 @@ pub fn params(form: &Form) -> Html {
     let lang = form.page.lang;
     html! {
         <>
-            <h2 class="eyebrow">{ t(lang, "settings.cluster") }</h2>
+            <h2 class="eyebrow">{ t(lang, key!("settings.cluster")) }</h2>
             { protocol(form) }
             for param in form.spec.params.iter().filter(|param| !param.hidden) {
                 <div key={param.id}>{ field(form, param) }</div>
@@ -37,11 +37,11 @@ fn protocol(form: &Form) -> Html {
     let at = PROTOCOLS.iter().position(|(id, ..)| here(id));
     html! {
         <div class="param">
-            <label for="protocol">{ t(lang, "settings.protocol") }</label>
+            <label for="protocol">{ t(lang, key!("settings.protocol")) }</label>
             <select id="protocol" data-testid="protocol" data-at={at.unwrap_or_default().to_string()}
                 {onchange}>
                 for (id, name, _) in PROTOCOLS {
-                    <option key={*id} value={*id} selected={here(id)}>{ t(lang, name) }</option>
+                    <option key={*id} value={*id} selected={here(id)}>{ t(lang, *name) }</option>
                 }
             </select>
         </div>
@@ -96,7 +96,7 @@ fn field(form: &Form, param: &ParamSpec) -> Html {
                     <select id={id.clone()} data-testid={id} data-at={at} {onchange}>
                         for (word, label) in words {
                             <option key={*word} value={*word} selected={is_chosen(word)}>
-                                { t(lang, label) }
+                                { t(lang, *label) }
                             </option>
                         }
                     </select>

@@ -1,6 +1,7 @@
 //! Switches that break one rule of the protocol on purpose.
 
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use quorate_protocols::view_model::{Rule, Spec};
 use quorate_session::Intent;
 use yew::prelude::*;
@@ -11,8 +12,8 @@ pub fn rules(form: &Form) -> Html {
     let (spec, lang) = (&form.spec, form.page.lang);
     html! {
         <div class="rules" hidden={spec.rules.is_empty()}>
-            <h2 class="eyebrow">{ t(lang, "settings.rules") }</h2>
-            <p class="soft small-text">{ t(lang, "settings.articles") }</p>
+            <h2 class="eyebrow">{ t(lang, key!("settings.rules")) }</h2>
+            <p class="soft small-text">{ t(lang, key!("settings.articles")) }</p>
             { for spec.rules.iter().map(|rule| switch(form, rule)) }
         </div>
     }

@@ -3,6 +3,7 @@
 
 use quorate_core::i18n::{Lang, span};
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_session::playback::speed::Speed;
 use quorate_session::{Intent, Session, View};
 use yew::prelude::*;
@@ -15,8 +16,8 @@ pub fn controls(session: &Session, page: &Page) -> Html {
     // The run stands still until a question is answered.
     let waits = session.is_asking();
     let (key, icon) = match playing {
-        true => ("transport.pause", Sign::Pause),
-        false => ("transport.play", Sign::Play),
+        true => (key!("transport.pause"), Sign::Pause),
+        false => (key!("transport.play"), Sign::Play),
     };
     // Elsewhere something else is what one does next.
     let kind = match session.view {
@@ -24,15 +25,15 @@ pub fn controls(session: &Session, page: &Page) -> Html {
         _ => "outline",
     };
     html! {
-        <div class="controls" role="toolbar" aria-label={page.t("transport.label")} data-playing={playing.to_string()}>
-            <Button id="step-back" class="quiet square" wants={Intent::StepBack} label={page.t("transport.back")}>
+        <div class="controls" role="toolbar" aria-label={page.t(key!("transport.label"))} data-playing={playing.to_string()}>
+            <Button id="step-back" class="quiet square" wants={Intent::StepBack} label={page.t(key!("transport.back"))}>
                 { sign(Sign::Back) }
             </Button>
             <Button id="play" class={classes!("play", kind)} wants={Intent::TogglePlay} disabled={waits}
                 hint={page.t(key)}>
                 { sign(icon) }<span>{ page.t(key) }</span>
             </Button>
-            <Button id="step-on" class="quiet square" wants={Intent::StepOn} label={page.t("transport.step")} disabled={waits}>
+            <Button id="step-on" class="quiet square" wants={Intent::StepOn} label={page.t(key!("transport.step"))} disabled={waits}>
                 { sign(Sign::Forward) }
             </Button>
             { pace(session.pace.speed, session.pace.automatic, page) }
@@ -56,15 +57,15 @@ fn pace(chosen: Speed, automatic: bool, page: &Page) -> Html {
     let option = |speed: Speed| {
         html! {
             <option key={speed as usize} selected={speed == chosen}>
-                { speed.sign().unwrap_or(page.t("transport.max")) }
+                { speed.sign().unwrap_or(page.t(key!("transport.max"))) }
             </option>
         }
     };
     html! {
         <select class="pace" data-testid="speed" data-at={(chosen as usize).to_string()} data-pace={automatic.to_string()}
-            title={page.t("transport.speed")} aria-label={page.t("transport.speed")} {onchange}>
+            title={page.t(key!("transport.speed"))} aria-label={page.t(key!("transport.speed"))} {onchange}>
             { for Speed::ALL.into_iter().map(option) }
-            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t("transport.pace") }</option>
+            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("transport.pace")) }</option>
         </select>
     }
 }

@@ -1,6 +1,7 @@
 //! What a first visitor reads: one sentence under the nodes, and a button once there is something to explain.
 
 use quorate_core::i18n::render;
+use quorate_core::key;
 use quorate_session::intersection::OverlapIntent;
 use quorate_session::intro::{Mood, Told};
 use quorate_session::{Intent, Session};
@@ -17,14 +18,14 @@ pub fn welcome(session: &Session, told: &Told, page: &Page) -> Html {
         Mood::Waits => "waits",
     };
     let (icon, label) = match session.stage.playing {
-        true => (Sign::Pause, "transport.pause"),
-        false => (Sign::Play, "transport.play"),
+        true => (Sign::Pause, key!("transport.pause")),
+        false => (Sign::Play, key!("transport.play")),
     };
     // Each sentence comes in by itself, so each is an element of its own.
     let what = render(&told.what, page.lang);
     let more = told.more.as_ref().map(|more| render(more, page.lang));
     html! {
-        <section class="welcome" aria-label={page.t("welcome.label")}>
+        <section class="welcome" aria-label={page.t(key!("welcome.label"))}>
             <p class="welcome-say" aria-live="polite" data-testid="welcome-say">
                 <b class={mood} key={what.clone()}>{ what }</b>
                 { " " }
@@ -32,7 +33,7 @@ pub fn welcome(session: &Session, told: &Told, page: &Page) -> Html {
             </p>
             if told.why {
                 <Button id="welcome-why" class="primary large" wants={Intent::Overlap(OverlapIntent::Why)}>
-                    { page.t("overlap.why_three") }
+                    { page.t(key!("overlap.why_three")) }
                 </Button>
             }
             { notice(session.toasts.latest(), page) }

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::{Lang, TextKey, render};
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_protocols::view_model::{Scene, Spec, VerdictKind};
 use quorate_session::Intent;
@@ -28,7 +29,7 @@ pub struct VerdictProps {
     pub free: bool,
     /// What is asked of people who sit in front of it.
     #[prop_or_default]
-    pub wall: Option<&'static str>,
+    pub wall: Option<TextKey>,
     /// A question is to come: what can still happen would answer it.
     #[prop_or_default]
     pub secret: bool,
@@ -54,8 +55,8 @@ pub fn Verdict(props: &VerdictProps) -> Html {
     let (head, body) = match (props.waits, props.wall) {
         (true, Some(asked)) => (page.t(asked).to_owned(), String::new()),
         (true, None) => (
-            page.t("verdict.guess").to_owned(),
-            page.t("verdict.guess.then").to_owned(),
+            page.t(key!("verdict.guess")).to_owned(),
+            page.t(key!("verdict.guess.then")).to_owned(),
         ),
         (false, _) => (said(&verdict.head), said(&verdict.body)),
     };
@@ -93,7 +94,7 @@ pub fn notice(notice: Option<&Toast>, page: &Page) -> Html {
             <>
                 <span>{ render(&notice.text, page.lang) }</span>
                 { action }
-                <Button id="notice-close" class="quiet tiny" wants={Intent::CloseToast(notice.id)} label={page.t("dialog.close")}>
+                <Button id="notice-close" class="quiet tiny" wants={Intent::CloseToast(notice.id)} label={page.t(key!("dialog.close"))}>
                     { sign(Sign::Close) }
                 </Button>
             </>

@@ -1,9 +1,9 @@
 //! What one can do to the cluster, and what is wrong with it now.
 
-use quorate_core::i18n::{Lang, headline, render, t};
+use quorate_core::i18n::{Lang, TextKey, headline, render, t};
 use quorate_core::ids::{NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::{Stage, cut_off};
 use quorate_session::input::keys::mending;
@@ -17,43 +17,39 @@ use crate::widgets::icons::{Sign, sign};
 
 pub fn tools(session: &Session, page: &Page) -> Html {
     let stage = &session.stage;
-    let tool = |id: &'static str,
-                icon: Sign,
-                key: &'static str,
-                hint: &'static str,
-                wants: Intent,
-                on: bool| {
-        html! {
-            <Button {id} class="tool" {wants} pressed={on} hint={page.t(hint)}>
-                { sign(icon) }<span>{ page.t(key) }</span>
-            </Button>
-        }
-    };
+    let tool =
+        |id: &'static str, icon: Sign, key: TextKey, hint: TextKey, wants: Intent, on: bool| {
+            html! {
+                <Button {id} class="tool" {wants} pressed={on} hint={page.t(hint)}>
+                    { sign(icon) }<span>{ page.t(key) }</span>
+                </Button>
+            }
+        };
     let chosen = match stage.selection {
         Selection::Node(node) => stage.shown.stage.nodes.get(node.index()),
         _ => None,
     };
     let kill = match chosen.map(|node| node.condition) {
-        Some(Condition::Down) => "stage.restart",
-        _ => "stage.kill",
+        Some(Condition::Down) => key!("stage.restart"),
+        _ => key!("stage.kill"),
     };
     let settings = session.panel == Some(Panel::Settings);
     let open = Intent::Panel((!settings).then_some(Panel::Settings));
     let numbers = Intent::Panel(Some(Panel::Numbers(0)));
     html! {
-        <nav class="tools float left" aria-label={page.t("tools.label")} data-testid="tools">
-            { tool("tool-kill", Sign::Kill, kill, "tools.kill_hint", Intent::Arm(Arm::Kill), stage.arm == Some(Arm::Kill)) }
-            { tool("split", Sign::Split, "tools.split", "tools.split_hint", Intent::Splitting(!stage.splitting), stage.splitting) }
-            { tool("tool-cut", Sign::Cut, "tools.cut", "tools.cut_hint", Intent::Arm(Arm::Cut), stage.arm == Some(Arm::Cut)) }
-            { tool("request", Sign::Request, "tools.request", "tools.request_hint", Intent::RequestNext, false) }
+        <nav class="tools float left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
+            { tool("tool-kill", Sign::Kill, kill, key!("tools.kill_hint"), Intent::Arm(Arm::Kill), stage.arm == Some(Arm::Kill)) }
+            { tool("split", Sign::Split, key!("tools.split"), key!("tools.split_hint"), Intent::Splitting(!stage.splitting), stage.splitting) }
+            { tool("tool-cut", Sign::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::Arm(Arm::Cut), stage.arm == Some(Arm::Cut)) }
+            { tool("request", Sign::Request, key!("tools.request"), key!("tools.request_hint"), Intent::RequestNext, false) }
             <hr />
-            { tool("compare", Sign::Compare, "tools.compare", "tools.compare_hint", Intent::Use(Tool::Compare), stage.beside.is_some()) }
-            { tool("branches", Sign::Branches, "tools.branches", "transport.branches", Intent::Use(Tool::Branches), false) }
+            { tool("compare", Sign::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::Use(Tool::Compare), stage.beside.is_some()) }
+            { tool("branches", Sign::Branches, key!("tools.branches"), key!("transport.branches"), Intent::Use(Tool::Branches), false) }
             <hr />
-            { tool("hunt-open", Sign::Break, "tools.hunt", "tools.hunt_hint", Intent::Use(Tool::Hunt), false) }
-            { tool("overlap-open", Sign::Overlap, "overlap.tool", "overlap.tool_hint", Intent::Overlap(OverlapIntent::OfRun(0)), false) }
-            { tool("numbers-open", Sign::Numbers, "numbers.title", "numbers.hint", numbers, false) }
-            { tool("settings-open", Sign::Settings, "tools.settings", "tools.settings_hint", open, settings) }
+            { tool("hunt-open", Sign::Break, key!("tools.hunt"), key!("tools.hunt_hint"), Intent::Use(Tool::Hunt), false) }
+            { tool("overlap-open", Sign::Overlap, key!("overlap.tool"), key!("overlap.tool_hint"), Intent::Overlap(OverlapIntent::OfRun(0)), false) }
+            { tool("numbers-open", Sign::Numbers, key!("numbers.title"), key!("numbers.hint"), numbers, false) }
+            { tool("settings-open", Sign::Settings, key!("tools.settings"), key!("tools.settings_hint"), open, settings) }
         </nav>
     }
 }
@@ -65,9 +61,9 @@ pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
         .filter(|layout| *layout != Layout::Logs || has_logs);
     let layout = |layout: Layout| {
         let name = match layout {
-            Layout::Ring => "layout.ring",
-            Layout::Chart => "layout.chart",
-            Layout::Logs => "layout.logs",
+            Layout::Ring => key!("layout.ring"),
+            Layout::Chart => key!("layout.chart"),
+            Layout::Logs => key!("layout.logs"),
         };
         html! {
             <Button key={layout.word()} id={format!("layout-{}", layout.word())} wants={Intent::Layout(layout)}
@@ -75,7 +71,7 @@ pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
         }
     };
     html! {
-        <div class="layouts views" role="group" aria-label={t(lang, "tools.layout")}>{ for offered.map(layout) }</div>
+        <div class="layouts views" role="group" aria-label={t(lang, key!("tools.layout"))}>{ for offered.map(layout) }</div>
     }
 }
 
@@ -87,26 +83,26 @@ pub fn faults(session: &Session) -> Html {
         let chosen = shown.selection.nodes();
         let some = !chosen.is_empty() && usize::from(chosen.len()) < stage.nodes.len();
         let prompt = match chosen.is_empty() {
-            true => t(lang, "tools.choose").to_owned(),
+            true => t(lang, key!("tools.choose")).to_owned(),
             false => render(&say!("tools.chosen", nodes = chosen), lang),
         };
         return html! {
             <div class="faults asks" data-testid="splitting">
                 <span>{ prompt }</span>
-                <Button id="cut-off" wants={Intent::CutOff} disabled={!some}>{ t(lang, "tools.cut_off") }</Button>
-                <Button id="cut-cancel" class="quiet" wants={Intent::Splitting(false)}>{ t(lang, "tools.cancel") }</Button>
+                <Button id="cut-off" wants={Intent::CutOff} disabled={!some}>{ t(lang, key!("tools.cut_off")) }</Button>
+                <Button id="cut-cancel" class="quiet" wants={Intent::Splitting(false)}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
     }
     if let Some(arm) = shown.arm {
         let prompt = match arm {
-            Arm::Kill => "tools.choose_node",
-            Arm::Cut => "tools.choose_link",
+            Arm::Kill => key!("tools.choose_node"),
+            Arm::Cut => key!("tools.choose_link"),
         };
         return html! {
             <div class="faults asks" data-testid="armed">
                 <span>{ t(lang, prompt) }</span>
-                <Button id="arm-cancel" class="quiet" wants={Intent::Disarm}>{ t(lang, "tools.cancel") }</Button>
+                <Button id="arm-cancel" class="quiet" wants={Intent::Disarm}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
     }
@@ -114,8 +110,8 @@ pub fn faults(session: &Session) -> Html {
     html! {
         <div class="faults" data-testid="faults" hidden={wrong.is_empty()}>
             <span>{ wrong.join(" ") }</span>
-            <Button id="heal" wants={Intent::ActTogether(mending(stage))} hint={t(lang, "tools.heal_hint")}>
-                { t(lang, "tools.heal") }
+            <Button id="heal" wants={Intent::ActTogether(mending(stage))} hint={t(lang, key!("tools.heal_hint"))}>
+                { t(lang, key!("tools.heal")) }
             </Button>
         </div>
     }

@@ -1,8 +1,8 @@
 //! The few things one does most, next to the node that is selected.
 
-use quorate_core::i18n::{render, t};
+use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Condition;
 use quorate_render::geometry::Rect;
 use quorate_session::Intent;
@@ -46,7 +46,7 @@ pub fn ActionBar(props: &ActionBarProps) -> Html {
         style.set_property("left", &format!("{left:.0}px")).ok();
         style.set_property("top", &format!("{top:.0}px")).ok();
     });
-    let button = |id: &'static str, action: Action, path: &'static str, label: &'static str| {
+    let button = |id: &'static str, action: Action, path: &'static str, label: TextKey| {
         html! {
             <Button key={id} {id} wants={Intent::Act(action)} label={t(lang, label)}>
                 <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d={path} /></svg>
@@ -62,20 +62,20 @@ pub fn ActionBar(props: &ActionBarProps) -> Html {
                     "bar-restart",
                     Action::Restart(node),
                     RESTART,
-                    "stage.restart",
+                    key!("stage.restart"),
                 ),
                 Condition::Up | Condition::Paused => {
-                    button("bar-kill", Action::Kill(node), KILL, "stage.kill")
+                    button("bar-kill", Action::Kill(node), KILL, key!("stage.kill"))
                 }
             } }
             { match props.condition {
                 Condition::Down => html! { <span key="bar-pause" hidden=true /> },
                 Condition::Paused => {
-                    button("bar-resume", Action::Resume(node), RESUME, "stage.resume")
+                    button("bar-resume", Action::Resume(node), RESUME, key!("stage.resume"))
                 }
-                Condition::Up => button("bar-pause", Action::Pause(node), PAUSE, "stage.pause"),
+                Condition::Up => button("bar-pause", Action::Pause(node), PAUSE, key!("stage.pause")),
             } }
-            { button("bar-isolate", Action::Isolate(node), ISOLATE, "stage.isolate") }
+            { button("bar-isolate", Action::Isolate(node), ISOLATE, key!("stage.isolate")) }
         </div>
     }
 }

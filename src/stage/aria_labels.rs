@@ -1,7 +1,7 @@
 //! What nodes and clients are called for screen readers.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Condition;
 use quorate_render::layout::caption::down;
 use quorate_render::picture::Shape;
@@ -44,15 +44,15 @@ fn parts(node: &NodeDetail, stage: &Stage, chosen: bool, lang: Lang) -> Vec<Stri
     ];
     match node.condition {
         Condition::Up => {}
-        Condition::Paused => parts.push(t(lang, "stage.paused").to_owned()),
+        Condition::Paused => parts.push(t(lang, key!("stage.paused")).to_owned()),
         Condition::Down => parts.push(t(lang, down(node)).to_owned()),
     }
     // A role may say the same already.
     parts.dedup();
     let marks = [
-        (stage.is_cut_off(node.id), "stage.cut_off"),
-        (node.skew_permille != 0, "stage.skewed"),
-        (!node.stories.is_empty(), "stage.lies"),
+        (stage.is_cut_off(node.id), key!("stage.cut_off")),
+        (node.skew_permille != 0, key!("stage.skewed")),
+        (!node.stories.is_empty(), key!("stage.lies")),
     ];
     let marks = marks.into_iter().filter(|(shows, _)| *shows);
     parts.extend(marks.map(|(_, key)| t(lang, key).to_owned()));
@@ -61,7 +61,7 @@ fn parts(node: &NodeDetail, stage: &Stage, chosen: bool, lang: Lang) -> Vec<Stri
         parts.push(tally_words(tally, lang));
     }
     if chosen {
-        parts.push(t(lang, "stage.chosen").to_owned());
+        parts.push(t(lang, key!("stage.chosen")).to_owned());
     }
     parts
 }
@@ -75,7 +75,7 @@ pub fn client_name(client: &ClientDetail, lang: Lang) -> String {
                 lang,
             ));
         }
-        None => parts.push(t(lang, "stage.idle").to_owned()),
+        None => parts.push(t(lang, key!("stage.idle")).to_owned()),
     }
     if client.queued > 0 {
         let queued = client.queued.min(1_000) as u32;

@@ -1,7 +1,7 @@
 //! The hemicycle as a picture by itself, with a name.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Tally;
 use quorate_render::quorum_gauge::Seating;
 use yew::prelude::*;
@@ -36,7 +36,7 @@ pub fn hemicycle(tally: Option<&Tally>, size: u32, lang: Lang) -> Html {
 fn empty(size: u32, lang: Lang) -> Html {
     let height = num(f64::from(size) * 86.0 / 150.0);
     html! {
-        <svg class="hemicycle idle" role="img" aria-label={t(lang, "stage.no_tally")}
+        <svg class="hemicycle idle" role="img" aria-label={t(lang, key!("stage.no_tally"))}
             data-testid="hemicycle" width={size.to_string()} {height} viewBox="0 0 150 86">
             <path class="floor" d="M24 76A51 51 0 0 1 126 76" />
         </svg>

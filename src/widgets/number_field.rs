@@ -2,7 +2,7 @@
 //! and the old value stays in force.
 
 use quorate_core::i18n::{render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use yew::prelude::*;
 
 use crate::context::use_page;
@@ -112,7 +112,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         <div class={classes!("param", why.is_some().then_some("refused"))} title={&props.hint}>
             <label for={&props.id}>{ &props.label }</label>
             <span class="stepper">
-                <button type="button" tabindex="-1" aria-label={t(lang, "field.less")}
+                <button type="button" tabindex="-1" aria-label={t(lang, key!("field.less"))}
                     aria-disabled={(props.value <= min).then_some("true")}
                     onclick={go(props.value.saturating_sub(props.step).max(min))}>
                     { "−" }
@@ -125,7 +125,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                 <span class="unit" hidden={props.unit.is_none()}>
                     { props.unit.clone().unwrap_or_default() }
                 </span>
-                <button type="button" tabindex="-1" aria-label={t(lang, "field.more")}
+                <button type="button" tabindex="-1" aria-label={t(lang, key!("field.more"))}
                     aria-disabled={(props.value >= max).then_some("true")}
                     onclick={go(props.value.saturating_add(props.step).min(max))}>
                     { "+" }

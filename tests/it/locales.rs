@@ -1,191 +1,79 @@
-//! Holds every text key spelt in the sources against the text files.
+//! Checks of the locale files that the compiler cannot make.
 //!
-//! A key is any string literal that looks like one (`part.name`), wherever it stands: in `say!`,
-//! in `t(lang, …)`, or in a table such as a protocol's `Spec`. For `say!` the names of the
-//! arguments must be the gaps of the text.
+//! `key!` and `say!` reject unknown keys and wrong arguments, and the build script of
+//! `quorate-core` rejects languages that disagree.
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
-use quorate_core::i18n::{self, Lang, format};
+use quorate_core::i18n::TextKey;
 
-/// Endings of file names, which look like keys.
-const FILES: &[&str] = &[
-    "js", "css", "html", "svg", "json", "txt", "rs", "wasm", "md", "py",
-];
-
-struct Source {
-    path: PathBuf,
-    code: String,
-}
-
-/// All sources, without their unit tests and comments.
-fn sources(folder: &Path, found: &mut Vec<Source>) {
-    let entries = fs::read_dir(folder).expect("the sources can be listed");
-    for entry in entries {
-        let path = entry.expect("the sources can be listed").path();
+/// Appends the Rust sources under `dir` to `code`, without unit tests and comments.
+fn read_sources(dir: &Path, code: &mut String) {
+    for entry in fs::read_dir(dir).expect("the source directory is readable") {
+        let path = entry.expect("the source directory is readable").path();
         if path.is_dir() {
-            sources(&path, found);
-        } else if path.extension().is_some_and(|ending| ending == "rs") {
-            let file = fs::read_to_string(&path).expect("a source can be read");
-            let code = file
-                .split("\n#[cfg(test)]\nmod ")
-                .next()
-                .unwrap_or_default();
-            let code = code
-                .lines()
-                .filter(|line| !line.trim_start().starts_with("//"))
-                .collect::<Vec<_>>()
-                .join("\n");
-            found.push(Source { path, code });
+            read_sources(&path, code);
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
+            let file = fs::read_to_string(&path).expect("the source file is readable");
+            let before_tests = file.split("\n#[cfg(test)]\nmod ").next();
+            let lines = before_tests.unwrap_or_default().lines();
+            code.extend(lines.filter(|line| !line.trim_start().starts_with("//")));
         }
     }
 }
 
-/// The string literals of a piece of code: where each ends, and what is in it.
-fn literals(code: &str) -> Vec<(usize, &str)> {
-    let bytes = code.as_bytes();
-    let mut found = Vec::new();
-    let mut at = 0;
-    while at < bytes.len() {
-        match bytes[at] {
-            b'\'' if bytes.get(at + 1) == Some(&b'"') => at += 3,
-            b'"' => {
-                let start = at + 1;
-                at = start;
-                while at < bytes.len() && bytes[at] != b'"' {
-                    at += if bytes[at] == b'\\' { 2 } else { 1 };
-                }
-                at = at.min(bytes.len());
-                found.push((at + 1, code.get(start..at).unwrap_or_default()));
-                at += 1;
-            }
-            _ => at += 1,
-        }
-    }
-    found
-}
-
-/// The keys that the macros of `protocol/form.rs` and `protocol/teach.rs` make of their words.
-fn made_by_macros(code: &str) -> Vec<String> {
-    let mut made = Vec::new();
+/// Returns the keys that the protocol macros build from identifiers with `concat!`.
+fn macro_keys(code: &str) -> Vec<String> {
+    let mut keys = Vec::new();
     for name in ["param", "rule", "phase", "words", "spec", "promise"] {
-        for after in code.split(&format!("{name}!(")).skip(1) {
-            // What a macro's own definition says is no call.
-            if after.starts_with('$') {
-                continue;
-            }
-            // Only among words there can be parentheses.
+        for call in code.split(&format!("{name}!(")).skip(1) {
+            // Only the arguments of `words!` can contain parentheses.
             let end = if name == "words" { ");" } else { ")" };
-            let inside = after.split(end).next().unwrap_or_default();
-            let (head, words) = inside.split_once(':').unwrap_or((inside, ""));
+            let arguments = call.split(end).next().unwrap_or_default();
+            let (head, choices) = arguments.split_once(':').unwrap_or((arguments, ""));
             let head: Vec<&str> = head.split(',').map(str::trim).collect();
             match (name, &*head) {
-                ("spec", [protocol]) => {
-                    made.extend(["name", "essay"].map(|it| format!("{protocol}.{it}")));
+                ("spec", [protocol, ..]) => {
+                    keys.extend(["name", "essay"].map(|part| format!("{protocol}.{part}")));
                 }
-                ("promise", [id, _]) => {
-                    made.extend(["name", "hint"].map(|it| format!("promise.{id}.{it}")));
+                ("promise", [id, ..]) => {
+                    keys.extend(["name", "hint"].map(|part| format!("promise.{id}.{part}")));
                 }
                 ("words", [protocol, param]) => {
-                    let words = words.split(',').filter_map(|word| word.split_once('='));
-                    made.extend(
-                        words.map(|(word, _)| format!("{protocol}.{param}.{}", word.trim())),
-                    );
+                    let choices = choices.split(',').filter_map(|it| it.split_once('='));
+                    keys.extend(choices.map(|(id, _)| format!("{protocol}.{param}.{}", id.trim())));
                 }
                 (kind, [protocol, id]) => {
                     let key = format!("{protocol}.{kind}.{id}");
-                    made.extend([format!("{key}.hint"), key]);
+                    keys.extend([format!("{key}.hint"), key]);
                 }
-                _ => panic!("{name}!({inside}) is not understood"),
+                _ => panic!("cannot parse {name}!({arguments})"),
             }
         }
     }
-    made
-}
-
-/// The names of the arguments after a `say!`'s key, up to its closing parenthesis.
-fn argument_names(rest: &str) -> Vec<&str> {
-    let mut depth = 0usize;
-    let mut names = Vec::new();
-    let mut start = None;
-    for (at, c) in rest.char_indices() {
-        match c {
-            '(' | '[' | '{' => depth += 1,
-            ')' | ']' | '}' if depth == 0 => break,
-            ')' | ']' | '}' => depth -= 1,
-            ',' if depth == 0 => start = Some(at + 1),
-            '=' if depth == 0 => {
-                if let Some(from) = start.take() {
-                    names.push(rest[from..at].trim());
-                }
-            }
-            _ => {}
-        }
-    }
-    names.sort_unstable();
-    names
+    keys
 }
 
 #[test]
-fn every_key_has_a_text_and_every_text_a_use() {
-    let mut files = Vec::new();
-    sources(Path::new("src"), &mut files);
-    for entry in fs::read_dir("crates").expect("the crates can be listed") {
-        sources(
-            &entry.expect("the crates can be listed").path().join("src"),
-            &mut files,
-        );
+fn every_message_is_used() {
+    let mut code = String::new();
+    read_sources(Path::new("src"), &mut code);
+    for entry in fs::read_dir("crates").expect("the crates directory is readable") {
+        let path = entry.expect("the crates directory is readable").path();
+        read_sources(&path.join("src"), &mut code);
     }
-    assert!(files.len() > 10, "the sources were not found");
 
-    let mut used = BTreeSet::new();
-    let mut wrong = Vec::new();
-    for Source { path, code } in &files {
-        for key in made_by_macros(code) {
-            // Some protocols have an essay for each of their modes.
-            if i18n::find(Lang::En, &key).is_none() && !key.ends_with(".essay") {
-                wrong.push(format!("{}: no text for {key}", path.display()));
-            }
-            used.insert(key);
-        }
-        for (end, word) in literals(code) {
-            if !format::is_key(word) {
-                continue;
-            }
-            used.insert(word.to_owned());
-            let Some(text) = i18n::find(Lang::En, word) else {
-                let ending = word.rsplit('.').next().unwrap_or_default();
-                if !FILES.contains(&ending) {
-                    wrong.push(format!("{}: no text for {word}", path.display()));
-                }
-                continue;
-            };
-            let before = code[..end - word.len() - 2].trim_end();
-            if before.ends_with("say!(") {
-                let names = argument_names(&code[end..]);
-                let gaps = format::gaps(text).expect("the build has checked the gaps");
-                if names != gaps {
-                    wrong.push(format!(
-                        "{}: {word} has the gaps {gaps:?} but is given {names:?}",
-                        path.display()
-                    ));
-                }
-            }
-        }
-    }
-    let unused = i18n::keys().filter(|key| !used.contains(*key));
-    wrong.extend(unused.map(|key| format!("static/locales: nothing uses {key}")));
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
-}
-
-#[test]
-fn literals_and_arguments_are_found() {
-    let code = r#"say!("a.b", n = f(1, x = 2), who = self.me) + '"' + "c.d""#;
-    let words: Vec<&str> = literals(code).into_iter().map(|(_, word)| word).collect();
-    assert_eq!(words, ["a.b", "c.d"]);
-    assert_eq!(argument_names(&code[10..]), ["n", "who"]);
+    let macro_keys = macro_keys(&code);
+    let used: BTreeSet<&str> = code
+        .split('"')
+        .chain(macro_keys.iter().map(String::as_str))
+        .collect();
+    let unused: Vec<TextKey> = TextKey::all()
+        .filter(|key| !used.contains(key.name()))
+        .collect();
+    assert!(unused.is_empty(), "unused messages: {unused:#?}");
 }
 
 /// Files of others may be in one language; what comes with the page speaks both.

@@ -1,15 +1,15 @@
-//! Sentences without a language. The core says *what* is the case as a key and named arguments;
-//! `text` turns that into English or Chinese. A test holds every key used here against the texts.
+//! Language-independent messages. [`i18n`](crate::i18n) renders them in English or Chinese.
 
 use serde::{Deserialize, Serialize};
 
+use crate::i18n::TextKey;
 use crate::ids::{ClientId, Micros, NodeId, NodeSet};
 use crate::op::Command;
 
 /// One thing to be said: the name of a text and what goes into its gaps.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Say {
-    pub key: &'static str,
+    pub key: TextKey,
     pub args: Vec<(&'static str, Arg)>,
 }
 
@@ -29,16 +29,55 @@ pub enum Arg {
     Word(String),
 }
 
-/// `say!("vote.need", have = 2, need = 3)`: the only way to make a [`Say`], so that a test can
-/// find every key by its spelling.
+/// Creates a [`Say`](crate::localized::Say) from a message key and named arguments.
+///
+/// ```
+/// use quorate_core::i18n::{Lang, render};
+/// use quorate_core::say;
+///
+/// let message = say!("op.read", key = "x");
+/// assert_eq!(render(&message, Lang::En), "read x");
+/// ```
+///
+/// An unknown key is a compile error:
+///
+/// ```compile_fail,E0080
+/// quorate_core::say!("op.no_such_message");
+/// ```
+///
+/// So is an argument that is missing or has no placeholder:
+///
+/// ```compile_fail,E0080
+/// quorate_core::say!("op.read");
+/// ```
+///
+/// ```compile_fail,E0080
+/// quorate_core::say!("op.read", key = "x", node = "1");
+/// ```
 #[macro_export]
 macro_rules! say {
     ($key:literal $(, $name:ident = $value:expr)* $(,)?) => {
         $crate::localized::Say {
-            key: $key,
+            key: {
+                const KEY: $crate::i18n::TextKey = $crate::key!($key);
+                const _: () = assert!(
+                    KEY.accepts(&[$(stringify!($name)),*]),
+                    concat!("the arguments do not match the placeholders of `", $key, "`"),
+                );
+                KEY
+            },
             args: vec![$((stringify!($name), $crate::localized::Arg::from($value))),*],
         }
     };
+}
+
+/// Converts the key of a message without placeholders.
+impl From<TextKey> for Say {
+    fn from(key: TextKey) -> Say {
+        debug_assert!(key.accepts(&[]), "`{key}` has placeholders");
+        let args = Vec::new();
+        Say { key, args }
+    }
 }
 
 macro_rules! arg_from {
@@ -61,6 +100,7 @@ arg_from! {
     Micros => |span| Arg::Span(span);
     &str => |word| Arg::Word(word.to_owned());
     String => |word| Arg::Word(word);
+    TextKey => |key| Arg::Say(Box::new(key.into()));
     Say => |say| Arg::Say(Box::new(say));
 }
 

@@ -1,6 +1,8 @@
 //! Questions that take more than one run: a formula, and many runs of the very system that it speaks of.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::common::quorum::majority;
 use quorate_protocols::params::ParamValue;
@@ -15,9 +17,9 @@ use crate::formulas::{chains, quorums};
 pub struct Question {
     pub id: &'static str,
     /// Keys of texts: the question, and what runs along the picture and up.
-    pub asks: &'static str,
-    pub across: &'static str,
-    pub up: &'static str,
+    pub asks: TextKey,
+    pub across: TextKey,
+    pub up: TextKey,
     pub unit: Unit,
     pub knobs: &'static [Knob],
     /// The numbers across, with these settings, as far from each other as the first two.
@@ -39,7 +41,7 @@ pub enum Unit {
 /// A setting with a slider.
 pub struct Knob {
     pub id: &'static str,
-    pub name: &'static str,
+    pub name: TextKey,
     pub from: u32,
     pub to: u32,
     pub usual: u32,
@@ -58,7 +60,7 @@ pub enum Worth {
 
 pub struct Curve {
     pub worth: Worth,
-    pub name: &'static str,
+    pub name: TextKey,
     pub of: fn(&[u32], u32) -> f64,
 }
 
@@ -75,7 +77,7 @@ pub struct Measured {
     pub error: f64,
 }
 
-const fn knob(id: &'static str, name: &'static str, range: (u32, u32), usual: u32) -> Knob {
+const fn knob(id: &'static str, name: TextKey, range: (u32, u32), usual: u32) -> Knob {
     Knob {
         id,
         name,
@@ -85,7 +87,7 @@ const fn knob(id: &'static str, name: &'static str, range: (u32, u32), usual: u3
     }
 }
 
-const NODES: Knob = knob("nodes", "numbers.knob.nodes", (1, 15), 5);
+const NODES: Knob = knob("nodes", key!("numbers.knob.nodes"), (1, 15), 5);
 
 /// Delays in the runs have this mean.
 const DELAY: Micros = Micros::from_millis(40);
@@ -93,21 +95,21 @@ const DELAY: Micros = Micros::from_millis(40);
 pub const QUESTIONS: [Question; 7] = [
     Question {
         id: "availability",
-        asks: "numbers.availability",
-        across: "numbers.nodes",
-        up: "numbers.availability.up",
+        asks: key!("numbers.availability"),
+        across: key!("numbers.nodes"),
+        up: key!("numbers.availability.up"),
         unit: Unit::Nines,
-        knobs: &[knob("up", "numbers.knob.up", (50, 99), 90)],
+        knobs: &[knob("up", key!("numbers.knob.up"), (50, 99), 90)],
         range: |_| (1..=11).collect(),
         curves: &[
             Curve {
                 worth: Worth::Exact,
-                name: "numbers.availability.exact",
+                name: key!("numbers.availability.exact"),
                 of: |set, nodes| quorums::availability(nodes, nodes / 2 + 1, part(set[0])),
             },
             Curve {
                 worth: Worth::Claimed,
-                name: "numbers.availability.claimed",
+                name: key!("numbers.availability.claimed"),
                 of: |_, nodes| {
                     let need = nodes / 2 + 1;
                     quorums::choose(nodes, need) / libm::pow(2.0, nodes.into())
@@ -127,26 +129,26 @@ pub const QUESTIONS: [Question; 7] = [
     },
     Question {
         id: "wait",
-        asks: "numbers.wait",
-        across: "numbers.wait.across",
-        up: "numbers.wait.up",
+        asks: key!("numbers.wait"),
+        across: key!("numbers.wait.across"),
+        up: key!("numbers.wait.up"),
         unit: Unit::Plain,
         knobs: &[NODES],
         range: |set| (1..=set[0]).collect(),
         curves: &[
             Curve {
                 worth: Worth::Exact,
-                name: "numbers.wait.exact",
+                name: key!("numbers.wait.exact"),
                 of: |set, need| 2.0 + quorums::wait_for_round_trips(set[0] - 1, need - 1),
             },
             Curve {
                 worth: Worth::Near,
-                name: "numbers.wait.near",
+                name: key!("numbers.wait.near"),
                 of: |set, need| quorums::wait(set[0], need),
             },
             Curve {
                 worth: Worth::Claimed,
-                name: "numbers.wait.claimed",
+                name: key!("numbers.wait.claimed"),
                 of: |set, _| {
                     let nodes = f64::from(set[0]);
                     let p = 0.5 + 0.5 * 0.1 / (nodes - 1.0).max(1.0);
@@ -178,18 +180,18 @@ pub const QUESTIONS: [Question; 7] = [
     },
     Question {
         id: "staleness",
-        asks: "numbers.staleness",
-        across: "numbers.staleness.across",
-        up: "numbers.staleness.up",
+        asks: key!("numbers.staleness"),
+        across: key!("numbers.staleness.across"),
+        up: key!("numbers.staleness.up"),
         unit: Unit::Percent,
         knobs: &[
-            knob("nodes", "numbers.knob.nodes", (1, 9), 5),
-            knob("write", "numbers.knob.write", (1, 9), 2),
+            knob("nodes", key!("numbers.knob.nodes"), (1, 9), 5),
+            knob("write", key!("numbers.knob.write"), (1, 9), 2),
         ],
         range: |set| (1..=set[0]).collect(),
         curves: &[Curve {
             worth: Worth::Exact,
-            name: "numbers.staleness.exact",
+            name: key!("numbers.staleness.exact"),
             of: |set, read| 1.0 - quorums::staleness(set[0], read, set[1].min(set[0]), 1),
         }],
         runs: Runs {
@@ -206,26 +208,26 @@ pub const QUESTIONS: [Question; 7] = [
     },
     Question {
         id: "messages",
-        asks: "numbers.messages",
-        across: "numbers.nodes",
-        up: "numbers.messages.up",
+        asks: key!("numbers.messages"),
+        across: key!("numbers.nodes"),
+        up: key!("numbers.messages.up"),
         unit: Unit::Plain,
         knobs: &[],
         range: |_| (1..=15).collect(),
         curves: &[
             Curve {
                 worth: Worth::Exact,
-                name: "numbers.messages.peers",
+                name: key!("numbers.messages.peers"),
                 of: |_, nodes| quorums::messages_among_peers(nodes).into(),
             },
             Curve {
                 worth: Worth::Near,
-                name: "numbers.messages.leader",
+                name: key!("numbers.messages.leader"),
                 of: |_, nodes| quorums::messages_with_leader(nodes).into(),
             },
             Curve {
                 worth: Worth::Claimed,
-                name: "numbers.messages.claimed",
+                name: key!("numbers.messages.claimed"),
                 of: |_, _| quorums::messages_among_peers(3).into(),
             },
         ],
@@ -247,21 +249,21 @@ pub const QUESTIONS: [Question; 7] = [
     },
     Question {
         id: "double-spend",
-        asks: "numbers.double_spend",
-        across: "numbers.double_spend.across",
-        up: "numbers.double_spend.up",
+        asks: key!("numbers.double_spend"),
+        across: key!("numbers.double_spend.across"),
+        up: key!("numbers.double_spend.up"),
         unit: Unit::Percent,
-        knobs: &[knob("share", "numbers.knob.share", (1, 49), 30)],
+        knobs: &[knob("share", key!("numbers.knob.share"), (1, 49), 30)],
         range: |_| (1..=10).collect(),
         curves: &[
             Curve {
                 worth: Worth::Exact,
-                name: "numbers.double_spend.exact",
+                name: key!("numbers.double_spend.exact"),
                 of: |set, depth| chains::double_spend(part(set[0]), depth, 0),
             },
             Curve {
                 worth: Worth::Near,
-                name: "numbers.double_spend.near",
+                name: key!("numbers.double_spend.near"),
                 of: |set, depth| chains::double_spend_by_poisson(part(set[0]), depth),
             },
         ],
@@ -284,21 +286,21 @@ pub const QUESTIONS: [Question; 7] = [
     },
     Question {
         id: "selfish-mining",
-        asks: "numbers.selfish",
-        across: "numbers.selfish.across",
-        up: "numbers.selfish.up",
+        asks: key!("numbers.selfish"),
+        across: key!("numbers.selfish.across"),
+        up: key!("numbers.selfish.up"),
         unit: Unit::Percent,
         knobs: &[],
         range: |_| (5..=45).step_by(5).collect(),
         curves: &[
             Curve {
                 worth: Worth::Exact,
-                name: "numbers.selfish.exact",
+                name: key!("numbers.selfish.exact"),
                 of: |_, share| chains::selfish_mining(part(share), 0.0),
             },
             Curve {
                 worth: Worth::Near,
-                name: "numbers.selfish.fair",
+                name: key!("numbers.selfish.fair"),
                 of: |_, share| part(share),
             },
         ],
@@ -316,15 +318,15 @@ pub const QUESTIONS: [Question; 7] = [
     },
     Question {
         id: "split-vote",
-        asks: "numbers.split_vote",
-        across: "numbers.split_vote.across",
-        up: "numbers.split_vote.up",
+        asks: key!("numbers.split_vote"),
+        across: key!("numbers.split_vote.across"),
+        up: key!("numbers.split_vote.up"),
         unit: Unit::Percent,
         knobs: &[NODES],
         range: |_| (2..=20).collect(),
         curves: &[Curve {
             worth: Worth::Exact,
-            name: "numbers.split_vote.exact",
+            name: key!("numbers.split_vote.exact"),
             of: |set, spread| quorums::split_vote(set[0], 0, spread.into()),
         }],
         runs: Runs {

@@ -234,20 +234,27 @@ macro_rules! promise {
         Promise {
             id: stringify!($id),
             kind: PromiseKind::$kind,
-            name: concat!("promise.", stringify!($id), ".name"),
-            hint: concat!("promise.", stringify!($id), ".hint"),
+            name: quorate_core::key!(concat!("promise.", stringify!($id), ".name")),
+            hint: quorate_core::key!(concat!("promise.", stringify!($id), ".hint")),
         }
     };
 }
 
 /// `spec!(raft)`: what is said of a protocol of that name if it says nothing else.
+/// A second argument replaces the default essay key, `raft.essay`.
 #[macro_export]
 macro_rules! spec {
     ($protocol:ident) => {
+        $crate::spec!(
+            $protocol,
+            quorate_core::key!(concat!(stringify!($protocol), ".essay"))
+        )
+    };
+    ($protocol:ident, $essay:expr) => {
         $crate::view_model::Spec {
             id: stringify!($protocol),
-            name: concat!(stringify!($protocol), ".name"),
-            essay: concat!(stringify!($protocol), ".essay"),
+            name: quorate_core::key!(concat!(stringify!($protocol), ".name")),
+            essay: $essay,
             simplified: &[],
             params: Vec::new(),
             rules: Vec::new(),
@@ -259,7 +266,7 @@ macro_rules! spec {
             overlaps: Vec::new(),
             answer_within: quorate_core::ids::Micros::from_millis(30_000),
             led: true,
-            leader: "raft.role.leader",
+            leader: quorate_core::key!("raft.role.leader"),
             keeps: 1,
             hides: false,
         }
@@ -271,8 +278,13 @@ macro_rules! spec {
 macro_rules! phase {
     ($protocol:ident, $id:ident) => {
         $crate::view_model::Phase {
-            name: concat!(stringify!($protocol), ".phase.", stringify!($id)),
-            hint: concat!(stringify!($protocol), ".phase.", stringify!($id), ".hint"),
+            name: quorate_core::key!(concat!(stringify!($protocol), ".phase.", stringify!($id))),
+            hint: quorate_core::key!(concat!(
+                stringify!($protocol),
+                ".phase.",
+                stringify!($id),
+                ".hint"
+            )),
         }
     };
 }

@@ -3,6 +3,7 @@
 
 use std::ops::RangeInclusive;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
 use quorate_core::say;
 use quorate_core::serde_ids::micros_of;
@@ -14,8 +15,8 @@ use crate::view_model::Rule;
 #[derive(Clone, Copy)]
 pub struct Named {
     pub id: &'static str,
-    pub name: &'static str,
-    pub hint: &'static str,
+    pub name: TextKey,
+    pub hint: TextKey,
 }
 
 /// `param!(raft, nodes)`: the setting `nodes`, with the texts `raft.param.nodes` and
@@ -39,21 +40,21 @@ macro_rules! named {
     ($protocol:ident, $kind:ident, $id:ident) => {
         $crate::param_reader::Named {
             id: stringify!($id),
-            name: concat!(
+            name: quorate_core::key!(concat!(
                 stringify!($protocol),
                 ".",
                 stringify!($kind),
                 ".",
                 stringify!($id)
-            ),
-            hint: concat!(
+            )),
+            hint: quorate_core::key!(concat!(
                 stringify!($protocol),
                 ".",
                 stringify!($kind),
                 ".",
                 stringify!($id),
                 ".hint"
-            ),
+            )),
         }
     };
 }
@@ -65,7 +66,9 @@ macro_rules! words {
     ($protocol:ident, $param:ident: $($word:ident = $value:expr),* $(,)?) => {
         [$((
             stringify!($word),
-            concat!(stringify!($protocol), ".", stringify!($param), ".", stringify!($word)),
+            quorate_core::key!(concat!(
+                stringify!($protocol), ".", stringify!($param), ".", stringify!($word)
+            )),
             $value,
         )),*]
     };
@@ -174,7 +177,7 @@ impl<'a> Form<'a> {
     pub fn choice<T: Copy, const N: usize>(
         &mut self,
         named: Named,
-        words: [(&'static str, &'static str, T); N],
+        words: [(&'static str, TextKey, T); N],
     ) -> Result<T, BadParam> {
         let chosen = match self.set.get(named.id) {
             None => words.first(),
@@ -259,6 +262,8 @@ impl<'a> Form<'a> {
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::key;
+
     use super::*;
 
     #[test]
@@ -283,8 +288,8 @@ mod tests {
         assert_eq!(
             form.params[1].kind,
             ParamKind::Choice(vec![
-                ("log", "raft.reads.log"),
-                ("index", "raft.reads.index"),
+                ("log", key!("raft.reads.log")),
+                ("index", key!("raft.reads.index")),
             ])
         );
         assert!(form.number(param!(raft, nodes), 1..=6, 5).is_err());

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::localized::Say;
 use quorate_core::say;
 use serde::de::{Error, SeqAccess, Unexpected, Visitor};
@@ -21,7 +22,7 @@ pub enum ParamKind {
         max: u32,
     },
     /// One of a few words; each has its own label key.
-    Choice(Vec<(&'static str, &'static str)>),
+    Choice(Vec<(&'static str, TextKey)>),
     /// On or off: [`YES`] or [`NO`].
     Switch,
     /// A program, of several lines.
@@ -38,8 +39,8 @@ pub struct ParamSpec {
     /// Its name in scenario files.
     pub id: &'static str,
     /// Keys of its label and of a sentence of help.
-    pub name: &'static str,
-    pub hint: &'static str,
+    pub name: TextKey,
+    pub hint: TextKey,
     pub kind: ParamKind,
     pub value: ParamValue,
     /// Without effect while the other parameters are as they are: not shown.

@@ -3,7 +3,8 @@
 use std::fmt::Write as _;
 use std::iter::repeat;
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::{Lang, TextKey, t};
+use quorate_core::key;
 use quorate_course::experiments::{Curve, Measured, Question, Unit, Worth};
 use quorate_run::sweep::Summary;
 
@@ -108,7 +109,7 @@ impl Answers<'_> {
         for curve in question.curves {
             let _ = write!(out, ",\"{}\"", name(curve.name));
         }
-        let runs = t(self.lang, "numbers.measured");
+        let runs = t(self.lang, key!("numbers.measured"));
         let _ = writeln!(out, ",\"{runs}\",\"±\"");
         for row in self.rows() {
             let _ = write!(out, "{}", row.at);
@@ -157,7 +158,7 @@ impl Answers<'_> {
         }
         if right < self.width - 20.0 {
             let above = at(self.width - 4.0, top - 12.0);
-            pen.text(above, t(lang, "numbers.down"), end.bold());
+            pen.text(above, t(lang, key!("numbers.down")), end.bold());
         }
         let middle = TextStyle {
             anchor: Anchor::Middle,
@@ -237,7 +238,7 @@ impl Answers<'_> {
         let (question, lang) = (self.question, self.lang);
         let plain = TextStyle::new(SIZE, Anchor::Start, Ink::Soft);
         let (mut x, mut y) = (LEFT, 18.0);
-        let mut entry = |sign: Option<(Ink, bool)>, name: &'static str, value: String| {
+        let mut entry = |sign: Option<(Ink, bool)>, name: TextKey, value: String| {
             let name = t(lang, name);
             let before = 34.0 + width(name, SIZE);
             let wide = before + width(&value, SIZE) * 1.1;
@@ -265,7 +266,7 @@ impl Answers<'_> {
         }
         if let Some(measured) = here.and_then(|row| row.measured) {
             let value = format_measured(measured, question.unit);
-            entry(None, "numbers.measured", value);
+            entry(None, key!("numbers.measured"), value);
         }
         y
     }
@@ -278,13 +279,13 @@ pub fn format_measured(measured: Measured, unit: Unit) -> String {
 }
 
 /// How long a year is down at 0%, 90%, 99% and so on.
-const DOWN: [&str; 6] = [
-    "numbers.down.0",
-    "numbers.down.1",
-    "numbers.down.2",
-    "numbers.down.3",
-    "numbers.down.4",
-    "numbers.down.5",
+const DOWN: [TextKey; 6] = [
+    key!("numbers.down.0"),
+    key!("numbers.down.1"),
+    key!("numbers.down.2"),
+    key!("numbers.down.3"),
+    key!("numbers.down.4"),
+    key!("numbers.down.5"),
 ];
 
 /// How high a value stands.

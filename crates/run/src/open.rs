@@ -1,5 +1,7 @@
 //! From a scenario to a run of the protocol it names.
 
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
@@ -53,20 +55,20 @@ type Build = fn(&mut Form<'_>) -> Result<AnyProtocol, BadParam>;
 
 /// Every protocol there is: its name in scenario files, the key of its name for people, and how it is
 /// built.
-pub const PROTOCOLS: &[(&str, &str, Build)] = &[
-    ("vote", "vote.name", vote::build),
-    ("register", "register.name", register::build),
-    ("paxos", "paxos.name", paxos::build),
-    ("raft", "raft.name", raft::build),
-    ("insync", "insync.name", kafka_isr::build),
-    ("primary", "primary.name", primary_backup::build),
-    ("zab", "zab.name", zab::build),
-    ("pbft", "pbft.name", pbft::build),
-    ("broadcast", "broadcast.name", bracha::build),
-    ("chain", "chain.name", nakamoto::build),
-    ("lock", "lock.name", fenced_lock::build),
-    ("queue", "queue.name", queue::build),
-    ("own", "own.name", scripted::build),
+pub const PROTOCOLS: &[(&str, TextKey, Build)] = &[
+    ("vote", key!("vote.name"), vote::build),
+    ("register", key!("register.name"), register::build),
+    ("paxos", key!("paxos.name"), paxos::build),
+    ("raft", key!("raft.name"), raft::build),
+    ("insync", key!("insync.name"), kafka_isr::build),
+    ("primary", key!("primary.name"), primary_backup::build),
+    ("zab", key!("zab.name"), zab::build),
+    ("pbft", key!("pbft.name"), pbft::build),
+    ("broadcast", key!("broadcast.name"), bracha::build),
+    ("chain", key!("chain.name"), nakamoto::build),
+    ("lock", key!("lock.name"), fenced_lock::build),
+    ("queue", key!("queue.name"), queue::build),
+    ("own", key!("own.name"), scripted::build),
 ];
 
 fn build(scenario: &Scenario, form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {

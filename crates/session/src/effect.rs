@@ -1,5 +1,6 @@
 //! What only a browser can do.
 
+use quorate_core::i18n::TextKey;
 use quorate_run::worker_protocol::ToWorker;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -57,5 +58,5 @@ pub enum News {
     /// What happened last.
     Event,
     /// A text by its key.
-    Words(&'static str),
+    Words(TextKey),
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{either, render, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::{Say, Words};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::exercise::coding;
 use quorate_course::lecture::Shows;
 use quorate_course::lesson::verify::unproven_beats;
@@ -219,7 +219,7 @@ impl Session {
         }
         self.stage.opened = Some(opened);
         self.toasts.clear();
-        let back = Some(("toast.take_back", Intent::TakeBackReopen));
+        let back = Some((key!("toast.take_back"), Intent::TakeBackReopen));
         self.toasts.add(ToastKind::Info, say!("file.opened"), back);
     }
 

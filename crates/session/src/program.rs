@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_protocols::params::{ParamKind, ParamValue};
 use quorate_python::bytecode::place;
@@ -44,15 +46,15 @@ impl OnStage {
 const KEPT: &str = "quorate-program";
 
 /// What clients would miss in a program: the key of a sentence.
-pub fn lacks(text: &str) -> Option<&'static str> {
+pub fn lacks(text: &str) -> Option<TextKey> {
     let program = compile(text).ok()?;
     let has = |name| program.method_named(name).is_some();
     match program.method_named("write") {
-        Some(write) if !program.may_say_yes(write) => Some("own.unconfirmed"),
+        Some(write) if !program.may_say_yes(write) => Some(key!("own.unconfirmed")),
         // What is taken once is told by `decide`.
-        Some(_) => (!has("read") && !text.contains("decide(")).then_some("own.no_read"),
+        Some(_) => (!has("read") && !text.contains("decide(")).then_some(key!("own.no_read")),
         // Some only elect a leader, or take a lock.
-        None => (!has("start") && !has("swap")).then_some("own.no_write"),
+        None => (!has("start") && !has("swap")).then_some(key!("own.no_write")),
     }
 }
 

@@ -1,5 +1,6 @@
 //! Short notices: what was refused, what was done, and how to take it back.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::localized::Say;
 
 use crate::Intent;
@@ -17,7 +18,7 @@ pub struct Toast {
     pub kind: ToastKind,
     pub text: Say,
     /// A button: its label's key and what it does.
-    pub action: Option<(&'static str, Intent)>,
+    pub action: Option<(TextKey, Intent)>,
     /// How long it stays, in milliseconds of showing.
     pub left_ms: f64,
 }
@@ -33,7 +34,7 @@ pub struct Toasts {
 }
 
 impl Toasts {
-    pub fn add(&mut self, kind: ToastKind, text: Say, action: Option<(&'static str, Intent)>) {
+    pub fn add(&mut self, kind: ToastKind, text: Say, action: Option<(TextKey, Intent)>) {
         // The same words again replace the old ones, so that a held key does not fill the page.
         self.shown.retain(|toast| toast.text != text);
         if self.shown.len() == TOASTS_MAX {

@@ -6,7 +6,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::exercise::coding;
 use quorate_course::lecture::Shows;
 use quorate_run::Run;
@@ -126,7 +126,7 @@ impl Session {
             }
             Intent::SetUp(side, intent) => self.set_up(side, *intent),
             Intent::TellOfUpdate => {
-                let take = Some(("toast.take_update", Intent::TakeUpdate));
+                let take = Some((key!("toast.take_update"), Intent::TakeUpdate));
                 self.toasts.add(ToastKind::Info, say!("toast.update"), take);
             }
             Intent::TakeUpdate => {

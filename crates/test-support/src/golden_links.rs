@@ -51,7 +51,7 @@ pub fn answer(link: &str) -> String {
     });
     // A parameter that nobody knows can have any name.
     let named = named.filter(|field| !field.starts_with("/params/"));
-    named.map_or(why.key.to_owned(), |field| format!("{}:{field}", why.key))
+    named.map_or(why.key.to_string(), |field| format!("{}:{field}", why.key))
 }
 
 /// Holds every line against what comes of it now.

@@ -1,17 +1,168 @@
-//! Where the texts are kept: in the program, both languages side by side.
+//! The message catalog and its keys.
+
+use std::fmt;
+use std::hash::{Hash, Hasher};
 
 use super::Lang;
 
-/// Each key with its English and Chinese message, sorted by key.
-static TEXTS: &[(&str, [&str; 2])] = include!(concat!(env!("OUT_DIR"), "/catalog.rs"));
-
-/// The text of a key that is known only at run time, if there is one.
-pub fn find(lang: Lang, key: &str) -> Option<&'static str> {
-    let at = TEXTS.binary_search_by(|(known, _)| (*known).cmp(key));
-    Some(TEXTS[at.ok()?].1[lang as usize])
+struct Entry {
+    name: &'static str,
+    /// The message templates, indexed by [`Lang`].
+    templates: [&'static str; 2],
+    /// The placeholder names, which are the same in every language.
+    placeholders: &'static [&'static str],
 }
 
-/// Every key there is.
-pub fn keys() -> impl Iterator<Item = &'static str> {
-    TEXTS.iter().map(|(key, _)| *key)
+/// All messages, sorted by name. Generated from `static/locales` by the build script.
+static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalog.rs"));
+
+/// The key of a message that exists in every language.
+///
+/// Use [`key!`](crate::key) to create one. Keys are ordered by name.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct TextKey(u16);
+
+impl TextKey {
+    /// Returns the key with the given name, or `None` if the catalog has no such message.
+    pub const fn from_name(name: &str) -> Option<TextKey> {
+        let (mut low, mut high) = (0, CATALOG.len());
+        while low < high {
+            let middle = (low + high) / 2;
+            match compare(CATALOG[middle].name, name) {
+                ..0 => low = middle + 1,
+                0 => return Some(TextKey(middle as u16)),
+                1.. => high = middle,
+            }
+        }
+        None
+    }
+
+    /// Returns all keys in order.
+    pub fn all() -> impl Iterator<Item = TextKey> {
+        (0..CATALOG.len() as u16).map(TextKey)
+    }
+
+    /// Returns the name used in the locale files, such as `vote.name`.
+    pub const fn name(self) -> &'static str {
+        self.entry().name
+    }
+
+    /// Returns whether `arguments` names each placeholder of the message exactly once.
+    pub const fn accepts(self, arguments: &[&str]) -> bool {
+        let placeholders = self.entry().placeholders;
+        let mut index = 0;
+        while index < placeholders.len() {
+            if !contains(arguments, placeholders[index]) {
+                return false;
+            }
+            index += 1;
+        }
+        arguments.len() == placeholders.len()
+    }
+
+    pub(super) fn template(self, lang: Lang) -> &'static str {
+        self.entry().templates[lang as usize]
+    }
+
+    const fn entry(self) -> &'static Entry {
+        &CATALOG[self.0 as usize]
+    }
+}
+
+/// Hashes the name, so that adding a message does not change the model checker's fingerprints.
+impl Hash for TextKey {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.name().hash(state);
+    }
+}
+
+impl fmt::Debug for TextKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fmt::Debug::fmt(self.name(), f)
+    }
+}
+
+impl fmt::Display for TextKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}
+
+/// Creates a [`TextKey`](crate::i18n::TextKey) from a string literal or a `concat!` of literals.
+///
+/// ```
+/// use quorate_core::i18n::{Lang, t};
+/// use quorate_core::key;
+///
+/// assert_eq!(t(Lang::En, key!("say.none")), "none");
+/// assert_eq!(key!(concat!("say.", "none")), key!("say.none"));
+/// ```
+///
+/// A key that is missing from the locale files is a compile error:
+///
+/// ```compile_fail,E0080
+/// quorate_core::key!("say.no_such_message");
+/// ```
+#[macro_export]
+macro_rules! key {
+    ($name:expr $(,)?) => {{
+        // Unlike an inline `const` block, an item is also evaluated by `cargo check`.
+        const KEY: $crate::i18n::TextKey = $crate::i18n::TextKey::from_name($name).expect(concat!(
+            "no message `",
+            $name,
+            "` in static/locales"
+        ));
+        KEY
+    }};
+}
+
+/// Compares like `str::cmp`, which is not `const`. The sign of the result gives the order.
+const fn compare(left: &str, right: &str) -> isize {
+    let (mut left, mut right) = (left.as_bytes(), right.as_bytes());
+    while let ([a, left_rest @ ..], [b, right_rest @ ..]) = (left, right) {
+        if *a != *b {
+            return *a as isize - *b as isize;
+        }
+        (left, right) = (left_rest, right_rest);
+    }
+    left.len() as isize - right.len() as isize
+}
+
+const fn contains(mut names: &[&str], name: &str) -> bool {
+    while let [first, rest @ ..] = names {
+        if compare(first, name) == 0 {
+            return true;
+        }
+        names = rest;
+    }
+    false
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_key_is_found_by_its_name() {
+        for key in TextKey::all() {
+            assert_eq!(TextKey::from_name(key.name()), Some(key));
+        }
+    }
+
+    #[test]
+    fn unknown_names_are_not_found() {
+        for name in ["", "say.non", "say.none_", "zzz.last"] {
+            assert_eq!(TextKey::from_name(name), None, "{name}");
+        }
+    }
+
+    #[test]
+    fn arguments_must_match_placeholders_in_any_order() {
+        let key = key!("error.param");
+        assert!(key.accepts(&["field", "why"]));
+        assert!(key.accepts(&["why", "field"]));
+        assert!(!key.accepts(&["field"]));
+        assert!(!key.accepts(&["field", "field"]));
+        assert!(!key.accepts(&["field", "why", "extra"]));
+    }
 }

@@ -1,10 +1,9 @@
-//! Languages: what the core says as a key and arguments becomes a sentence here.
+//! Renders localized messages in English or Chinese.
 //!
-//! The texts are in `static/locales`, one file for each language, and the build script checks that
-//! the files agree. `tests/texts.rs` holds every key spelt in the sources against them. A key
-//! that has no text all the same is shown as it is: better an odd word than a dead page.
+//! The build script compiles `static/locales` into a catalog and checks that the languages agree.
+//! [`key!`](crate::key) and [`say!`](crate::say) check each use against it at compile time.
 
-pub mod catalog;
+mod catalog;
 pub mod format;
 
 use serde::{Deserialize, Serialize};
@@ -12,7 +11,8 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Micros, NodeSet};
 use crate::localized::{Arg, Say, Words};
 use crate::op::{Command, Key};
-pub use catalog::{find, keys};
+use crate::{key, say};
+pub use catalog::TextKey;
 use format::Piece;
 
 /// A language that the page speaks.
@@ -69,9 +69,9 @@ impl Lang {
     }
 }
 
-/// The text of a key, with its gaps as they are written; the key itself when it has none.
-pub fn t(lang: Lang, key: &'static str) -> &'static str {
-    find(lang, key).unwrap_or(key)
+/// Returns the message for `key`, with any placeholders left unfilled.
+pub fn t(lang: Lang, key: TextKey) -> &'static str {
+    key.template(lang)
 }
 
 /// Of the same words in both languages those in this one, or in the other where there are none; and
@@ -98,10 +98,7 @@ impl Words {
 /// A sentence in a language.
 pub fn render(say: &Say, lang: Lang) -> String {
     let text = t(lang, say.key);
-    let Ok(pieces) = format::pieces(text) else {
-        // The build script has checked every text, so only a missing one gets here.
-        return text.to_owned();
-    };
+    let pieces = format::pieces(text).expect("the build script validates every message");
     let mut out = String::with_capacity(text.len() + 16);
     for piece in pieces {
         match piece {
@@ -171,13 +168,13 @@ pub fn headline(say: &Say, lang: Lang) -> String {
 /// What a client asks for: "x = 7", "read x".
 pub fn command(command: Command, lang: Lang) -> String {
     match command {
-        Command::Nothing => t(lang, "op.nothing").to_owned(),
+        Command::Nothing => t(lang, key!("op.nothing")).to_owned(),
         Command::Members { .. } => match command.new_voters() {
-            Some(nodes) => t(lang, "op.voters").replace("{nodes}", &node_list(nodes, lang)),
-            None => t(lang, "op.members").to_owned(),
+            Some(nodes) => render(&say!("op.voters", nodes = nodes), lang),
+            None => t(lang, key!("op.members")).to_owned(),
         },
         Command::Write { key, value } => written(key, value),
-        Command::Read { key } => t(lang, "op.read").replace("{key}", &key.letter().to_string()),
+        Command::Read { key } => render(&say!("op.read", key = key.letter().to_string()), lang),
         Command::Append { key, digit } => format!("{} ‖ {digit}", key.letter()),
         Command::Swap { key, from, to } => {
             let from = from.map_or("∅".to_owned(), |from| from.to_string());
@@ -228,7 +225,7 @@ fn list(words: &[String], lang: Lang) -> String {
         Lang::Zh => ("、", " 和 "),
     };
     match words.split_last() {
-        None => t(lang, "say.none").to_owned(),
+        None => t(lang, key!("say.none")).to_owned(),
         Some((only, [])) => only.clone(),
         Some((last, first)) => format!("{}{and}{last}", first.join(comma)),
     }
@@ -248,7 +245,6 @@ fn ranges(labels: &[u32]) -> Vec<String> {
 mod tests {
     use super::*;
     use crate::ids::NodeId;
-    use crate::say;
 
     fn set(labels: &[u8]) -> NodeSet {
         labels.iter().map(|label| NodeId(label - 1)).collect()
@@ -277,15 +273,6 @@ mod tests {
         assert_eq!(span(Micros(140_400), Lang::En), "140 ms");
         assert_eq!(span(Micros(400), Lang::En), "0.4 ms");
         assert_eq!(span(Micros(12_340_000), Lang::Zh), "12.3 秒");
-    }
-
-    #[test]
-    fn a_missing_text_shows_its_key() {
-        let say = Say {
-            key: "no such text",
-            args: vec![("n", Arg::Number(3))],
-        };
-        assert_eq!(render(&say, Lang::En), "no such text");
     }
 
     #[test]

@@ -3,6 +3,9 @@
 //! They are plain functions of numbers and know no protocol; what runs of a protocol come to is held
 //! against them by tests. [`FORMULAS`] has them all by name, for whoever lets people choose.
 
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
+
 pub mod chains;
 pub mod quorums;
 
@@ -10,9 +13,9 @@ pub mod quorums;
 pub struct Formula {
     pub id: &'static str,
     /// Key of a sentence on what its value is.
-    pub says: &'static str,
+    pub says: TextKey,
     /// Key of a sentence on what it takes for granted, and where it stops being true.
-    pub assumes: &'static str,
+    pub assumes: TextKey,
     pub source: &'static str,
     pub settings: &'static [Setting],
     /// From values in the order of the settings.
@@ -77,24 +80,24 @@ const NEED: Setting = whole("need", 0, NODES_MAX, 0);
 pub const FORMULAS: [Formula; 9] = [
     Formula {
         id: "availability",
-        says: "formula.availability",
-        assumes: "formula.availability.assumes",
+        says: key!("formula.availability"),
+        assumes: key!("formula.availability.assumes"),
         source: "Barbara and Garcia-Molina, The reliability of voting mechanisms, 1987",
         settings: &[NODES, NEED, part("up", 0.9)],
         of: |of| quorums::availability(number(of[0]), needed(of[0], of[1]), of[2]),
     },
     Formula {
         id: "weighted",
-        says: "formula.weighted",
-        assumes: "formula.weighted.assumes",
+        says: key!("formula.weighted"),
+        assumes: key!("formula.weighted.assumes"),
         source: "Gifford, Weighted voting for replicated data, 1979",
         settings: &[NODES, whole("heavy", 1, 100, 2), part("up", 0.9)],
         of: |of| quorums::weighted(number(of[0]), number(of[1]), of[2]),
     },
     Formula {
         id: "grid",
-        says: "formula.grid",
-        assumes: "formula.grid.assumes",
+        says: key!("formula.grid"),
+        assumes: key!("formula.grid.assumes"),
         source: "Cheung and others, The grid protocol, 1992",
         settings: &[
             whole("rows", 1, 30, 3),
@@ -105,16 +108,16 @@ pub const FORMULAS: [Formula; 9] = [
     },
     Formula {
         id: "wait",
-        says: "formula.wait",
-        assumes: "formula.wait.assumes",
+        says: key!("formula.wait"),
+        assumes: key!("formula.wait.assumes"),
         source: "Rényi, On the theory of order statistics, 1953",
         settings: &[NODES, NEED],
         of: |of| quorums::wait(number(of[0]), needed(of[0], of[1])),
     },
     Formula {
         id: "staleness",
-        says: "formula.staleness",
-        assumes: "formula.staleness.assumes",
+        says: key!("formula.staleness"),
+        assumes: key!("formula.staleness.assumes"),
         source: "Bailis and others, Probabilistically bounded staleness, 2012",
         settings: &[
             whole("nodes", 1, NODES_MAX, 3),
@@ -126,8 +129,8 @@ pub const FORMULAS: [Formula; 9] = [
     },
     Formula {
         id: "double-spend",
-        says: "formula.double_spend",
-        assumes: "formula.double_spend.assumes",
+        says: key!("formula.double_spend"),
+        assumes: key!("formula.double_spend.assumes"),
         source: "Rosenfeld, Analysis of hashrate-based double-spending, 2014; poisson: Nakamoto, 2008",
         settings: &[
             part("share", 0.1),
@@ -142,16 +145,16 @@ pub const FORMULAS: [Formula; 9] = [
     },
     Formula {
         id: "selfish-mining",
-        says: "formula.selfish_mining",
-        assumes: "formula.selfish_mining.assumes",
+        says: key!("formula.selfish_mining"),
+        assumes: key!("formula.selfish_mining.assumes"),
         source: "Eyal and Sirer, Majority is not enough, 2014",
         settings: &[part("share", 0.3), part("connected", 0.0)],
         of: |of| chains::selfish_mining(of[0], of[1]),
     },
     Formula {
         id: "split-vote",
-        says: "formula.split_vote",
-        assumes: "formula.split_vote.assumes",
+        says: key!("formula.split_vote"),
+        assumes: key!("formula.split_vote.assumes"),
         source: "worked out from the rules of Ongaro and Ousterhout, In search of an understandable consensus algorithm, 2014",
         settings: &[
             NODES,
@@ -166,8 +169,8 @@ pub const FORMULAS: [Formula; 9] = [
     },
     Formula {
         id: "messages",
-        says: "formula.messages",
-        assumes: "formula.messages.assumes",
+        says: key!("formula.messages"),
+        assumes: key!("formula.messages.assumes"),
         source: "counted",
         settings: &[choice("protocol", &["leader", "peers"]), NODES],
         of: |of| {

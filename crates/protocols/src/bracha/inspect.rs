@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::Decree;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Broadcast, Broken, Durable, Message, Tally, Timer, Word};
 use crate::any::AnyProtocol;
@@ -46,9 +46,9 @@ impl Teach for Broadcast {
     fn spec(&self) -> Spec {
         Spec {
             simplified: &[
-                "broadcast.simplified.numbers",
-                "broadcast.simplified.order",
-                "broadcast.simplified.liars",
+                key!("broadcast.simplified.numbers"),
+                key!("broadcast.simplified.order"),
+                key!("broadcast.simplified.liars"),
             ],
             phases: PHASES.to_vec(),
             promises: vec![AGREEMENT, SURVIVAL, CONVERGES, COMMITS],

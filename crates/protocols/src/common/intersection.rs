@@ -1,6 +1,8 @@
 //! Two kinds of quorum, any two of which are to share a node: what one has decided, the other then hears of.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::key;
 
 use crate::common::quorum::Quorum;
 
@@ -8,8 +10,8 @@ use crate::common::quorum::Quorum;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Overlap {
     /// Key of a kind's name, and which groups are of it.
-    pub one: (&'static str, Quorum),
-    pub other: (&'static str, Quorum),
+    pub one: (TextKey, Quorum),
+    pub other: (TextKey, Quorum),
     /// Out of the first so many nodes.
     pub nodes: u8,
     /// So many nodes may lie. Two quorums then have to share one more than these.
@@ -21,8 +23,8 @@ impl Overlap {
     pub fn of_votes(need: u8, nodes: u8) -> Overlap {
         let votes = Quorum::of_size(need);
         Overlap {
-            one: ("overlap.votes", votes.clone()),
-            other: ("overlap.other_votes", votes),
+            one: (key!("overlap.votes"), votes.clone()),
+            other: (key!("overlap.other_votes"), votes),
             nodes,
             liars: 0,
         }
@@ -31,8 +33,8 @@ impl Overlap {
     /// Whoever leads is voted for, and what it writes is copied.
     pub fn of_leader(votes: u8, copies: u8, nodes: u8) -> Overlap {
         Overlap {
-            one: ("raft.meeting.elect", Quorum::of_size(votes)),
-            other: ("raft.meeting.commit", Quorum::of_size(copies)),
+            one: (key!("raft.meeting.elect"), Quorum::of_size(votes)),
+            other: (key!("raft.meeting.commit"), Quorum::of_size(copies)),
             nodes,
             liars: 0,
         }
@@ -96,8 +98,8 @@ mod tests {
 
     fn overlap(one: Quorum, other: Quorum, nodes: u8) -> Overlap {
         Overlap {
-            one: ("one", one),
-            other: ("other", other),
+            one: (key!("overlap.votes"), one),
+            other: (key!("overlap.other_votes"), other),
             nodes,
             liars: 0,
         }

@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::Say;
 use quorate_core::op::{RequestId, Response};
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Durable, Lock, Message, Timer, Volatile};
 use crate::any::AnyProtocol;
@@ -41,7 +41,10 @@ impl Teach for Lock {
 
     fn spec(&self) -> Spec {
         Spec {
-            simplified: &["lock.simplified.services", "lock.simplified.reads"],
+            simplified: &[
+                key!("lock.simplified.services"),
+                key!("lock.simplified.reads"),
+            ],
             phases: PHASES.to_vec(),
             promises: vec![FENCED, COMMITS],
             reads: false,

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Broken, Durable, InSync, Message, Peer, Role, Timer, Volatile};
 use crate::any::AnyProtocol;
@@ -54,12 +54,12 @@ impl Teach for InSync {
     fn spec(&self) -> Spec {
         Spec {
             simplified: &[
-                "insync.simplified.controller",
-                "insync.simplified.gone",
-                "insync.simplified.eligible",
-                "insync.simplified.reads",
-                "insync.simplified.disk",
-                "settings.honest",
+                key!("insync.simplified.controller"),
+                key!("insync.simplified.gone"),
+                key!("insync.simplified.eligible"),
+                key!("insync.simplified.reads"),
+                key!("insync.simplified.disk"),
+                key!("settings.honest"),
             ],
             phases: PHASES.to_vec(),
             promises: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],

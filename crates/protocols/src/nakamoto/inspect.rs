@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::Command;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::finality::EPOCH;
 use super::{Attack, Block, Chain, Durable, Message, Payment, Timer, Volatile};
@@ -82,11 +82,11 @@ impl Teach for Chain {
         let votes = || Overlap::of_votes(self.quorum(), self.nodes);
         Spec {
             simplified: &[
-                "chain.simplified.block",
-                "chain.simplified.work",
-                "chain.simplified.whole",
-                "chain.simplified.coins",
-                "chain.simplified.votes",
+                key!("chain.simplified.block"),
+                key!("chain.simplified.work"),
+                key!("chain.simplified.whole"),
+                key!("chain.simplified.coins"),
+                key!("chain.simplified.votes"),
             ],
             phases: vec![Phase::REQUEST, phase!(chain, find), bury, Phase::ANSWER],
             promises,

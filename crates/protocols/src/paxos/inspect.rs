@@ -1,5 +1,6 @@
 //! What both forms of Paxos have in common for people, and their settings.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NODES_MAX, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Decree, RequestId};
@@ -95,7 +96,7 @@ impl Ballot {
 
 impl Config {
     /// What is said of both forms.
-    pub(super) fn spec(&self) -> Spec {
+    pub(super) fn spec(&self, essay: TextKey) -> Spec {
         let mut promises = vec![AGREEMENT, SURVIVAL, LINEARIZABLE, COMMITS];
         // Proposers that never back off may duel for ever.
         if self.back_off {
@@ -106,7 +107,7 @@ impl Config {
             overlaps: vec![self.quorums.overlap()],
             answer_within: answer_within(self.patience),
             keeps: self.quorums.second().smallest(),
-            ..spec!(paxos)
+            ..spec!(paxos, essay)
         }
     }
 

@@ -4,6 +4,7 @@
 //! 2016); two quorums of one kind need not meet.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::key;
 
 use crate::common::intersection::Overlap;
 use crate::common::quorum::{Quorum, majority};
@@ -66,8 +67,8 @@ impl Quorums {
     /// The two kinds, any two of which are to share a node.
     pub fn overlap(&self) -> Overlap {
         Overlap {
-            one: ("paxos.meeting.promise", self.first()),
-            other: ("paxos.meeting.accept", self.second()),
+            one: (key!("paxos.meeting.promise"), self.first()),
+            other: (key!("paxos.meeting.accept"), self.second()),
             nodes: self.nodes,
             liars: 0,
         }

@@ -3,7 +3,7 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::Decree;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Broken, Durable, Message, Pbft, Timer, Volatile, who_said};
 use crate::any::AnyProtocol;
@@ -68,9 +68,9 @@ impl Teach for Pbft {
     fn spec(&self) -> Spec {
         Spec {
             simplified: &[
-                "pbft.simplified.signatures",
-                "pbft.simplified.checkpoints",
-                "pbft.simplified.liars",
+                key!("pbft.simplified.signatures"),
+                key!("pbft.simplified.checkpoints"),
+                key!("pbft.simplified.liars"),
             ],
             phases: PHASES.to_vec(),
             promises: vec![AGREEMENT, SURVIVAL, LINEARIZABLE, ANSWERED, COMMITS],
@@ -82,7 +82,7 @@ impl Teach for Pbft {
                 ..Overlap::of_votes(self.quorum(), self.size())
             }],
             keeps: self.quorum(),
-            leader: "pbft.role.primary",
+            leader: key!("pbft.role.primary"),
             ..spec!(pbft)
         }
     }

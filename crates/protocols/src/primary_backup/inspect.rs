@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Broken, Durable, Entry, Message, Primary, Reads, Role, Timer, Volatile, Voters, What};
 use crate::any::AnyProtocol;
@@ -95,11 +95,11 @@ impl Teach for Primary {
         let (keeps, copies) = (self.keeps_all(), self.waits_for + 1);
         Spec {
             simplified: &[
-                "primary.simplified.times",
-                "primary.simplified.candidate",
-                "primary.simplified.reads",
-                "primary.simplified.disk",
-                "settings.honest",
+                key!("primary.simplified.times"),
+                key!("primary.simplified.candidate"),
+                key!("primary.simplified.reads"),
+                key!("primary.simplified.disk"),
+                key!("settings.honest"),
             ],
             phases,
             promises: vec![
@@ -115,7 +115,7 @@ impl Teach for Primary {
                 Voters::Watchers | Voters::Nobody => Vec::new(),
             },
             keeps: copies,
-            leader: "primary.role.primary",
+            leader: key!("primary.role.primary"),
             ..spec!(primary)
         }
     }

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Durable, Message, Queue, Timer, Volatile};
 use crate::any::AnyProtocol;
@@ -42,7 +42,10 @@ impl Teach for Queue {
 
     fn spec(&self) -> Spec {
         Spec {
-            simplified: &["queue.simplified.services", "queue.simplified.one"],
+            simplified: &[
+                key!("queue.simplified.services"),
+                key!("queue.simplified.one"),
+            ],
             phases: PHASES.to_vec(),
             promises: vec![ONCE, COMMITS],
             reads: false,

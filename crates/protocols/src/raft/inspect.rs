@@ -3,7 +3,7 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Order};
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::config::{Reads, Timers};
 use super::log::Entry;
@@ -53,12 +53,12 @@ impl Teach for Raft {
         promises.push(COMMITS);
         Spec {
             simplified: &[
-                "raft.simplified.snapshot",
-                "raft.simplified.batches",
-                "raft.simplified.first_members",
-                "raft.simplified.removed",
-                "raft.simplified.orders",
-                "settings.honest",
+                key!("raft.simplified.snapshot"),
+                key!("raft.simplified.batches"),
+                key!("raft.simplified.first_members"),
+                key!("raft.simplified.removed"),
+                key!("raft.simplified.orders"),
+                key!("settings.honest"),
             ],
             phases: PHASES.to_vec(),
             promises,

@@ -1,9 +1,10 @@
 //! The register for people.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key, RequestId};
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::version::{Item, Version};
 use super::{Durable, Message, Register, Stage, Timer, Versions, Volatile, place};
@@ -30,9 +31,9 @@ impl Teach for Register {
     type Question = (RequestId, Option<Version>);
 
     fn spec(&self) -> Spec {
-        let write = ("register.meeting.write", self.need_to_write());
-        let read = ("register.meeting.read", self.need_to_read());
-        let overlap = |one: (&'static str, u8), other: (&'static str, u8)| Overlap {
+        let write = (key!("register.meeting.write"), self.need_to_write());
+        let read = (key!("register.meeting.read"), self.need_to_read());
+        let overlap = |one: (TextKey, u8), other: (TextKey, u8)| Overlap {
             one: (one.0, Quorum::of_size(one.1)),
             other: (other.0, Quorum::of_size(other.1)),
             nodes: self.who_may_answer(Key(0)).len(),
@@ -40,12 +41,12 @@ impl Teach for Register {
         };
         Spec {
             simplified: &[
-                "register.simplified.members",
-                "settings.honest",
-                "register.simplified.siblings",
-                "register.simplified.values",
-                "register.simplified.coordinator",
-                "register.simplified.compare",
+                key!("register.simplified.members"),
+                key!("settings.honest"),
+                key!("register.simplified.siblings"),
+                key!("register.simplified.values"),
+                key!("register.simplified.coordinator"),
+                key!("register.simplified.compare"),
             ],
             phases: PHASES.to_vec(),
             promises: vec![

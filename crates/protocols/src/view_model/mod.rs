@@ -8,7 +8,9 @@ pub mod phases;
 pub mod summary;
 pub mod tally;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId};
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_core::op::Command;
 use serde::{Deserialize, Serialize};
@@ -138,21 +140,21 @@ pub struct Scene {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Phase {
     /// Key of its name.
-    pub name: &'static str,
+    pub name: TextKey,
     /// Key of a sentence on what happens there.
-    pub hint: &'static str,
+    pub hint: TextKey,
 }
 
 impl Phase {
     /// A client's request is on its way.
     pub const REQUEST: Phase = Phase {
-        name: "phase.request",
-        hint: "phase.request.hint",
+        name: key!("phase.request"),
+        hint: key!("phase.request.hint"),
     };
     /// The client is being told.
     pub const ANSWER: Phase = Phase {
-        name: "phase.answer",
-        hint: "phase.answer.hint",
+        name: key!("phase.answer"),
+        hint: key!("phase.answer.hint"),
     };
 }
 
@@ -162,8 +164,8 @@ pub struct Rule {
     /// Its name in scenario files.
     pub id: &'static str,
     /// Key of its label; `hint` says which promise it breaks and where the documents have it.
-    pub name: &'static str,
-    pub hint: &'static str,
+    pub name: TextKey,
+    pub hint: TextKey,
     /// Names of the promises that it can break.
     pub breaks: &'static [&'static str],
 }
@@ -184,9 +186,9 @@ pub struct Promise {
     pub id: &'static str,
     pub kind: PromiseKind,
     /// Key of its name.
-    pub name: &'static str,
+    pub name: TextKey,
     /// Key of a sentence that explains it.
-    pub hint: &'static str,
+    pub hint: TextKey,
 }
 
 impl Promise {
@@ -205,10 +207,10 @@ impl Promise {
 pub struct Spec {
     /// Its name in scenario files.
     pub id: &'static str,
-    pub name: &'static str,
-    pub essay: &'static str,
+    pub name: TextKey,
+    pub essay: TextKey,
     /// What the simulation leaves out.
-    pub simplified: &'static [&'static str],
+    pub simplified: &'static [TextKey],
     pub params: Vec<ParamSpec>,
     /// The rules that can be broken with these parameters.
     pub rules: Vec<Rule>,
@@ -228,7 +230,7 @@ pub struct Spec {
     /// Whether a node must lead before anything is decided.
     pub led: bool,
     /// What such a node is called.
-    pub leader: &'static str,
+    pub leader: TextKey,
     /// So many nodes must hold a decision to keep it.
     pub keeps: u8,
     /// Where something is on disk need not be plain to see.
@@ -244,11 +246,7 @@ impl Spec {
 
     /// What is to lead, as a word.
     pub fn leader(&self) -> Say {
-        let args = Vec::new();
-        Say {
-            key: self.leader,
-            args,
-        }
+        self.leader.into()
     }
 
     /// Lets go of what is kept for parameters not on show: it could refuse a change where nobody sees

@@ -50,7 +50,7 @@ pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
     let last = answers.into_iter().fold(count.phase, usize::max);
     let head = match spec.led && !leaders.contains(node) {
         true => say!("verdict.electing"),
-        false => say!("present.phase", name = phase_name(spec.phases[last].name)),
+        false => say!("present.phase", name = spec.phases[last].name),
     };
     let all = Tally {
         possible: tally.members,
@@ -160,11 +160,6 @@ fn counting(head: Say, tally: &Tally, in_touch: NodeSet) -> Verdict {
 fn counted(tally: &Tally) -> Say {
     let (what, have) = (tally.title.clone(), tally.have());
     say!("present.count", what = what, have = have, need = tally.need)
-}
-
-fn phase_name(key: &'static str) -> Say {
-    let args = Vec::new();
-    Say { key, args }
 }
 
 /// Nothing is being counted: what was decided last, or who is to begin.

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NODES_MAX, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::Decree;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::ballotless::BallotlessVote;
 use super::coordinator::PrimaryVote;
@@ -105,26 +105,26 @@ pub(super) fn spec(config: &Config) -> Spec {
     let led = config.mode == Mode::Coordinator;
     // Where only replies count, the coordinator's own vote can be all.
     let keeps = config.need_when_late(1);
+    let essay = match config.mode {
+        Mode::Coordinator => key!("vote.essay.coordinator"),
+        Mode::Peer => key!("vote.essay.peer"),
+        Mode::Leaderless => key!("vote.essay.leaderless"),
+    };
     Spec {
-        essay: match config.mode {
-            Mode::Coordinator => "vote.essay.coordinator",
-            Mode::Peer => "vote.essay.peer",
-            Mode::Leaderless => "vote.essay.leaderless",
-        },
         simplified: match led {
             true => &[
-                "vote.simplified.primary_coordinates",
-                "vote.simplified.members",
-                "vote.simplified.values",
-                "vote.simplified.folding",
-                "settings.honest",
+                key!("vote.simplified.primary_coordinates"),
+                key!("vote.simplified.members"),
+                key!("vote.simplified.values"),
+                key!("vote.simplified.folding"),
+                key!("settings.honest"),
             ],
             false => &[
-                "vote.simplified.no_order",
-                "vote.simplified.split_slots",
-                "vote.simplified.members",
-                "vote.simplified.folding",
-                "settings.honest",
+                key!("vote.simplified.no_order"),
+                key!("vote.simplified.split_slots"),
+                key!("vote.simplified.members"),
+                key!("vote.simplified.folding"),
+                key!("settings.honest"),
             ],
         },
         phases: match config.mode {
@@ -137,8 +137,8 @@ pub(super) fn spec(config: &Config) -> Spec {
         overlaps: vec![Overlap::of_votes(keeps, config.nodes)],
         answer_within: answer_within(config.patience),
         keeps,
-        leader: "role.coordinator",
-        ..spec!(vote)
+        leader: key!("role.coordinator"),
+        ..spec!(vote, essay)
     }
 }
 

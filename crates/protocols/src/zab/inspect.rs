@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Broken, Durable, Message, Reads, Role, Timer, Volatile, What, Zab, Zxid};
 use crate::any::AnyProtocol;
@@ -77,12 +77,12 @@ impl Teach for Zab {
         let quorum = majority(voters);
         Spec {
             simplified: &[
-                "zab.simplified.election",
-                "zab.simplified.counter",
-                "zab.simplified.history",
-                "zab.simplified.sessions",
-                "zab.simplified.observers",
-                "settings.honest",
+                key!("zab.simplified.election"),
+                key!("zab.simplified.counter"),
+                key!("zab.simplified.history"),
+                key!("zab.simplified.sessions"),
+                key!("zab.simplified.observers"),
+                key!("settings.honest"),
             ],
             phases: PHASES.to_vec(),
             promises: vec![

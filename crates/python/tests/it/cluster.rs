@@ -1,6 +1,6 @@
 //! A few nodes that run a program, with a network that loses nothing: the next event is always the earliest.
 
-use quorate_core::i18n::{Lang, render};
+use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_python::bytecode::Program;
 use quorate_python::compiler::compile;
 use quorate_python::value::{Packet, Val, shown};
@@ -131,7 +131,7 @@ impl Cluster {
     }
 
     /// What went wrong first on a node, counted from 1: the line and the key of the text.
-    pub fn fault(&self, node: usize) -> Option<(usize, &'static str)> {
+    pub fn fault(&self, node: usize) -> Option<(usize, TextKey)> {
         let fault = self.disks[node - 1].fault.as_ref()?;
         Some((self.program.place(fault.at.0).0, fault.why.key))
     }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::i18n;
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
 use quorate_core::localized::{Arg, Say};
 use quorate_python::bytecode::place;
 use quorate_python::compiler::compile;
@@ -176,7 +177,7 @@ pub fn fault(text: &str) -> Option<(usize, Say, bool)> {
 }
 
 fn keys(say: &Say, found: &mut BTreeSet<&str>) {
-    found.insert(say.key);
+    found.insert(say.key.name());
     for (_, arg) in &say.args {
         if let Arg::Say(inner) = arg {
             keys(inner, found);
@@ -206,7 +207,7 @@ fn each_fault_is_told_where_it_is() {
             continue;
         };
         if at != line + before
-            || why.key != key
+            || why.key.name() != key
             || asserted != (key == "script.said" || key == "script.not_so")
         {
             let at = at as i64 - before as i64;
@@ -217,7 +218,9 @@ fn each_fault_is_told_where_it_is() {
         }
         keys(&why, &mut found);
     }
-    let known = i18n::keys().filter(|key| key.starts_with("script."));
+    let known = TextKey::all()
+        .map(TextKey::name)
+        .filter(|key| key.starts_with("script."));
     let missing = known.filter(|key| !found.contains(key) && !key.starts_with("script.kind."));
     wrong.extend(missing.map(|key| format!("no program shows {key}")));
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
@@ -230,5 +233,5 @@ fn a_program_has_a_length() {
     assert_eq!(program.chars().count(), 20_000);
     assert!(compile(&program).is_ok());
     let wrong = compile(&format!("{program}多")).unwrap_err();
-    assert_eq!(wrong.why.key, "script.long");
+    assert_eq!(wrong.why.key, key!("script.long"));
 }

@@ -5,7 +5,7 @@ pub mod drawing;
 pub mod spacetime;
 pub mod timescale;
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Peer;
 use quorate_core::localized::Say;
 use quorate_run::view_model::spacetime::{Causes, Relation, Spacetime, Spot, Way};
@@ -43,7 +43,7 @@ pub struct Wanted<'a> {
     /// Messages in the background (heartbeats and the like) are counted, not shown one by one.
     pub folded: bool,
     /// Kinds of messages that are not shown.
-    pub hidden: &'a [&'static str],
+    pub hidden: &'a [TextKey],
     /// What has to do with the event that was chosen.
     pub causes: Option<&'a Causes>,
 }

@@ -1,7 +1,8 @@
 //! What a run can be made into, and how much of it.
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_run::Run;
 use quorate_run::expect::untrue;
 use quorate_sim::scenario::assertions::Facts;
@@ -54,16 +55,16 @@ impl What {
     }
 
     /// The keys of its name and of what it is for.
-    pub fn texts(self) -> (&'static str, &'static str) {
+    pub fn texts(self) -> (TextKey, TextKey) {
         match self {
-            What::Scenario => ("export.scenario", "export.scenario.for"),
-            What::Stage => ("export.stage", "export.stage.for"),
-            What::Diagram => ("export.diagram", "export.diagram.for"),
-            What::Sequence => ("export.sequence", "export.sequence.for"),
-            What::Phases => ("export.phases", "export.phases.for"),
-            What::History => ("export.history", "export.history.for"),
-            What::Run => ("export.run", "export.run.for"),
-            What::Film => ("export.film", "export.film.for"),
+            What::Scenario => (key!("export.scenario"), key!("export.scenario.for")),
+            What::Stage => (key!("export.stage"), key!("export.stage.for")),
+            What::Diagram => (key!("export.diagram"), key!("export.diagram.for")),
+            What::Sequence => (key!("export.sequence"), key!("export.sequence.for")),
+            What::Phases => (key!("export.phases"), key!("export.phases.for")),
+            What::History => (key!("export.history"), key!("export.history.for")),
+            What::Run => (key!("export.run"), key!("export.run.for")),
+            What::Film => (key!("export.film"), key!("export.film.for")),
         }
     }
 
@@ -118,11 +119,11 @@ pub enum Part {
 }
 
 impl Part {
-    pub const ALL: [(Part, &'static str, &'static str); 4] = [
-        (Part::SoFar, "all", "export.part.so_far"),
-        (Part::Shown, "shown", "export.part.shown"),
-        (Part::Last, "last", "export.part.last"),
-        (Part::Between, "between", "export.part.between"),
+    pub const ALL: [(Part, &'static str, TextKey); 4] = [
+        (Part::SoFar, "all", key!("export.part.so_far")),
+        (Part::Shown, "shown", key!("export.part.shown")),
+        (Part::Last, "last", key!("export.part.last")),
+        (Part::Between, "between", key!("export.part.between")),
     ];
 }
 

@@ -1,7 +1,7 @@
 //! The words beside the nodes of a stage.
 
-use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::i18n::{Lang, TextKey, render, t};
+use quorate_core::{key, say};
 use quorate_protocols::view_model::{Condition, Tone};
 use quorate_run::view_model::{NodeDetail, Stage};
 
@@ -80,7 +80,7 @@ fn words(node: &NodeDetail, coordinates: bool, lang: Lang) -> Vec<(String, bool)
     let collects = matches!(node.face.tone, Tone::Accent | Tone::Wait);
     let role = match node.condition {
         Condition::Down => Some(t(lang, down(node)).to_owned()),
-        Condition::Paused => Some(t(lang, "stage.paused").to_owned()),
+        Condition::Paused => Some(t(lang, key!("stage.paused")).to_owned()),
         Condition::Up if !node.stories.is_empty() => Some(render(
             &say!("stage.liar", role = node.face.role.clone()),
             lang,
@@ -94,10 +94,10 @@ fn words(node: &NodeDetail, coordinates: bool, lang: Lang) -> Vec<(String, bool)
 }
 
 /// What is said of a node that is down.
-pub fn down(node: &NodeDetail) -> &'static str {
+pub fn down(node: &NodeDetail) -> TextKey {
     match node.disk_lost {
-        true => "stage.disk_lost",
-        false => "stage.down",
+        true => key!("stage.disk_lost"),
+        false => key!("stage.down"),
     }
 }
 

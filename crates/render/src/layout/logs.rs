@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use quorate_core::i18n::{Lang, command, render, t};
 use quorate_core::ids::NodeId;
+use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_core::op::Command;
 use quorate_protocols::Slot;
@@ -227,8 +228,8 @@ impl Logs {
             })
             .collect();
         for (state, key) in [
-            (SlotState::Coming, "logs.coming"),
-            (SlotState::Doomed, "logs.doomed"),
+            (SlotState::Coming, key!("logs.coming")),
+            (SlotState::Doomed, key!("logs.doomed")),
         ] {
             if self.slots.iter().any(|slot| slot.state == state) {
                 signs.push(meaning(state, None, t(lang, key).to_owned()));

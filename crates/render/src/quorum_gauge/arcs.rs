@@ -76,7 +76,7 @@ mod tests {
             r: 30.0,
         };
         let tally = Tally {
-            title: quorate_core::say!("test"),
+            title: quorate_core::say!("say.none"),
             members: NodeSet::all(n),
             yes: (0..yes).map(NodeId).collect(),
             no: NodeSet::EMPTY,

@@ -1,7 +1,7 @@
 //! What is behind the nodes: the chart that votes flow through, and the slots of logs.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::{Scene, Tally, VerdictKind};
 use quorate_run::view_model::Stage;
 
@@ -44,7 +44,7 @@ pub fn chart(plan: &Plan, scene: &Scene, lang: Lang) -> Vec<Group> {
         back.draw(Outline::Circle(desk.at, desk.r), soft.dashed(&[4.0, 5.0]));
         let beside = desk.at.plus(at(desk.r + 10.0, 4.5));
         let style = TextStyle::new(WORDS_SIZE, Anchor::Start, Ink::Soft).halo(7.0);
-        back.write(beside, t(lang, "stage.no_coordinator"), style);
+        back.write(beside, t(lang, key!("stage.no_coordinator")), style);
     }
     // A number here would make two nodes of one.
     if let Some(ghost) = chart.ghost {
@@ -52,7 +52,7 @@ pub fn chart(plan: &Plan, scene: &Scene, lang: Lang) -> Vec<Group> {
         if ghost.r >= 20.0 {
             let style = TextStyle::new(WORDS_SIZE, Anchor::Middle, Ink::Soft).halo(5.0);
             let foot = ghost.at.plus(at(0.0, 4.5));
-            back.write(foot, t(lang, "stage.own_vote"), style);
+            back.write(foot, t(lang, key!("stage.own_vote")), style);
         }
     }
     vec![back, commit(chart.commit, scene, lang)]
@@ -68,7 +68,7 @@ fn commit(block: Rect, scene: &Scene, lang: Lang) -> Group {
             (rim.dashed(&[6.0, 4.0]), Ink::Soft)
         }
     };
-    let mut words = t(lang, "stage.commit").to_owned();
+    let mut words = t(lang, key!("stage.commit")).to_owned();
     if let Some(tally) = &scene.tally {
         words.push_str(" · ");
         words.push_str(&tally_words(tally, lang));
@@ -102,7 +102,7 @@ pub fn logs(plan: &Plan, stage: &Stage, lang: Lang) -> Vec<Group> {
             Paint::fill(Ink::Yes).faint(0.08),
         );
         let foot = at(block.x + 6.0, block.y + 12.0);
-        let committed = t(lang, "verdict.committed");
+        let committed = t(lang, key!("verdict.committed"));
         slots.write(foot, committed, style(Anchor::Start, Ink::Yes).bold());
     }
     for place in 0..room.count {

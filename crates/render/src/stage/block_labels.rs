@@ -2,7 +2,7 @@
 //! they cover nothing, and are shorter or left out where there is no such place.
 
 use quorate_core::i18n::{command, render, t};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::blocktree::BlockFace;
 
 use super::blocktree::Drawing;
@@ -90,8 +90,8 @@ impl Drawing<'_> {
             lines.draw(line, Paint::line(Ink::Ink, 4.0));
         }
         let word = match block.height {
-            height if height == done => "blocks.final",
-            height if height == justified => "blocks.justified",
+            height if height == done => key!("blocks.final"),
+            height if height == justified => key!("blocks.justified"),
             _ => return None,
         };
         // What is final can be said anywhere along its line, or a little further back.
@@ -140,7 +140,7 @@ impl Drawing<'_> {
         let left = (place.at.plus(at(-beside, 5.0)), Anchor::End);
         Some(Wanted {
             texts: match is_undone {
-                true => vec![t(self.lang, "blocks.undone").to_owned()],
+                true => vec![t(self.lang, key!("blocks.undone")).to_owned()],
                 false => self.safety(place, block)?,
             },
             places: match self.places.is_tall {
@@ -159,7 +159,7 @@ impl Drawing<'_> {
         let ends = self.ends_of(block);
         if self.tree.needed.is_none() {
             let is_final = ends.into_iter().any(|end| end.done >= block.height);
-            return (!is_final).then(|| vec![t(self.lang, "blocks.open").to_owned()]);
+            return (!is_final).then(|| vec![t(self.lang, key!("blocks.open")).to_owned()]);
         }
         let top = ends.into_iter().map(|end| end.height).max()?;
         let count = top + 1 - block.height;

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::NodeId;
+use quorate_core::key;
 use quorate_core::op::RequestId;
 use quorate_protocols::view_model::blocktree::{BlockFace, BlockName};
 use quorate_run::view_model::Stage;
@@ -123,7 +124,7 @@ impl<'a> Drawing<'a> {
             .bold()
             .halo(0.0);
         let foot = at(room.x + 12.0, room.bottom() - 12.0);
-        group.write(foot, t(self.lang, "blocks.hidden"), style);
+        group.write(foot, t(self.lang, key!("blocks.hidden")), style);
         Some(group)
     }
 

@@ -3,6 +3,7 @@
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::key;
 use quorate_core::op::Command;
 use quorate_protocols::view_model::{Condition, LogFace};
 use quorate_run::view_model::{NodeDetail, Outcome, Stage};
@@ -92,7 +93,7 @@ fn body(node: &NodeDetail, disc: Disc, ink: Ink, lang: Lang) -> Group {
     if !is_on {
         let style = TextStyle::new((r * 0.4).max(13.0), Anchor::Middle, Ink::No).halo(0.0);
         let foot = middle.plus(at(0.0, r * 0.74));
-        group.write(foot, t(lang, "welcome.off"), style.bold());
+        group.write(foot, t(lang, key!("welcome.off")), style.bold());
     }
     group
 }

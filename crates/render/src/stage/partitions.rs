@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::view_model::cut_off;
 
 use super::{Group, Kind, Net, Owner};
@@ -160,11 +160,11 @@ fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Opti
     let ink = if can { Ink::Yes } else { Ink::No };
     let leads = !side.intersection(net.leaders).is_empty();
     let word = match (can, net.leads_alone) {
-        (true, true) if leads => "stage.side.confirms",
-        (true, false) => "stage.side.can",
-        (false, false) => "stage.side.cannot",
-        (true, true) => "stage.side.can_choose",
-        (false, true) => "stage.side.cannot_choose",
+        (true, true) if leads => key!("stage.side.confirms"),
+        (true, false) => key!("stage.side.can"),
+        (false, false) => key!("stage.side.cannot"),
+        (true, true) => key!("stage.side.can_choose"),
+        (false, true) => key!("stage.side.cannot_choose"),
     };
     let word = t(lang, word);
     let long = width(&count, 20.0).max(width(word, 14.0));
@@ -208,7 +208,7 @@ fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Opti
 }
 
 fn name(plan: &Plan, side: NodeSet, lang: Lang) -> Option<Group> {
-    let text = t(lang, "stage.cut_off");
+    let text = t(lang, key!("stage.cut_off"));
     let label = island(plan, side)?.label;
     // Words at the edge move in.
     let half = width(text, 13.0) / 2.0 + 4.0;

@@ -2,7 +2,9 @@
 //! protocol, at their end.
 
 use proptest::prelude::*;
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::key;
 use quorate_protocols::view_model::Condition;
 use quorate_protocols::{Held, Protocol};
 use quorate_render::layout::logs::{ShownSlot, SlotState};
@@ -28,7 +30,7 @@ fn lasting(run: &Run) -> Vec<Band> {
     bands.filter(|band| band.to.is_none()).collect()
 }
 
-fn is_wrong(bands: &[Band], node: Option<NodeId>, what: &[&str]) -> bool {
+fn is_wrong(bands: &[Band], node: Option<NodeId>, what: &[TextKey]) -> bool {
     let is_it = |band: &Band| band.peer == node.map(Into::into) && what.contains(&band.what.key);
     bands.iter().any(is_it)
 }
@@ -91,12 +93,12 @@ proptest! {
         let (bands, stage) = (lasting(&run), run.stage());
         for NodeDetail { id, condition, .. } in &stage.nodes {
             let (id, condition) = (*id, *condition);
-            let down = is_wrong(&bands, Some(id), &["did.kill", "did.lose_disk"]);
+            let down = is_wrong(&bands, Some(id), &[key!("did.kill"), key!("did.lose_disk")]);
             prop_assert_eq!(down, condition == Condition::Down, "{:?}: {:?}", id, bands);
-            let paused = is_wrong(&bands, Some(id), &["did.pause"]);
+            let paused = is_wrong(&bands, Some(id), &[key!("did.pause")]);
             prop_assert_eq!(paused, condition == Condition::Paused, "{:?}: {:?}", id, bands);
         }
-        let cuts = ["did.cut", "did.cut_one_way", "did.split", "did.isolate"];
+        let cuts = [key!("did.cut"), key!("did.cut_one_way"), key!("did.split"), key!("did.isolate")];
         let cut = stage.faults.iter().any(|fault| fault.cut);
         prop_assert_eq!(is_wrong(&bands, None, &cuts), cut, "{:?}", bands);
         let agree = |it: &PromiseState| it.promise.id == "agreement" && it.standing == Standing::Holds;

@@ -61,11 +61,7 @@ impl Run {
                 .broken_at
                 .filter(|_| state.standing == Standing::Broken);
             if let Some(moment) = broken {
-                let name = Say {
-                    key: state.promise.name,
-                    args: Vec::new(),
-                };
-                let what = Told::Other(say!("story.broken", promise = name));
+                let what = Told::Other(say!("story.broken", promise = state.promise.name));
                 news.push(News {
                     at: moment.at,
                     what,

@@ -4,7 +4,7 @@ pub mod highlights;
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::Protocol as _;
 use quorate_sim::scenario::Scenario;
 
@@ -58,7 +58,10 @@ pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop>
     for at in 0..stops.len() {
         let next = stops.get(at + 1).map_or(until, |next| next.at);
         // And a block counts when others have heard of it.
-        let is_block = stops[at].what.iter().any(|say| say.key == "story.block");
+        let is_block = stops[at]
+            .what
+            .iter()
+            .any(|say| say.key == key!("story.block"));
         let settled = stops[at].at.plus(if is_block { HEARD } else { SETTLES });
         stops[at].at = settled.min(next.minus(Micros(1))).max(stops[at].at);
     }
@@ -115,8 +118,8 @@ impl Stop {
     fn add(&mut self, what: Say) {
         // One broken promise and two links tell enough.
         let most = match what.key {
-            "story.broken" => 1,
-            "story.did" => 2,
+            key if key == key!("story.broken") => 1,
+            key if key == key!("story.did") => 2,
             _ => usize::MAX,
         };
         let same = self.what.iter().filter(|said| said.key == what.key);
@@ -135,11 +138,11 @@ mod tests {
     #[test]
     fn what_is_lost_or_old_is_told() {
         for (id, key) in [
-            ("redis-sentinel", "story.lost"),
-            ("redis-cluster", "story.lost"),
-            ("mongodb-one", "story.lost"),
-            ("zab-old-read", "story.reads_old"),
-            ("register-stale-read", "story.reads_old"),
+            ("redis-sentinel", key!("story.lost")),
+            ("redis-cluster", key!("story.lost")),
+            ("mongodb-one", key!("story.lost")),
+            ("zab-old-read", key!("story.reads_old")),
+            ("register-stale-read", key!("story.reads_old")),
         ] {
             let entry = catalog::ENTRIES.iter().find(|entry| entry.id == id);
             let file = entry.expect("it is in the library").file();

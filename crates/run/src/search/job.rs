@@ -196,6 +196,7 @@ fn needs(rule: &str) -> &'static [(Cost, u8)] {
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::key;
     use quorate_sim::scenario::catalog;
     use quorate_sim::scenario::validate::PLAN_MAX;
 
@@ -232,7 +233,7 @@ mod tests {
         scenario.check().expect("it may be in a file");
         assert!(permalink::decode(&permalink::encode(&scenario)).is_err());
         let refused = Job::about(&scenario, Micros::ZERO).expect_err("no worker could read it");
-        assert_eq!(refused.key, "hunt.too_long");
+        assert_eq!(refused.key, key!("hunt.too_long"));
     }
 
     #[test]

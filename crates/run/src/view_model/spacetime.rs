@@ -1,6 +1,7 @@
 //! The run as a space-time diagram: every event on the line of whoever it happened to, every message
 //! as a way from one event to another. And what may have led to an event, or followed from it.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, Peer};
 use quorate_core::localized::Say;
 use quorate_protocols::inspect::Teach;
@@ -16,7 +17,7 @@ use crate::tree::Run;
 pub struct Way {
     pub arrow: Arrow,
     /// The kind of message: the key of its label.
-    pub kind: &'static str,
+    pub kind: TextKey,
     /// Its place in the table of labels that `Run::labels` returns.
     pub label: u16,
     pub sent_in: u64,

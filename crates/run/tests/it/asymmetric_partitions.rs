@@ -2,6 +2,7 @@
 //! everybody from electing another.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::ParamValue;
 use quorate_run::probe::{Repair, advice_on};
@@ -99,7 +100,7 @@ fn a_leader_that_all_hear_and_that_hears_nobody_is_waited_for() {
             wait(&mut player, 1);
             let state = answered(&player);
             assert_eq!(state.standing, Standing::Waits, "{name}, {second} s");
-            assert_eq!(state.why.key, "promise.one_way", "{name}, {second} s");
+            assert_eq!(state.why.key, key!("promise.one_way"), "{name}, {second} s");
         }
         let advice = advice_on(&player);
         let held_up = advice.held_up.expect("one is to blame");
@@ -152,7 +153,7 @@ fn loyal_voters_wait_with_those_who_hear_the_leader() {
     cut(&mut player, leader, others[0]);
     ask(&mut player, 2);
     wait(&mut player, 60);
-    assert_eq!(answered(&player).why.key, "promise.one_way");
+    assert_eq!(answered(&player).why.key, key!("promise.one_way"));
 }
 
 /// A leader that steps down when it does not hear a majority holds nobody up.
@@ -200,7 +201,7 @@ fn a_hub_that_hears_the_leader_waits_for_it_too() {
         for second in 0..60 {
             wait(&mut player, 1);
             let state = answered(&player);
-            assert_eq!(state.why.key, "promise.one_way", "{name}, {second} s");
+            assert_eq!(state.why.key, key!("promise.one_way"), "{name}, {second} s");
         }
     }
 }
@@ -228,7 +229,7 @@ fn before_the_first_election_nobody_is_waited_for() {
         cut(&mut player, NodeId(other), NodeId(0));
     }
     ask(&mut player, 2);
-    while player.stage().scene.verdict.head.key != "verdict.committed" {
+    while player.stage().scene.verdict.head.key != key!("verdict.committed") {
         assert_ne!(answered(&player).standing, Standing::Waits);
         wait(&mut player, 1);
         assert!(player.moment().at < Micros::from_millis(60_000));
@@ -252,7 +253,7 @@ fn trial_votes_can_be_held_up_by_a_minority() {
     }
     ask(&mut player, 2);
     wait(&mut player, 60);
-    assert_eq!(answered(&player).why.key, "promise.one_way");
+    assert_eq!(answered(&player).why.key, key!("promise.one_way"));
     let advice = advice_on(&player);
     assert_eq!(advice.held_up.map(|held_up| held_up.by), Some(leader));
     assert!(advice.repairs.contains(&Repair::Kill(leader)));
@@ -271,7 +272,7 @@ fn a_client_that_is_cut_off_cannot_be_answered() {
     }
     ask(&mut player, 2);
     wait(&mut player, 60);
-    assert_eq!(answered(&player).why.key, "promise.links_cut");
+    assert_eq!(answered(&player).why.key, key!("promise.links_cut"));
     let advice = advice_on(&player);
     let mended = Repair::Mend(ClientId(0).into());
     assert!(!advice.blocked && advice.stranded, "others are answered");
@@ -288,5 +289,5 @@ fn where_several_stand_in_vain_none_is_blamed() {
     wait(&mut player, 60);
     let advice = advice_on(&player);
     assert!(advice.blocked && advice.held_up.is_none());
-    assert_eq!(answered(&player).why.key, "promise.links_cut");
+    assert_eq!(answered(&player).why.key, key!("promise.links_cut"));
 }

@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::view_model::phases::Progress;
@@ -97,7 +98,7 @@ fn a_request_that_gets_nowhere_is_told_of() {
     let mut player = opened(&vote("coordinator", "majority"), 1_000);
     ask(&mut player);
     wait(&mut player, 1);
-    assert_eq!(player.stage().scene.verdict.head.key, "verdict.asked");
+    assert_eq!(player.stage().scene.verdict.head.key, key!("verdict.asked"));
     wait(&mut player, 1_000);
     assert_eq!(player.stage().scene.verdict.kind, VerdictKind::Committed);
     kill(&mut player, 0);
@@ -107,7 +108,7 @@ fn a_request_that_gets_nowhere_is_told_of() {
     for _ in 0..300 {
         wait(&mut player, 5);
         let Scene { verdict, .. } = player.stage().scene;
-        waited |= verdict.head.key == "verdict.waiting";
+        waited |= verdict.head.key == key!("verdict.waiting");
     }
     assert!(waited, "it went to the node that is down");
 }
@@ -124,9 +125,9 @@ fn a_request_that_a_node_works_on_is_told_of() {
     }
     said.dedup();
     let expected = [
-        "verdict.asked.body",
-        "verdict.waiting.for",
-        "present.committed",
+        key!("verdict.asked.body"),
+        key!("verdict.waiting.for"),
+        key!("present.committed"),
     ];
     assert_eq!(said, expected);
 }
@@ -153,7 +154,9 @@ fn the_dial_of_what_is_kept_never_goes_back() {
                 late = true;
             }
             let scene = player.stage().scene;
-            let tally = scene.tally.filter(|tally| tally.title.key == "tally.kept");
+            let tally = scene
+                .tally
+                .filter(|tally| tally.title.key == key!("tally.kept"));
             let have = tally.map_or(most, |tally| tally.yes.len());
             assert!(have >= most, "{mode}: from {most} to {have}");
             most = have;

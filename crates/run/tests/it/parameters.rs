@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
 use quorate_protocols::view_model::{Promise, PromiseKind, Rule, Spec};
 use quorate_run::{PROTOCOLS, spec_of};
@@ -40,7 +40,7 @@ say `\"yes\"` or `\"no\"` for that. Where a range or a default has a number of n
 fn document() -> String {
     let mut out = HEAD.to_owned();
     for (protocol, name, _) in PROTOCOLS {
-        let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(name));
+        let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
         out.push_str("| parameter | values | default | what it is |\n|---|---|---|---|\n");
         let specs = variants(protocol);
         for param in &specs[0].1.params {
@@ -198,7 +198,7 @@ fn row(param: &ParamSpec, specs: &[(String, Spec)]) -> String {
         ParamKind::Choice(words) => {
             let words = words
                 .iter()
-                .map(|(word, label)| format!("`{word}`: {}", en(label)));
+                .map(|(word, label)| format!("`{word}`: {}", en(*label)));
             words.collect::<Vec<_>>().join("<br>")
         }
     };
@@ -240,7 +240,7 @@ fn rules(specs: &[(String, Spec)]) -> Vec<Rule> {
     rules
 }
 
-fn about(name: &'static str, hint: &'static str) -> String {
+fn about(name: TextKey, hint: TextKey) -> String {
     let text = format!("{}. {}", en(name).trim_end_matches(['.', '?']), en(hint));
     text.replace('|', "\\|")
         .replace('\n', " ")
@@ -248,6 +248,6 @@ fn about(name: &'static str, hint: &'static str) -> String {
         .to_owned()
 }
 
-fn en(key: &'static str) -> &'static str {
+fn en(key: TextKey) -> &'static str {
     t(Lang::En, key)
 }

@@ -1,6 +1,7 @@
 //! Undo and redo: how far they reach, and what has to make room for them.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::key;
 use quorate_run::view_model::{BranchId, Moment};
 use quorate_run::{EVENTS_AT_ONCE, Run, open, open_tree};
 use quorate_sim::action::Action;
@@ -122,16 +123,20 @@ fn what_changes_nothing_is_refused_and_leaves_no_trace() {
         assert_eq!(player.scenario().plan, plan);
         assert_eq!(player.lanes().len(), 1, "no branch was begun");
     };
-    refuses(&mut player, Action::HealAll, "refused.healthy");
+    refuses(&mut player, Action::HealAll, key!("refused.healthy"));
     player.go_to_time(millis(300));
-    refuses(&mut player, Action::HealAll, "refused.healthy");
+    refuses(&mut player, Action::HealAll, key!("refused.healthy"));
     player.go_to_time(millis(900));
     player
         .act(Action::Isolate(NodeId(2)))
         .expect("it is in touch");
-    refuses(&mut player, Action::Isolate(NodeId(2)), "refused.apart");
+    refuses(
+        &mut player,
+        Action::Isolate(NodeId(2)),
+        key!("refused.apart"),
+    );
     let group = NodeSet::EMPTY.with(NodeId(2));
-    refuses(&mut player, Action::Split(group), "refused.apart");
+    refuses(&mut player, Action::Split(group), key!("refused.apart"));
     // One link of it is whole again, and that is something to cut.
     let (from, to) = (NodeId(2).into(), NodeId(0).into());
     let mend = |both| Action::Mend { from, to, both };
@@ -237,10 +242,10 @@ fn at_the_limit_nothing_moves_and_the_limit_is_named() {
     let mut player = full();
     let before = place(&player);
     let why = player.undo().expect_err("there is no room");
-    assert_eq!(why.key, "refused.branches");
+    assert_eq!(why.key, key!("refused.branches"));
     assert_eq!(place(&player), before);
     let why = player.act(kill(1)).expect_err("there is no room");
-    assert_eq!(why.key, "refused.branches");
+    assert_eq!(why.key, key!("refused.branches"));
     assert_eq!(place(&player), before);
     assert_eq!(player.lane(), BranchId(0));
     // What needs no branch is taken back still.
@@ -331,7 +336,7 @@ fn a_moment_shows_the_same_whatever_was_run_beyond_it() {
             assert_eq!(far.history(30), fresh.history(30), "{} at {step}", entry.id);
             let answers = |player: &Run| {
                 let promises = player.promises().into_iter();
-                let of = promises.filter(|state| state.why.key == "promise.answers_fit");
+                let of = promises.filter(|state| state.why.key == key!("promise.answers_fit"));
                 of.map(|state| state.why).collect::<Vec<_>>()
             };
             let (one, other) = (answers(&far), answers(&fresh));

@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
+use quorate_core::key;
 use quorate_protocols::common::quorum::majority;
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::view_model::VerdictKind;
@@ -159,7 +160,7 @@ fn a_restarted_node_catches_up() {
         assert_eq!(holds(&player, 4), Some(latest), "{mode}");
         let decided = |node: usize| {
             let face = &player.stage().nodes[node].face;
-            let says = |key| matches!(key, "field.decided" | "field.log");
+            let says = |key| [key!("field.decided"), key!("field.log")].contains(&key);
             let mut fields = face.fields.iter();
             let field = fields.find(|field| says(field.name.key));
             field.expect("every node says so").value.clone()

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, either, t};
+use quorate_core::i18n::{Lang, TextKey, either, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::Words;
 use quorate_protocols::params::ParamValue;
@@ -33,7 +33,7 @@ pub struct Offer {
 pub struct Shelf {
     pub protocol: &'static str,
     /// Key of its name.
-    pub name: &'static str,
+    pub name: TextKey,
     /// Nothing has gone wrong in these yet.
     pub plain: Vec<Offer>,
     pub stories: Vec<Offer>,
@@ -59,7 +59,7 @@ impl Offers {
             en: t(Lang::En, key).to_owned(),
             zh: t(Lang::Zh, key).to_owned(),
         };
-        let shelf = |&(protocol, shelf_name, _): &(&'static str, &'static str, _)| {
+        let shelf = |&(protocol, shelf_name, _): &(&'static str, TextKey, _)| {
             let of_it = entries.iter().filter(|(_, file)| file.protocol == protocol);
             let plain = catalog::plain_offers(protocol).into_iter();
             Shelf {

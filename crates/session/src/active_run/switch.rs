@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::Layout;
 
@@ -67,7 +67,7 @@ impl Session {
         if self.view == View::Learn {
             self.enter(View::Explore);
         }
-        let back = Some(("toast.take_back", Intent::TakeBackReopen));
+        let back = Some((key!("toast.take_back"), Intent::TakeBackReopen));
         let what = match chosen {
             true => say!("toast.other_run"),
             false => say!("toast.restarted"),
@@ -137,7 +137,7 @@ impl Session {
             self.toasts.undone();
             // What was undone counts for nothing.
             self.stage.judged = Judged::default();
-            self.announce(News::Words("transport.undo"));
+            self.announce(News::Words(key!("transport.undo")));
             // It may have made a branch, which is no news to whoever takes something back.
             self.stage.shown.lanes = Rc::new(self.stage.run.borrow().lanes());
         }
@@ -150,7 +150,7 @@ impl Session {
         let run_first = self.past.undone == 0 && self.past.after.is_some();
         if !run_first && self.stage.run.borrow_mut().redo() {
             self.past.undone = self.past.undone.saturating_sub(1);
-            return self.announce(News::Words("transport.redo"));
+            return self.announce(News::Words(key!("transport.redo")));
         }
         match self.past.after.take() {
             Some(after) => self.put_on(after),

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture, MOMENTS_MAX, Moment, Shows};
 use quorate_course::lesson;
 use quorate_run::Run;
@@ -57,13 +57,13 @@ impl Session {
             let save = Intent::Lecture(LectureIntent::Save);
             let told = say!("lecture.only_here");
             self.toasts
-                .add(ToastKind::Refused, told, Some(("lecture.save", save)));
+                .add(ToastKind::Refused, told, Some((key!("lecture.save"), save)));
         } else if !lectures.open {
             let number = (lectures.moment + 1) as u32;
             let open = Intent::Lecture(LectureIntent::Open(true));
             let told = say!("lecture.kept", n = number);
             self.toasts
-                .add(ToastKind::Info, told, Some(("lecture.see", open)));
+                .add(ToastKind::Info, told, Some((key!("lecture.see"), open)));
         }
     }
 

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, t};
+use quorate_core::key;
 use quorate_core::localized::Words;
 use quorate_course::lecture::{self, CLOSING_MAX, Lecture, MOMENTS_MAX, Moment};
 use quorate_course::lesson::validate::LINE_MAX;
@@ -254,8 +255,8 @@ impl Lectures {
 
 fn blank(number: usize) -> Lecture {
     let title = |lang| match number {
-        1 => t(lang, "lecture.mine").to_owned(),
-        number => format!("{} {number}", t(lang, "lecture.mine")),
+        1 => t(lang, key!("lecture.mine")).to_owned(),
+        number => format!("{} {number}", t(lang, key!("lecture.mine"))),
     };
     Lecture::new(Words {
         en: title(Lang::En),

@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::{self, Beat};
 use quorate_run::Run;
@@ -161,7 +161,7 @@ impl Session {
                 self.black = false;
                 self.stage.arm = None;
                 if self.view == View::Present {
-                    let end = Some(("wall.end", Intent::View(View::Learn)));
+                    let end = Some((key!("wall.end"), Intent::View(View::Learn)));
                     self.toasts.add(ToastKind::Info, say!("wall.stays"), end);
                 }
             }
@@ -228,7 +228,7 @@ impl Session {
     /// Whoever presses once more should not think that the clicker has failed.
     fn tell_last(&mut self) {
         if self.view == View::Present {
-            let end = Some(("wall.end", Intent::View(View::Learn)));
+            let end = Some((key!("wall.end"), Intent::View(View::Learn)));
             self.toasts.add(ToastKind::Info, say!("wall.last"), end);
         }
     }

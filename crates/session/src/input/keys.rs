@@ -1,7 +1,8 @@
 //! The keyboard: every command has a key.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, Peer};
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::Stage;
 use quorate_sim::action::Action;
@@ -12,46 +13,46 @@ use crate::share::embed;
 use crate::{Arm, Effect, Intent, LearnIntent, Selection, Session, Tool, View};
 
 /// The keys and what they do, for the help sheet: (keys, text key).
-pub const SHEET: &[(&[&str], &str)] = &[
-    (&["Space"], "keys.play"),
-    (&["←", "→"], "keys.step"),
-    (&["Home", "End"], "keys.ends"),
-    (&["[", "]"], "keys.speed"),
-    (&["A"], "keys.pace"),
-    (&["Z", "⇧ Z"], "keys.undo"),
-    (&["1", "…", "9"], "keys.select"),
-    (&["K"], "keys.kill"),
-    (&["P"], "keys.pause"),
-    (&["I"], "keys.isolate"),
-    (&["S"], "keys.split"),
-    (&["N", "⇧ N"], "keys.link"),
-    (&["X"], "keys.cut"),
-    (&["M", "⇧ M"], "keys.message"),
-    (&["H"], "keys.heal"),
-    (&["R"], "keys.request"),
-    (&["G"], "keys.layout"),
-    (&["C"], "keys.compare"),
-    (&["D"], "keys.diagram"),
-    (&["E"], "keys.files"),
-    (&["O"], "keys.overlap"),
-    (&["V"], "keys.branches"),
-    (&["Q"], "header.share"),
-    (&["F"], "bar.present"),
-    (&["W"], "lecture.keep_hint"),
-    (&["⇧ W"], "lecture.title"),
-    (&["/"], "bar.library"),
-    (&["B"], "tools.hunt"),
-    (&["L"], "keys.language"),
-    (&["T"], "keys.theme"),
-    (&["PgUp", "PgDn"], "keys.clicker"),
-    (&["3", "Enter"], "keys.moment"),
-    (&["G"], "keys.moments"),
-    (&["N"], "keys.speaker"),
-    (&["Backspace"], "keys.prepared"),
-    (&["B"], "keys.black"),
-    (&["⇧ Esc"], "keys.end"),
-    (&["?"], "keys.help"),
-    (&["Esc"], "keys.escape"),
+pub const SHEET: &[(&[&str], TextKey)] = &[
+    (&["Space"], key!("keys.play")),
+    (&["←", "→"], key!("keys.step")),
+    (&["Home", "End"], key!("keys.ends")),
+    (&["[", "]"], key!("keys.speed")),
+    (&["A"], key!("keys.pace")),
+    (&["Z", "⇧ Z"], key!("keys.undo")),
+    (&["1", "…", "9"], key!("keys.select")),
+    (&["K"], key!("keys.kill")),
+    (&["P"], key!("keys.pause")),
+    (&["I"], key!("keys.isolate")),
+    (&["S"], key!("keys.split")),
+    (&["N", "⇧ N"], key!("keys.link")),
+    (&["X"], key!("keys.cut")),
+    (&["M", "⇧ M"], key!("keys.message")),
+    (&["H"], key!("keys.heal")),
+    (&["R"], key!("keys.request")),
+    (&["G"], key!("keys.layout")),
+    (&["C"], key!("keys.compare")),
+    (&["D"], key!("keys.diagram")),
+    (&["E"], key!("keys.files")),
+    (&["O"], key!("keys.overlap")),
+    (&["V"], key!("keys.branches")),
+    (&["Q"], key!("header.share")),
+    (&["F"], key!("bar.present")),
+    (&["W"], key!("lecture.keep_hint")),
+    (&["⇧ W"], key!("lecture.title")),
+    (&["/"], key!("bar.library")),
+    (&["B"], key!("tools.hunt")),
+    (&["L"], key!("keys.language")),
+    (&["T"], key!("keys.theme")),
+    (&["PgUp", "PgDn"], key!("keys.clicker")),
+    (&["3", "Enter"], key!("keys.moment")),
+    (&["G"], key!("keys.moments")),
+    (&["N"], key!("keys.speaker")),
+    (&["Backspace"], key!("keys.prepared")),
+    (&["B"], key!("keys.black")),
+    (&["⇧ Esc"], key!("keys.end")),
+    (&["?"], key!("keys.help")),
+    (&["Esc"], key!("keys.escape")),
 ];
 
 impl Session {

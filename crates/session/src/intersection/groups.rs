@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::key;
 use quorate_protocols::common::intersection::Overlap;
 use quorate_protocols::common::quorum::{Quorum, majority};
 use quorate_protocols::paxos::quorums::{Quorums, System, width};
@@ -431,8 +432,8 @@ impl Groups {
 /// Any so many to write, and any so many to read.
 fn sized(nodes: u8, write: u8, read: u8) -> Overlap {
     Overlap {
-        one: ("register.meeting.write", Quorum::of_size(write)),
-        other: ("register.meeting.read", Quorum::of_size(read)),
+        one: (key!("register.meeting.write"), Quorum::of_size(write)),
+        other: (key!("register.meeting.read"), Quorum::of_size(read)),
         nodes,
         liars: 0,
     }

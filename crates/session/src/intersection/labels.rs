@@ -253,10 +253,7 @@ impl Groups {
                 .all(|(a, b)| a.0 + 1 == b.0)
         };
         [&rule.one, &rule.other].map(|(name, quorum)| {
-            let name = Say {
-                key: name,
-                args: Vec::new(),
-            };
+            let name = Say::from(*name);
             match quorum {
                 Quorum::Votes { need, weight: 1 } => {
                     say!("overlap.need", name = name, need = *need, of = rule.nodes)

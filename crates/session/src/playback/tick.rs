@@ -1,6 +1,6 @@
 //! Time passes: the run plays on, a lesson stops it at its question, a task is judged.
 
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::VerdictKind;
 use quorate_run::first_broken;
 use quorate_run::view_model::{Moment, Outcome};
@@ -112,7 +112,7 @@ impl Session {
             self.stop_where_it_broke(before);
         }
         if has_parted {
-            let undo = Some(("transport.undo", Intent::Undo));
+            let undo = Some((key!("transport.undo"), Intent::Undo));
             self.toasts.add(ToastKind::Info, say!("toast.branch"), undo);
         }
     }

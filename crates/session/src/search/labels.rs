@@ -1,28 +1,28 @@
 //! The words of the sheet that are put together from data.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_core::i18n::{Lang, headline, render, t};
+use quorate_core::i18n::{Lang, TextKey, headline, render, t};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_protocols::view_model::Spec;
 use quorate_run::search::{Ended, PassReport, Topic, Way};
 
 /// What a budget allows.
-pub fn budget(cost: Cost) -> &'static str {
+pub fn budget(cost: Cost) -> TextKey {
     match cost {
-        Cost::Drop => "hunt.budget.drops",
-        Cost::Duplicate => "hunt.budget.duplicates",
-        Cost::Timeout => "hunt.budget.timeouts",
-        Cost::Kill => "hunt.budget.kills",
-        Cost::Restart => "hunt.budget.restarts",
-        Cost::Pause => "hunt.budget.pauses",
-        Cost::Retry => "hunt.budget.retries",
-        Cost::Cut => "hunt.budget.cuts",
-        Cost::Order => "hunt.budget.orders",
-        Cost::Tick => "hunt.budget.ticks",
-        Cost::Skew => "hunt.budget.skews",
-        Cost::LoseDisk => "hunt.budget.disks",
-        Cost::Lie => "hunt.budget.liars",
+        Cost::Drop => key!("hunt.budget.drops"),
+        Cost::Duplicate => key!("hunt.budget.duplicates"),
+        Cost::Timeout => key!("hunt.budget.timeouts"),
+        Cost::Kill => key!("hunt.budget.kills"),
+        Cost::Restart => key!("hunt.budget.restarts"),
+        Cost::Pause => key!("hunt.budget.pauses"),
+        Cost::Retry => key!("hunt.budget.retries"),
+        Cost::Cut => key!("hunt.budget.cuts"),
+        Cost::Order => key!("hunt.budget.orders"),
+        Cost::Tick => key!("hunt.budget.ticks"),
+        Cost::Skew => key!("hunt.budget.skews"),
+        Cost::LoseDisk => key!("hunt.budget.disks"),
+        Cost::Lie => key!("hunt.budget.liars"),
     }
 }
 
@@ -42,29 +42,29 @@ pub const USUAL: [Cost; 9] = [
 /// What matters only to what is promised in the end.
 pub const RARE: [Cost; 4] = [Cost::Drop, Cost::Cut, Cost::Pause, Cost::Retry];
 
-pub fn topic(topic: Topic) -> &'static str {
+pub fn topic(topic: Topic) -> TextKey {
     match topic {
-        Topic::Values => "hunt.topic.values",
-        Topic::History => "hunt.topic.history",
-        Topic::Answers => "hunt.topic.answers",
+        Topic::Values => key!("hunt.topic.values"),
+        Topic::History => key!("hunt.topic.history"),
+        Topic::Answers => key!("hunt.topic.answers"),
     }
 }
 
-pub fn way(way: Way) -> &'static str {
+pub fn way(way: Way) -> TextKey {
     match way {
-        Way::Near => "hunt.way.near",
-        Way::Far => "hunt.way.far",
+        Way::Near => key!("hunt.way.near"),
+        Way::Far => key!("hunt.way.far"),
     }
 }
 
-pub fn ended(ended: Ended) -> &'static str {
+pub fn ended(ended: Ended) -> TextKey {
     match ended {
-        Ended::Everything => "hunt.ended.everything",
-        Ended::Found => "hunt.ended.found",
-        Ended::States => "hunt.ended.states",
-        Ended::Memory => "hunt.ended.memory",
-        Ended::Chance => "hunt.ended.chance",
-        Ended::Stopped => "hunt.ended.stopped",
+        Ended::Everything => key!("hunt.ended.everything"),
+        Ended::Found => key!("hunt.ended.found"),
+        Ended::States => key!("hunt.ended.states"),
+        Ended::Memory => key!("hunt.ended.memory"),
+        Ended::Chance => key!("hunt.ended.chance"),
+        Ended::Stopped => key!("hunt.ended.stopped"),
     }
 }
 
@@ -108,10 +108,7 @@ pub fn costs(costs: &[Cost], lang: Lang) -> String {
 /// The name of a promise, for a sentence; the worker sends no more than its id.
 pub fn promise(spec: &Spec, id: &str) -> Say {
     let known = spec.promises.iter().find(|promise| promise.id == id);
-    Say {
-        key: known.map_or("event.thinned", |promise| promise.name),
-        args: Vec::new(),
-    }
+    Say::from(known.map_or(key!("event.thinned"), |promise| promise.name))
 }
 
 pub fn promises(spec: &Spec, ids: &[String], lang: Lang) -> String {

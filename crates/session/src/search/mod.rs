@@ -12,7 +12,7 @@ use quorate_check::cluster::budgets::Cost;
 use quorate_core::i18n::render;
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::search::{Finding, MEGABYTE, Schedule};
 use quorate_run::view_model::BranchId;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
@@ -189,7 +189,7 @@ impl Session {
         // Whoever has gone on with something else is told.
         let desk = &self.hunting.desk;
         if let (Some((kind, text)), false) = (news, desk.open) {
-            let look = Some(("hunt.look", Intent::Hunt(HuntIntent::Open)));
+            let look = Some((key!("hunt.look"), Intent::Hunt(HuntIntent::Open)));
             self.toasts.add(kind, text, look);
         }
     }
@@ -262,7 +262,7 @@ impl Session {
         let exercise = self.stage.exercise.filter(|_| self.is_attacking());
         self.put_on(OnStage::new(base, run, learning));
         self.stage.exercise = exercise;
-        let back = Some(("toast.take_back", Intent::TakeBackReopen));
+        let back = Some((key!("toast.take_back"), Intent::TakeBackReopen));
         let told = say!("hunt.went_there");
         self.toasts.add(ToastKind::Info, told, back);
         true

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 use quorate_run::Run;
 use quorate_run::search::{Finding, Schedule, StepNote};
 use quorate_run::view_model::{EventLine, Lane, Moment};
@@ -35,10 +36,10 @@ impl Watching {
         let captions = notes.map(|(at, note)| {
             let mut then = events.iter().filter(|event| event.at == *at);
             // Of these the run knows more to tell: which message, which request.
-            let telling: &[&str] = match note {
-                StepNote::Heard(..) => &["event.arrived"],
-                StepNote::Asked(_) => &["did.request"],
-                StepNote::Ordered(_) => &["did.order"],
+            let telling: &[TextKey] = match note {
+                StepNote::Heard(..) => &[key!("event.arrived")],
+                StepNote::Asked(_) => &[key!("did.request")],
+                StepNote::Ordered(_) => &[key!("did.order")],
                 _ => &[],
             };
             let told = then.find(|event| telling.contains(&event.what.key));

@@ -256,6 +256,7 @@ impl Desk {
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::key;
     use quorate_run::search::{Topic, Way};
     use quorate_sim::scenario::catalog;
 
@@ -348,7 +349,7 @@ mod tests {
         assert_eq!(desk.status, Status::Failed(died));
         let failed = FromWorker::Failed("no memory".to_owned());
         let (kind, text) = desk.news(&failed).expect("this is to be told");
-        assert_eq!((kind, text.key), (ToastKind::Refused, "hunt.failed"));
+        assert_eq!((kind, text.key), (ToastKind::Refused, key!("hunt.failed")));
         assert_eq!(desk.news(&progress(5)), None);
         let less = desk.subject.as_ref().expect("it is set up").job.states;
         assert_eq!(less, most / 3);

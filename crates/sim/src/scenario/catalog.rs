@@ -1,6 +1,8 @@
 //! The scenarios that come with the page.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros};
+use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::{ParamValue, Params};
 
@@ -72,9 +74,9 @@ fn first_program() -> Scenario {
 
 /// What is offered of a protocol before anything has gone wrong in it: the keys of a name and of a few
 /// words. The vote can be organised in three ways, which are told apart.
-pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [&'static str; 2], Scenario)> {
+pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
     if protocol != "vote" {
-        let words = ["offer.plain.name", "offer.plain"];
+        let words = [key!("offer.plain.name"), key!("offer.plain")];
         return vec![(protocol, words, plain(protocol))];
     }
     let vote = |mode, words| {
@@ -91,10 +93,13 @@ pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [&'static str;
     vec![
         vote(
             "coordinator",
-            ["vote.mode.coordinator", "offer.coordinator"],
+            [key!("vote.mode.coordinator"), key!("offer.coordinator")],
         ),
-        vote("peer", ["vote.mode.peer", "offer.peer"]),
-        vote("leaderless", ["vote.mode.leaderless", "offer.leaderless"]),
+        vote("peer", [key!("vote.mode.peer"), key!("offer.peer")]),
+        vote(
+            "leaderless",
+            [key!("vote.mode.leaderless"), key!("offer.leaderless")],
+        ),
     ]
 }
 

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
 use crate::inspect::{CONVERGES, Face, Label, ShownLog, Teach, number, who};
@@ -15,17 +15,17 @@ impl Teach for MultiPaxos {
     type Question = Question;
 
     fn spec(&self) -> Spec {
-        let mut promises = self.0.spec().promises;
+        let common = self.0.spec(key!("paxos.essay.multi"));
+        let mut promises = common.promises;
         promises.extend(self.0.back_off.then_some(CONVERGES));
         Spec {
             promises,
-            essay: "paxos.essay.multi",
             simplified: &[
-                "paxos.simplified.roles",
-                "paxos.simplified.reads",
-                "paxos.simplified.folding",
-                "paxos.simplified.members",
-                "settings.honest",
+                key!("paxos.simplified.roles"),
+                key!("paxos.simplified.reads"),
+                key!("paxos.simplified.folding"),
+                key!("paxos.simplified.members"),
+                key!("settings.honest"),
             ],
             phases: vec![
                 phase!(paxos, lead),
@@ -36,7 +36,7 @@ impl Teach for MultiPaxos {
             ],
             swaps: true,
             appends: true,
-            ..self.0.spec()
+            ..common
         }
     }
 

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::Key;
-use quorate_core::say;
+use quorate_core::{key, say};
 
 use super::{Durable, Message, SinglePaxos, Stage, Timer, Volatile};
 use crate::inspect::{Face, Label, Teach};
@@ -17,13 +17,12 @@ impl Teach for SinglePaxos {
 
     fn spec(&self) -> Spec {
         Spec {
-            essay: "paxos.essay.single",
             simplified: &[
-                "paxos.simplified.roles",
-                "paxos.simplified.once",
-                "paxos.simplified.told",
-                "paxos.simplified.members",
-                "settings.honest",
+                key!("paxos.simplified.roles"),
+                key!("paxos.simplified.once"),
+                key!("paxos.simplified.told"),
+                key!("paxos.simplified.members"),
+                key!("settings.honest"),
             ],
             phases: vec![
                 Phase::REQUEST,
@@ -33,7 +32,7 @@ impl Teach for SinglePaxos {
                 Phase::ANSWER,
             ],
             led: false,
-            ..self.0.spec()
+            ..self.0.spec(key!("paxos.essay.single"))
         }
     }
 

@@ -90,7 +90,7 @@ fn a_million_broken_links_are_refused_or_run() {
         spoil(&mut bytes, &mut draw);
         match permalink::decode(&URL_SAFE_NO_PAD.encode(&bytes)) {
             Err(why) => {
-                assert!(!why.key.is_empty());
+                assert!(!render(&why, Lang::En).is_empty());
                 refused += 1;
             }
             // Opening costs more than all else, so not all of them are run.

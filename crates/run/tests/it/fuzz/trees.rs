@@ -2,6 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_run::view_model::BranchId;
 use quorate_run::{open, open_tree};
@@ -69,7 +70,7 @@ fn a_million_broken_trees_are_refused_or_run() {
         spoil(&mut bytes, &mut draw);
         match permalink::decode_tree(&URL_SAFE_NO_PAD.encode(&bytes)) {
             Err(why) => {
-                assert!(!why.key.is_empty());
+                assert!(!render(&why, Lang::En).is_empty());
                 refused += 1;
             }
             Ok(tree) if opened.is_multiple_of(32) => {

@@ -17,7 +17,7 @@ mod scripted;
 mod vote;
 mod zab;
 
-use quorate_core::i18n;
+use quorate_core::i18n::TextKey;
 use quorate_sim::scenario::catalog::ENTRIES;
 
 /// Each protocol has a file here, and each of its rules a search that finds out when it is broken: by its
@@ -38,7 +38,9 @@ fn every_rule_is_found_out() {
         ("vote", include_str!("vote.rs")),
         ("zab", include_str!("zab.rs")),
     ];
-    let keys = i18n::keys().filter(|key| !key.ends_with(".hint"));
+    let keys = TextKey::all()
+        .map(TextKey::name)
+        .filter(|key| !key.ends_with(".hint"));
     let rules: Vec<_> = keys.filter_map(|key| key.split_once(".rule.")).collect();
     assert!(rules.len() > files.len(), "the rules were not found");
     for (protocol, rule) in rules {

@@ -5,6 +5,7 @@ use std::sync::PoisonError;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_core::localized::Words;
 use quorate_course::lecture::{self, Shows};
 use quorate_course::lesson::Choice;
@@ -180,7 +181,7 @@ fn a_clicker_goes_through_the_lecture_and_back() {
         }
         visitor.presses(&["PageDown"]);
     }
-    assert_eq!(visitor.notice(), Some("wall.last"));
+    assert_eq!(visitor.notice(), Some(key!("wall.last")));
     assert!(visitor.session.closing);
     // Back from the last words, to the beginning of this one, and to the one before.
     visitor.presses(&["PageUp", "PageUp", "PageUp"]);
@@ -194,7 +195,7 @@ fn a_clicker_goes_through_the_lecture_and_back() {
     assert_eq!(visitor.session.stage.learning.moment(), 11);
     // Clickers send Escape, which ends nothing.
     visitor.presses(&["Escape"]);
-    assert_eq!(visitor.notice(), Some("wall.stays"));
+    assert_eq!(visitor.notice(), Some(key!("wall.stays")));
     visitor.presses(&["⇧Escape"]);
     assert_eq!(visitor.session.view, View::Learn);
 }
@@ -212,10 +213,10 @@ fn a_lecture_of_ones_own_is_kept_changed_and_shown() {
     visitor.presses(&["4", "k", "Escape", "r", "ArrowRight", "ArrowRight"]);
     let kept = visitor.hash();
     visitor.presses(&["w"]);
-    assert_eq!(visitor.notice(), Some("lecture.kept"));
+    assert_eq!(visitor.notice(), Some(key!("lecture.kept")));
     device.full.set(true);
     visitor.presses(&["w"]);
-    assert_eq!(visitor.notice(), Some("lecture.only_here"));
+    assert_eq!(visitor.notice(), Some(key!("lecture.only_here")));
     device.full.set(false);
     visitor.wants(Intent::Lecture(LectureIntent::Change(Change::Undo)));
     visitor.wants(Intent::Lecture(LectureIntent::Change(Change::ReadyMade)));

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
+use quorate_core::key;
 use quorate_course::lesson::{self, Place};
 use quorate_session::files::FilesIntent;
 use quorate_session::{Effect, Intent, LearnIntent, View};
@@ -20,13 +21,13 @@ fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
     let end = at + file[at..].find(',').expect("there is more");
     let file = format!("{}420{}", &file[..at], &file[end..]);
     for (query, notice) in [
-        (&[][..], Some("file.micros")),
+        (&[][..], Some(key!("file.micros"))),
         (&[("lesson", "course/week-2.json")], None),
     ] {
         let mut visitor = asked(query);
         visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
         assert_eq!(
-            visitor.notice().filter(|it| it.starts_with("file.")),
+            visitor.notice().filter(|it| it.name().starts_with("file.")),
             notice
         );
     }
@@ -115,6 +116,6 @@ fn a_file_is_opened_and_what_it_says_is_shared() {
             .into(),
     );
     visitor.wants(Intent::Files(broken));
-    assert_eq!(visitor.notice(), Some("file.refused"));
+    assert_eq!(visitor.notice(), Some(key!("file.refused")));
     assert_eq!(visitor.hash(), before);
 }

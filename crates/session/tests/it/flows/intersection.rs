@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::NodeId;
+use quorate_core::key;
 use quorate_protocols::params::ParamValue;
 use quorate_session::intersection::{OverlapIntent, Step};
 use quorate_session::{Intent, Session};
@@ -31,7 +32,7 @@ fn why_quorums_overlap_is_found_out_by_trying() {
     choose(&mut visitor, &[0, 1, 2]);
     assert_eq!(
         told(&visitor.session).sentence.key,
-        "overlap.three.second.say"
+        key!("overlap.three.second.say")
     );
     // A node can be taken out again, and keys choose, too.
     choose(&mut visitor, &[0, 0]);
@@ -39,16 +40,16 @@ fn why_quorums_overlap_is_found_out_by_trying() {
     // Only when they have been pulled apart it is told what they share.
     assert_eq!(
         told(&visitor.session).sentence.key,
-        "overlap.three.second.say"
+        key!("overlap.three.second.say")
     );
     visitor.waits("what they share", |session| {
-        told(session).sentence.key == "overlap.shares"
+        told(session).sentence.key == key!("overlap.shares")
     });
     let shares = render(&told(&visitor.session).sentence, Lang::En);
     assert_eq!(shares, "**They share node C.**");
     visitor.wants(Intent::Overlap(OverlapIntent::TryRest));
     visitor.waits("all ten", |session| {
-        told(session).sentence.key == "overlap.three.always"
+        told(session).sentence.key == key!("overlap.three.always")
     });
 
     visitor.wants(Intent::Overlap(OverlapIntent::GoTo(Step::Two)));
@@ -90,5 +91,5 @@ fn the_quorums_of_a_run_are_those_of_its_settings() {
     // Where all who keep up decide, however many they are, there is nothing to show.
     visitor.wants(Intent::Reopen(Rc::new(catalog::plain("insync"))));
     visitor.presses(&["o"]);
-    assert_eq!(visitor.notice(), Some("overlap.no_quorums"));
+    assert_eq!(visitor.notice(), Some(key!("overlap.no_quorums")));
 }

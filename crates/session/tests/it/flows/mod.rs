@@ -13,6 +13,7 @@ use std::sync::Mutex;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::key;
 use quorate_course::exercise::challenge::Judgement;
 use quorate_course::lesson::{self, Place};
 use quorate_protocols::view_model::{Condition, VerdictKind};
@@ -53,7 +54,7 @@ fn every_lesson_is_played_from_its_first_question_to_its_last() {
                 assert_eq!(visitor.at(), beat.ask_at, "{what}");
                 // It stands still until there is an answer, and says so.
                 visitor.presses(&[" "]);
-                assert_eq!(visitor.notice(), Some("learn.first"), "{what}");
+                assert_eq!(visitor.notice(), Some(key!("learn.first")), "{what}");
                 assert!(visitor.session.is_secret() && !visitor.session.stage.playing);
                 visitor.learns(LearnIntent::Guess(at % beat.options.len()));
                 assert!(visitor.session.stage.playing, "{what}");

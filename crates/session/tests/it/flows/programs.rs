@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use quorate_core::key;
 use quorate_course::exercise::coding;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::Hunt;
@@ -97,7 +98,7 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
         .session
         .attack_says()
         .expect("it says what came of it");
-    assert_eq!(says.key, "own.found");
+    assert_eq!(says.key, key!("own.found"));
     visitor.waits("the break", |session| {
         let mut promises = session.stage.shown.promises.iter();
         promises.any(|it| it.promise.id == "linearizable" && it.standing == Standing::Broken)
@@ -105,7 +106,7 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
 
     // Then it says what came of it, and where that was.
     let says = visitor.session.attack_says().expect("it says why");
-    assert_eq!(says.key, "broken.on_disks", "{says:?}");
+    assert_eq!(says.key, key!("broken.on_disks"), "{says:?}");
     let line = visitor.session.line_to_mend().expect("there is a line");
     let line = slow.lines().nth(line as usize - 1);
     assert_eq!(line.map(str::trim), Some("return self.disk.get(key)"));
@@ -128,7 +129,7 @@ fn a_task_shows_what_lacks_and_is_solved() {
     visitor.wants(attack.clone());
     work(&mut visitor);
     let says = visitor.session.attack_says().expect("something lacks");
-    assert_ne!(says.key, "own.task.solved");
+    assert_ne!(says.key, key!("own.task.solved"));
     assert!(visitor.session.stage.playing, "it is shown");
     let line = visitor.session.line_to_mend().expect("there is a line");
     let line = task.begin.program.lines().nth(line as usize - 1);
@@ -163,7 +164,7 @@ fn a_search_that_dies_stops_no_other() {
     assert!(visitor.session.is_attacking());
     work(&mut visitor);
     let says = visitor.session.attack_says().expect("it ends");
-    assert_eq!(says.key, "own.cut_short");
+    assert_eq!(says.key, key!("own.cut_short"));
 }
 
 #[test]
@@ -221,7 +222,7 @@ fn whoever_never_says_done_is_told() {
         let read = "    def read(self, key):\n        return self.disk.get(key)\n";
         let program =
             format!("class Node:\n{read}    def write(self, key, value):\n        {body}\n");
-        let told = never.then_some("own.unconfirmed");
+        let told = never.then_some(key!("own.unconfirmed"));
         assert_eq!(lacks(&program), told, "{body}");
     }
     // Nor are clients answered who call what is not there.
@@ -229,8 +230,14 @@ fn whoever_never_says_done_is_told() {
     visitor.wants(Intent::BeginProgram);
     let text = visitor.session.stage.program().expect("it has one");
     assert_eq!(lacks(text), None);
-    assert_eq!(lacks(&text.replace("write(", "put(")), Some("own.no_write"));
-    assert_eq!(lacks(&text.replace("read(", "get(")), Some("own.no_read"));
+    assert_eq!(
+        lacks(&text.replace("write(", "put(")),
+        Some(key!("own.no_write"))
+    );
+    assert_eq!(
+        lacks(&text.replace("read(", "get(")),
+        Some(key!("own.no_read"))
+    );
 }
 
 #[test]
@@ -294,7 +301,7 @@ fn a_pause_that_is_too_short_is_seen_with_slower_messages() {
     writes(&mut visitor, &program);
     visitor.wants(Intent::Hunt(HuntIntent::Attack));
     let says = visitor.session.attack_says().expect("something lacks");
-    assert_eq!(says.key, "task.slower");
+    assert_eq!(says.key, key!("task.slower"));
     assert_eq!(visitor.session.stage.program(), Some(&*program));
     let delay = |visitor: &Visitor| visitor.session.stage.base.network.delay;
     assert_ne!(delay(&visitor), task.run.network.delay);

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use quorate_core::i18n::Lang;
+use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
 use quorate_protocols::view_model::Condition;
 use quorate_session::share::embed::Frame;
@@ -136,7 +136,7 @@ impl Visitor {
         self.session.link()
     }
 
-    pub fn notice(&self) -> Option<&'static str> {
+    pub fn notice(&self) -> Option<TextKey> {
         Some(self.session.toasts.latest()?.text.key)
     }
 

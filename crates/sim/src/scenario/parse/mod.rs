@@ -70,6 +70,7 @@ fn numbered(mut why: Say, number: usize) -> Say {
 #[cfg(test)]
 mod tests {
     use quorate_core::i18n::{Lang, render};
+    use quorate_core::key;
 
     use super::*;
 
@@ -87,7 +88,7 @@ mod tests {
     #[test]
     fn bytes_that_are_no_text_are_refused() {
         let why = scenario_file(&[0xff, 0xfe, 0x00]).expect_err("this is no text");
-        assert_eq!(why.key, "file.not_text");
+        assert_eq!(why.key, key!("file.not_text"));
     }
 
     #[test]
