@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use crate::args::Args;
-use crate::figures::{Bar, CHECKER, EXPLORER, Figure, HUNT, NATIVE, PAGE, QUICK, SHIPPED};
+use crate::bench_targets::{Bar, CHECKER, EXPLORER, Figure, HUNT, NATIVE, PAGE, QUICK, SHIPPED};
 use crate::{Result, build, npm, paths, shell, system, tools};
 
 /// The most a first load may cost over the wire, gzipped.

@@ -10,7 +10,7 @@ use std::sync::Mutex;
 use crate::args::Args;
 use crate::step::step;
 use crate::tools::{self, Kind, Tools};
-use crate::{Result, offline, one_file, paths, shell};
+use crate::{Result, one_file, paths, service_worker, shell};
 
 /// With this the page finds its files beside itself, wherever that is.
 const ANYWHERE: &str = "./";
@@ -68,11 +68,11 @@ fn release(public_url: &str, one_file: bool) -> Result {
         trunk.arg("--dist").arg(paths::dist());
         trunk.env("RUSTFLAGS", names_without_places());
         shell::run(&mut trunk)?;
-        offline::name_by_content(&paths::dist())?;
+        service_worker::name_by_content(&paths::dist())?;
         if one_file {
             one_file::write(&paths::dist())?;
         }
-        offline::fill(&paths::dist())
+        service_worker::fill(&paths::dist())
     })?;
     paths::write(&stamp, &sources)
 }

@@ -6,21 +6,21 @@
 
 mod args;
 mod bench;
+mod bench_targets;
 mod build;
-mod count;
-mod figures;
-mod look;
 mod mutants;
 mod npm;
-mod offline;
 mod one_file;
 mod paths;
-mod real;
+mod real_servers;
+mod screenshots;
 mod serve;
+mod service_worker;
 mod shell;
 mod step;
 mod system;
 mod test;
+mod test_counts;
 mod tools;
 
 use std::process::ExitCode;
@@ -67,9 +67,9 @@ fn run(mut args: Args) -> Result {
         Some("build") => build::run(args),
         Some("test") => test::run(args),
         Some("bench") => bench::run(args),
-        Some("look") => look::run(args),
+        Some("look") => screenshots::run(args),
         Some("mutants") => mutants::run(args),
-        Some("real") => real::run(args),
+        Some("real") => real_servers::run(args),
         Some("setup") => {
             args.finish()?;
             // First, as it brings along what a build needs.

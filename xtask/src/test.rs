@@ -4,8 +4,8 @@ use std::process::Command;
 use std::thread;
 
 use crate::args::Args;
-use crate::count::Tally;
 use crate::step::step;
+use crate::test_counts::Tally;
 
 use crate::{Result, build, npm, one_file, paths, shell, system, tools};
 

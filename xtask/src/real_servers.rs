@@ -19,7 +19,7 @@ pub fn run(mut args: Args) -> Result {
         _ => return Err("which servers: redis or etcd?".to_owned()),
     };
     system::ensure(&[PYTHON, NETWORK, server])?;
-    let script = paths::root().join("xtask/real.py");
+    let script = paths::root().join("xtask/real_servers.py");
     let mut command = shell::command("python3", &[&script.to_string_lossy(), &which]);
     let what = format!("trying {which}: writes, a cut, and what is left of them");
     let mut record = String::new();
