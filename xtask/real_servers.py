@@ -1,8 +1,10 @@
-"""Real servers beside the simulated ones: a hundred clients write at once, half of them to a node that has just been
-cut off. How many writes are confirmed, and how many of these are lost afterwards? Prints what came of it as JSON.
+"""Counts the acknowledged writes that a real cluster loses in a network partition.
 
-`cargo xtask real redis` starts it. It needs Linux, and no root: the servers run in namespaces of their own, on a
-network that only they see, and end with this script.
+A hundred clients write to node 1: half of them before it is partitioned from the other nodes, and half after.
+Once the partition has healed, every acknowledged write is read back. The result is printed as one line of JSON.
+
+Run it with `cargo xtask real-servers redis`. It needs Linux but not root: the servers run in their own namespaces,
+on a private network, and exit with this script.
 """
 
 import base64
@@ -23,224 +25,233 @@ from pathlib import Path
 LIBC = ctypes.CDLL(None, use_errno=True)
 CLONE_NEWNET = 0x40000000
 
-# After this the others take a node for dead, in milliseconds: long enough for a busy machine.
-GONE = 6000
-PATIENCE = 12.0
+# How long a node may be silent before its peers consider it failed. Generous, to suit a busy machine.
+FAILURE_TIMEOUT_MS = 6000
+REQUEST_TIMEOUT_S = 12.0
 WRITES = 100
 
 
-def sh(line):
-    subprocess.run(line, shell=True, check=True, stdout=subprocess.DEVNULL)
+def sh(command):
+    subprocess.run(command, shell=True, check=True, stdout=subprocess.DEVNULL)
 
 
-class Lab:
-    """Nodes 1 to n at 10.9.0.1 and so on, all on one switch."""
+class Network:
+    """Nodes numbered from 1, each in its own network namespace, all connected to one bridge."""
 
-    def __init__(self, nodes):
+    def __init__(self, node_count):
         self.dir = Path(tempfile.mkdtemp(prefix="quorate-real-"))
-        self.servers = []
+        self.processes = []
         sh("mount -t tmpfs tmpfs /run && mkdir /run/netns && ip link set lo up")
         sh("ip link add br0 type bridge && ip link set br0 up && ip addr add 10.9.0.254/24 dev br0")
-        for n in range(1, nodes + 1):
-            sh(f"ip netns add n{n} && ip link add v{n} type veth peer name eth0 netns n{n}")
-            sh(f"ip link set v{n} master br0 up")
-            inside = f"ip link set lo up; ip link set eth0 up; ip addr add {self.ip(n)}/24 dev eth0"
-            sh(f"nsenter --net=/run/netns/n{n} sh -c '{inside}'")
+        for node in range(1, node_count + 1):
+            sh(f"ip netns add n{node} && ip link add v{node} type veth peer name eth0 netns n{node}")
+            sh(f"ip link set v{node} master br0 up")
+            configure = f"ip link set lo up; ip link set eth0 up; ip addr add {self.ip(node)}/24 dev eth0"
+            sh(f"nsenter --net=/run/netns/n{node} sh -c '{configure}'")
 
-    def ip(self, n):
-        return f"10.9.0.{n}"
+    def ip(self, node):
+        return f"10.9.0.{node}"
 
-    def start(self, n, *command):
-        log = open(self.dir / f"{n}.log", "ab")
-        inside = ["nsenter", f"--net=/run/netns/n{n}", *map(str, command)]
-        self.servers.append(subprocess.Popen(inside, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.dir))
+    def spawn(self, node, *command):
+        log = open(self.dir / f"{node}.log", "ab")
+        args = ["nsenter", f"--net=/run/netns/n{node}", *map(str, command)]
+        self.processes.append(subprocess.Popen(args, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.dir))
 
-    def cut(self, n):
-        """Pulls the cable at the switch: packets vanish without a word."""
-        sh(f"ip link set v{n} nomaster")
+    def partition(self, node):
+        """Detaches the node from the bridge, so that its packets are silently dropped."""
+        sh(f"ip link set v{node} nomaster")
 
-    def heal(self, n):
-        sh(f"ip link set v{n} master br0")
+    def heal(self, node):
+        sh(f"ip link set v{node} master br0")
 
     @contextlib.contextmanager
-    def beside(self, n):
-        """Sockets that are opened in here are on node n's side of the network."""
-        with open("/proc/thread-self/ns/net") as home, open(f"/run/netns/n{n}") as there:
-            if LIBC.setns(there.fileno(), CLONE_NEWNET) != 0:
+    def namespace_of(self, node):
+        """Sockets opened in this context are on the node's side of any partition."""
+        with open("/proc/thread-self/ns/net") as original, open(f"/run/netns/n{node}") as target:
+            if LIBC.setns(target.fileno(), CLONE_NEWNET) != 0:
                 raise OSError(ctypes.get_errno(), "setns")
             try:
                 yield
             finally:
-                LIBC.setns(home.fileno(), CLONE_NEWNET)
+                LIBC.setns(original.fileno(), CLONE_NEWNET)
 
-    def until(self, what, is_so, seconds=90):
-        """Waits until it is so. A server that does not answer yet is no error."""
-        end, last = time.monotonic() + seconds, None
-        while time.monotonic() < end:
+    def wait_until(self, description, condition, timeout_s=90):
+        """Polls the condition. Exceptions count as false, since a server may still be starting."""
+        deadline, last_error = time.monotonic() + timeout_s, None
+        while time.monotonic() < deadline:
             try:
-                if is_so():
-                    return print(f"now {what}", file=sys.stderr)
+                if condition():
+                    print(description, file=sys.stderr)
+                    return
             except Exception as error:
-                last = error
+                last_error = error
             time.sleep(0.05)
-        raise SystemExit(f"after {seconds} s it was still not so that {what} ({last!r}); logs are in {self.dir}")
+        raise SystemExit(f"timed out waiting until {description} ({last_error!r}); logs are in {self.dir}")
 
 
 class Redis:
-    """Node 1 is the master, 2 and 3 are replicas, 4 to 6 the sentinels."""
+    """Node 1 is the master, nodes 2 and 3 are replicas, and nodes 4 to 6 are sentinels."""
 
-    system, nodes = "redis-sentinel", 6
+    system, node_count = "redis-sentinel", 6
 
-    def __init__(self, lab):
-        self.lab = lab
+    def __init__(self, network):
+        self.network = network
 
     def version(self):
-        return "Redis " + re.search("redis_version:(.*)", self.ask(1, "INFO", "server"))[1].strip()
+        return "Redis " + re.search("redis_version:(.*)", self.request(1, "INFO", "server"))[1].strip()
 
-    def begin(self):
-        for n in range(1, 4):
-            of = [] if n == 1 else ["--replicaof", self.lab.ip(1), 6379]
-            self.lab.start(n, "redis-server", "--bind", self.lab.ip(n), "--protected-mode", "no", "--save", "", *of)
-        for n in range(4, 7):
-            config = self.lab.dir / f"sentinel-{n}.conf"
+    def start(self):
+        network, sentinels = self.network, (4, 5, 6)
+        for node in (1, 2, 3):
+            role = [] if node == 1 else ["--replicaof", network.ip(1), 6379]
+            network.spawn(node, "redis-server", "--bind", network.ip(node), "--protected-mode", "no", "--save", "", *role)
+        for node in sentinels:
+            config = network.dir / f"sentinel-{node}.conf"
             config.write_text(
-                f"bind {self.lab.ip(n)}\nprotected-mode no\nsentinel monitor m {self.lab.ip(1)} 6379 2\n"
-                f"sentinel down-after-milliseconds m {GONE}\n"
+                f"bind {network.ip(node)}\nprotected-mode no\nsentinel monitor m {network.ip(1)} 6379 2\n"
+                f"sentinel down-after-milliseconds m {FAILURE_TIMEOUT_MS}\n"
             )
-            self.lab.start(n, "redis-server", config, "--sentinel")
-        self.lab.until("two replicas follow", lambda: self.ask(1, "INFO", "replication").count("state=online") == 2)
-        knows = lambda n: "slaves=2,sentinels=3" in self.ask(n, "INFO", "sentinel", port=26379)
-        self.lab.until("the sentinels know each other", lambda: all(knows(n) for n in (4, 5, 6)))
+            network.spawn(node, "redis-server", config, "--sentinel")
 
-    def ask(self, n, *words, port=6379):
-        """Redis's protocol: an array of strings there, one answer back."""
-        with socket.create_connection((self.lab.ip(n), port), timeout=3) as link:
-            words = [str(word).encode() for word in words]
-            link.sendall(b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(w), w) for w in words))
-            answer = link.makefile("rb")
-            line = answer.readline()
+        def replicas_are_online():
+            return self.request(1, "INFO", "replication").count("state=online") == 2
+
+        def sentinels_are_connected():
+            return all("slaves=2,sentinels=3" in self.request(node, "INFO", "sentinel", port=26379) for node in sentinels)
+
+        network.wait_until("both replicas are online", replicas_are_online)
+        network.wait_until("the sentinels have discovered each other", sentinels_are_connected)
+
+    def request(self, node, *command, port=6379):
+        """Sends one RESP command and returns its reply, which must be a simple or bulk string."""
+        with socket.create_connection((self.network.ip(node), port), timeout=3) as connection:
+            args = [str(arg).encode() for arg in command]
+            connection.sendall(b"*%d\r\n" % len(args) + b"".join(b"$%d\r\n%s\r\n" % (len(arg), arg) for arg in args))
+            reply = connection.makefile("rb")
+            line = reply.readline()
             kind, rest = line[:1], line[1:-2].decode()
             if kind == b"$":
-                return None if rest == "-1" else answer.read(int(rest)).decode()
+                return None if rest == "-1" else reply.read(int(rest)).decode()
             if kind != b"+":
-                raise RuntimeError(rest or "closed")
+                raise RuntimeError(rest or "connection closed")
             return rest
 
-    def write(self, n, key, value):
-        self.ask(n, "SET", key, value)
+    def write(self, node, key, value):
+        self.request(node, "SET", key, value)
 
-    def read(self, n, key):
-        return self.ask(n, "GET", key)
+    def read(self, node, key):
+        return self.request(node, "GET", key)
 
 
 class Etcd:
-    """Three nodes; node 1 leads."""
+    """Three nodes, with node 1 as the leader."""
 
-    system, nodes = "etcd", 3
+    system, node_count = "etcd", 3
 
-    def __init__(self, lab):
-        self.lab = lab
+    def __init__(self, network):
+        self.network = network
 
     def version(self):
-        with self.lab.beside(1):
-            link = http.client.HTTPConnection(self.lab.ip(1), 2379, timeout=3)
-            link.request("GET", "/version")
-            return "etcd " + json.loads(link.getresponse().read())["etcdserver"]
+        with self.network.namespace_of(1):
+            connection = http.client.HTTPConnection(self.network.ip(1), 2379, timeout=3)
+            connection.request("GET", "/version")
+            return "etcd " + json.loads(connection.getresponse().read())["etcdserver"]
 
-    def begin(self):
-        everybody = range(1, self.nodes + 1)
-        cluster = ",".join(f"n{n}=http://{self.lab.ip(n)}:2380" for n in everybody)
-        for n in everybody:
-            client, peer = (f"http://{self.lab.ip(n)}:{port}" for port in (2379, 2380))
-            self.lab.start(
-                n, "etcd", "--name", f"n{n}", "--data-dir", self.lab.dir / f"etcd-{n}", "--initial-cluster", cluster,
-                "--initial-advertise-peer-urls", peer, "--listen-peer-urls", peer,
-                "--listen-client-urls", client, "--advertise-client-urls", client,
-                "--election-timeout", GONE, "--heartbeat-interval", GONE // 10,
+    def start(self):
+        network, nodes = self.network, range(1, self.node_count + 1)
+        cluster = ",".join(f"n{node}=http://{network.ip(node)}:2380" for node in nodes)
+        for node in nodes:
+            client_url, peer_url = (f"http://{network.ip(node)}:{port}" for port in (2379, 2380))
+            network.spawn(
+                node, "etcd", "--name", f"n{node}", "--data-dir", network.dir / f"etcd-{node}",
+                "--initial-cluster", cluster,
+                "--initial-advertise-peer-urls", peer_url, "--listen-peer-urls", peer_url,
+                "--listen-client-urls", client_url, "--advertise-client-urls", client_url,
+                "--election-timeout", FAILURE_TIMEOUT_MS, "--heartbeat-interval", FAILURE_TIMEOUT_MS // 10,
             )  # fmt: skip
 
-        def node_1_leads():
-            status = self.ask(1, "maintenance/status", {})
-            me, leader = status["header"]["member_id"], status["leader"]
-            for n in everybody:
-                if leader != me and self.ask(n, "maintenance/status", {})["header"]["member_id"] == leader:
-                    self.ask(n, "maintenance/transfer-leadership", {"targetID": me})
-            return leader == me
+        def transfer_leadership_to_node_1():
+            status = self.request(1, "maintenance/status", {})
+            target, leader = status["header"]["member_id"], status["leader"]
+            for node in nodes:
+                if leader != target and self.request(node, "maintenance/status", {})["header"]["member_id"] == leader:
+                    self.request(node, "maintenance/transfer-leadership", {"targetID": target})
+            return leader == target
 
-        self.lab.until("node 1 leads", node_1_leads)
+        network.wait_until("node 1 is the leader", transfer_leadership_to_node_1)
 
-    def ask(self, n, path, body):
-        with self.lab.beside(n):
-            link = http.client.HTTPConnection(self.lab.ip(n), 2379, timeout=PATIENCE)
-            link.request("POST", f"/v3/{path}", json.dumps(body))
-            answer = json.loads(link.getresponse().read())
-        if "error" in answer:
-            raise RuntimeError(answer["error"])
-        return answer
+    def request(self, node, path, body):
+        with self.network.namespace_of(node):
+            connection = http.client.HTTPConnection(self.network.ip(node), 2379, timeout=REQUEST_TIMEOUT_S)
+            connection.request("POST", f"/v3/{path}", json.dumps(body))
+            response = json.loads(connection.getresponse().read())
+        if "error" in response:
+            raise RuntimeError(response["error"])
+        return response
 
-    def write(self, n, key, value):
-        coded = [base64.b64encode(str(text).encode()).decode() for text in (key, value)]
-        self.ask(n, "kv/put", {"key": coded[0], "value": coded[1]})
+    def write(self, node, key, value):
+        self.request(node, "kv/put", {"key": to_base64(key), "value": to_base64(value)})
 
-    def read(self, n, key):
-        found = self.ask(n, "kv/range", {"key": base64.b64encode(key.encode()).decode()}).get("kvs")
-        return base64.b64decode(found[0]["value"]).decode() if found else None
+    def read(self, node, key):
+        entries = self.request(node, "kv/range", {"key": to_base64(key)}).get("kvs")
+        return base64.b64decode(entries[0]["value"]).decode() if entries else None
 
 
-def count(lab, servers):
-    """Half of the clients write while all is well, the others when node 1 is cut off. Then it comes back."""
-    confirmed = set()
+def to_base64(value):
+    return base64.b64encode(str(value).encode()).decode()
 
-    def client(i):
-        with contextlib.suppress(Exception), lab.beside(1):
-            servers.write(1, f"k{i}", i)
-            confirmed.add(i)
 
-    def write_all(some):
-        threads = [threading.Thread(target=client, args=(i,), daemon=True) for i in some]
+def count_lost_writes(network, cluster):
+    acknowledged = set()
+
+    def client(index):
+        with contextlib.suppress(Exception), network.namespace_of(1):
+            cluster.write(1, f"k{index}", index)
+            acknowledged.add(index)
+
+    def write_concurrently(indices):
+        threads = [threading.Thread(target=client, args=(index,), daemon=True) for index in indices]
         for thread in threads:
             thread.start()
         for thread in threads:
-            thread.join(PATIENCE + 3)
+            thread.join(REQUEST_TIMEOUT_S + 3)
 
-    write_all(range(WRITES // 2))
+    def write_to_majority():
+        """Returns the node that accepted the write, if any."""
+        for node in (2, 3):
+            with contextlib.suppress(Exception), network.namespace_of(node):
+                cluster.write(node, "last", 1)
+                return node
+
+    def read(node, key):
+        with network.namespace_of(node):
+            return cluster.read(node, key)
+
+    write_concurrently(range(WRITES // 2))
     time.sleep(1)
-    lab.cut(1)
-    write_all(range(WRITES // 2, WRITES))
-
-    def others_take_writes():
-        for n in (2, 3):
-            with contextlib.suppress(Exception), lab.beside(n):
-                servers.write(n, "last", 1)
-                return n
-
-    lab.until("the others take writes without node 1", others_take_writes)
-    lab.heal(1)
-
-    def read(n, key):
-        with lab.beside(n):
-            return servers.read(n, key)
-
-    lab.until("node 1 has what they wrote", lambda: read(1, "last") == "1")
-    there = others_take_writes()
-    lost = [i for i in confirmed if read(there, f"k{i}") != str(i)]
-    return {"writes": WRITES, "confirmed": len(confirmed), "lost": len(lost)}
+    network.partition(1)
+    write_concurrently(range(WRITES // 2, WRITES))
+    network.wait_until("the majority accepts writes without node 1", write_to_majority)
+    network.heal(1)
+    network.wait_until("node 1 has caught up", lambda: read(1, "last") == "1")
+    writable_node = write_to_majority()
+    lost = [index for index in acknowledged if read(writable_node, f"k{index}") != str(index)]
+    return {"writes": WRITES, "confirmed": len(acknowledged), "lost": len(lost)}
 
 
 def main():
-    kinds = {"redis": Redis, "etcd": Etcd}
-    kind = kinds[sys.argv[1]]
-    if os.environ.get("QUORATE_REAL") != "inside":
-        os.environ["QUORATE_REAL"] = "inside"
-        own = "--user --map-root-user --net --mount --pid --fork --kill-child --mount-proc".split()
-        os.execvp("unshare", ["unshare", *own, sys.executable, *sys.argv])
-    lab = Lab(kind.nodes)
-    servers = kind(lab)
-    servers.begin()
-    with lab.beside(1):
-        version = servers.version()
-    came = count(lab, servers)
-    print(json.dumps({"system": kind.system, "with": version, "on": time.strftime("%Y-%m-%d"), **came}))
+    cluster_type = {"redis": Redis, "etcd": Etcd}[sys.argv[1]]
+    if "QUORATE_UNSHARED" not in os.environ:
+        os.environ["QUORATE_UNSHARED"] = "1"
+        flags = "--user --map-root-user --net --mount --pid --fork --kill-child --mount-proc".split()
+        os.execvp("unshare", ["unshare", *flags, sys.executable, *sys.argv])
+    network = Network(cluster_type.node_count)
+    cluster = cluster_type(network)
+    cluster.start()
+    with network.namespace_of(1):
+        version = cluster.version()
+    counts = count_lost_writes(network, cluster)
+    print(json.dumps({"system": cluster_type.system, "with": version, "on": time.strftime("%Y-%m-%d"), **counts}))
 
 
 if __name__ == "__main__":

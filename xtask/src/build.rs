@@ -1,144 +1,133 @@
-//! Building the page for a host: `dist/`.
+//! `cargo xtask build`: the release build of the app, in `dist/`.
 
-use std::ffi::OsString;
-use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
-use std::path::{Path, PathBuf};
-use std::process::Command;
-use std::sync::Mutex;
 
-use crate::args::Args;
+use anyhow::Result;
+use xshell::{Cmd, Shell, cmd};
+
 use crate::step::step;
-use crate::tools::{self, Kind, Tools};
-use crate::{Result, one_file, paths, service_worker, shell};
+use crate::{one_file, paths, service_worker, tools};
 
-/// With this the page finds its files beside itself, wherever that is.
-const ANYWHERE: &str = "./";
-
-/// What the page is made from: everything Trunk and the compiler may read.
-const SOURCES: [&str; 9] = [
+/// Everything that can affect the contents of `dist/`.
+const INPUTS: [&str; 10] = [
+    ".cargo",
     "Cargo.lock",
     "Cargo.toml",
     "Trunk.toml",
-    "build.rs",
+    "crates",
     "index.html",
     "rust-toolchain.toml",
-    ".cargo",
     "src",
     "static",
+    "xtask/src",
 ];
 
-pub fn run(mut args: Args) -> Result {
-    // A folder, as all that is there is named after it.
-    let public_url = args
-        .option("--public-url")?
-        .map(|url| match url.ends_with('/') {
-            true => url,
-            false => url + "/",
-        });
-    let one_file = args.switch("--one-file");
-    args.finish()?;
-    release(public_url.as_deref().unwrap_or(ANYWHERE), one_file)?;
+#[derive(Default, Hash, clap::Args)]
+pub struct Args {
+    /// The path that the app is served from [default: relative URLs, which work under any path]
+    #[arg(long, value_name = "PATH")]
+    public_url: Option<String>,
+    /// Also write dist/quorate.html, which works without a server, and offer it for download
+    #[arg(long)]
+    one_file: bool,
+}
+
+pub fn run(sh: &Shell, args: &Args) -> Result<()> {
+    release(sh, args)?;
     println!("dist/ is ready for any static host");
     Ok(())
 }
 
-/// Builds `dist/` as a host gets it, working under any path.
-pub fn release_for_anywhere() -> Result {
-    release(ANYWHERE, false)
-}
-
-/// Builds `dist/` as a host gets it, unless it holds just that already.
-fn release(public_url: &str, one_file: bool) -> Result {
-    // The second finds it done.
-    static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-    let _turn = ONE_AT_A_TIME.lock();
-    let tools = tools::for_build(Kind::Release)?;
-    let stamp = paths::scratch().join("dist-is-built-from");
-    let sources = format!("{:016x} {public_url} {one_file}\n", digest_of_sources()?);
-    let built = fs::read_to_string(&stamp).is_ok_and(|built| built == sources);
-    if built && paths::dist().join("index.html").is_file() {
+/// Builds `dist/`, unless it is up to date.
+pub fn release(sh: &Shell, args: &Args) -> Result<()> {
+    let dist = paths::dist();
+    let inputs = hash_inputs(sh, args)?;
+    // The stamp covers the output too, because a plain `trunk serve` overwrites `dist/`.
+    let stamp = || anyhow::Ok(format!("{inputs:x} {:x}", hash_files(sh, &["dist"])?));
+    let stamp_file = paths::scratch().join("dist.stamp");
+    if sh.read_file(&stamp_file).ok() == Some(stamp()?) {
         eprintln!("\n==> dist/ is up to date");
         return Ok(());
     }
-    step("building the page for release", "2 to 5 min", || {
-        let mut trunk = trunk(&tools, "build")?;
-        trunk.args(["--release", "--cargo-profile", "page"]);
-        trunk.args(["--public-url", public_url]);
-        trunk.arg("--dist").arg(paths::dist());
-        trunk.env("RUSTFLAGS", names_without_places());
-        shell::run(&mut trunk)?;
-        service_worker::name_by_content(&paths::dist())?;
-        if one_file {
-            one_file::write(&paths::dist())?;
+
+    let public_url = args.public_url.as_deref().unwrap_or(".");
+    let trunk = trunk(sh, "build", true)?
+        .args(["--cargo-profile", "page"])
+        .arg(format!(
+            "--public-url={}/",
+            public_url.trim_end_matches('/')
+        ))
+        .env("CARGO_ENCODED_RUSTFLAGS", remap_path_flags()?)
+        .arg("--dist")
+        .arg(&dist);
+    step("Release build", || {
+        trunk.run()?;
+        service_worker::add_content_hashes(sh, &dist)?;
+        remove_nonce_placeholders(sh)?;
+        if args.one_file {
+            one_file::write(sh, &dist)?;
         }
-        service_worker::fill(&paths::dist())
+        service_worker::write_file_list(sh, &dist)
     })?;
-    paths::write(&stamp, &sources)
+    Ok(sh.write_file(stamp_file, stamp()?)?)
 }
 
-/// Panics name source files. Without the folders before them the page is smaller, says nothing
-/// about the machine it was built on, and is the same wherever it is built.
-fn names_without_places() -> String {
-    let home = std::env::var_os("HOME")
-        .map(PathBuf::from)
-        .unwrap_or_default();
-    let cargo = std::env::var_os("CARGO_HOME").map_or_else(|| home.join(".cargo"), PathBuf::from);
-    let hidden = [
-        (cargo.join("registry").join("src"), "crates"),
-        (paths::root(), ""),
-    ];
-    let flags = hidden.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
-    flags.join(" ")
-}
-
-/// Trunk, offline and with our tools first: it takes those and downloads none.
-pub fn trunk(tools: &Tools, subcommand: &str) -> Result<Command> {
-    let mut trunk = shell::command("trunk", &[subcommand]);
-    if let Some(folder) = tools.folders.first() {
-        trunk = shell::command(folder.join("trunk"), &[subcommand]);
+/// Installs Trunk and the tools it calls, and returns a Trunk command that downloads nothing.
+///
+/// `release` selects Trunk's release mode, which minifies assets and runs wasm-opt.
+pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, release: bool) -> Result<Cmd<'a>> {
+    tools::wasm_target(sh)?;
+    let trunk = tools::trunk(sh)?.join("trunk");
+    let mut tool_dirs = Vec::new();
+    if release {
+        tool_dirs.push(tools::wasm_opt(sh)?);
     }
-    trunk
-        .env("PATH", path(tools)?)
+    tool_dirs.push(tools::wasm_bindgen(sh)?);
+    tools::fetch_crates(sh)?;
+
+    let release = release.then_some("--release");
+    // Trunk rejects NO_COLOR=1 as an invalid boolean.
+    let no_color = sh.var_os("NO_COLOR").map(|_| "--color=never");
+    Ok(cmd!(sh, "{trunk} {subcommand} {release...} {no_color...}")
+        .env_remove("NO_COLOR")
+        .env("PATH", paths::search_path_with(&tool_dirs)?)
         .env("TRUNK_OFFLINE", "true")
-        .env("TRUNK_SKIP_VERSION_CHECK", "true");
-    // Trunk takes NO_COLOR=1 for a misspelt boolean.
-    if std::env::var_os("NO_COLOR").is_some() {
-        trunk.env_remove("NO_COLOR").args(["--color", "never"]);
-    }
-    Ok(trunk)
+        .env("TRUNK_SKIP_VERSION_CHECK", "true"))
 }
 
-fn path(tools: &Tools) -> Result<OsString> {
-    shell::path_with(&tools.folders)
+/// Returns rustc flags that remove the build machine's directories from panic locations.
+///
+/// Workspace sources have relative paths already. Leaving the workspace root out of the flags lets
+/// checkouts that share a target directory reuse each other's compiled dependencies.
+fn remap_path_flags() -> Result<String> {
+    let mappings = [
+        (paths::cargo_home()?.join("registry/src"), "crates"),
+        (paths::target(), "target"),
+    ];
+    let flags = mappings.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
+    Ok(flags.join("\x1f"))
 }
 
-/// A number that changes whenever a source does.
-fn digest_of_sources() -> Result<u64> {
-    let mut files = Vec::new();
-    for source in SOURCES {
-        collect(&paths::root().join(source), &mut files)
-            .map_err(|error| format!("reading {source}: {error}"))?;
-    }
-    files.sort();
+/// Removes the CSP nonce placeholders, which only Trunk's development server fills in.
+fn remove_nonce_placeholders(sh: &Shell) -> Result<()> {
+    let index = paths::dist().join("index.html");
+    let html = sh.read_file(&index)?;
+    Ok(sh.write_file(index, html.replace(r#" nonce="{{__TRUNK NONCE__}}""#, ""))?)
+}
+
+fn hash_inputs(sh: &Shell, args: &Args) -> Result<u64> {
     let mut hasher = DefaultHasher::new();
-    for file in files {
-        file.hash(&mut hasher);
-        fs::read(&file)
-            .map_err(|error| format!("reading {}: {error}", file.display()))?
-            .hash(&mut hasher);
-    }
+    (args, hash_files(sh, &INPUTS)?).hash(&mut hasher);
     Ok(hasher.finish())
 }
 
-/// The files at or under a path; none when there is nothing there.
-fn collect(path: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
-    if path.is_file() {
-        files.push(path.to_owned());
-    } else if path.is_dir() {
-        for entry in fs::read_dir(path)? {
-            collect(&entry?.path(), files)?;
+/// Hashes the names and contents of the files below `roots`, except for tests and benchmarks.
+fn hash_files(sh: &Shell, roots: &[&str]) -> Result<u64> {
+    let mut hasher = DefaultHasher::new();
+    for root in roots {
+        for file in paths::files_below(&paths::root().join(root), &["tests", "benches"])? {
+            (&file, sh.read_binary_file(&file)?).hash(&mut hasher);
         }
     }
-    Ok(())
+    Ok(hasher.finish())
 }

@@ -1,22 +1,24 @@
-//! Set-up, serve, build and test, so that one command does each on a fresh machine.
+//! Development tasks for Quorate. Each task installs the tools it needs, so that a fresh machine
+//! needs only rustup and a C compiler.
 //!
-//! It uses the standard library alone: it has to build before anything else is there.
+//! This crate is built before anything else on a cold start, so keep its dependencies light.
 
 #![forbid(unsafe_code)]
 
-mod args;
 mod bench;
 mod bench_targets;
 mod build;
+mod e2e;
 mod mutants;
-mod npm;
 mod one_file;
 mod paths;
+mod pipeline;
 mod real_servers;
 mod screenshots;
 mod serve;
 mod service_worker;
-mod shell;
+mod setup;
+mod soak;
 mod step;
 mod system;
 mod test;
@@ -25,62 +27,78 @@ mod tools;
 
 use std::process::ExitCode;
 
-use args::Args;
+use anyhow::Result;
+use clap::Parser;
+use xshell::Shell;
 
-/// What a task gives back; the error is a sentence for the person at the keyboard.
-type Result<T = ()> = std::result::Result<T, String>;
-
-const USAGE: &str = "\
-cargo xtask serve [--release] [--port N] [--host ADDRESS]
-    Set up what is missing, build the page, serve it and rebuild it on every change.
-cargo xtask build [--public-url /path/] [--one-file]
-    Build dist/ for a static host. Without --public-url it works under any path. With --one-file there is
-    also dist/quorate.html, which opens by a double-click, and which the page offers for download.
-cargo xtask test [lint] [native] [browser] [e2e]
-    Set up what is missing and run the tests; without a name, all of them.
-cargo xtask bench [--only WORDS]
-    Measure the page against its bars; only the measurements whose name has these words.
-cargo xtask look [lessons] [slides] [systems] [views]
-    Take pictures of everything there is to see, on one sheet, and list what is amiss in them first. A part can
-    be named further: lessons/split/2, slides/5.
-cargo xtask mutants [--only WORDS]
-    Change the protocols for the worse, a line at a time, and see that the searches find out.
-cargo xtask real redis|etcd
-    Try real servers, on Linux: writes to a node that was just cut off, and how many confirmed ones are lost. The
-    library's card has the record.
-cargo xtask setup
-    Only set up what is missing for all of the above.";
-
-fn main() -> ExitCode {
-    match run(Args::from_command_line()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(message) => {
-            eprintln!("\nerror: {message}");
-            ExitCode::FAILURE
-        }
-    }
+/// Development tasks for Quorate. Each task installs the tools it needs.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask")]
+enum Task {
+    /// Build and serve the app, rebuilding on every change
+    Serve(serve::Args),
+    /// Build dist/ for a static host
+    Build(build::Args),
+    /// Run the checks that every change must pass
+    Test(test::Args),
+    /// Run the long randomized, mutation and exhaustive browser tests
+    Soak(soak::Args),
+    /// Check that the model checker detects each bug in tests/mutants.txt
+    Mutants(mutants::Args),
+    /// Measure bundle size and speed
+    Bench(bench::Args),
+    /// Make a contact sheet of the app's screens, listing layout problems first
+    Screenshots(screenshots::Args),
+    /// Count the acknowledged writes that real servers lose in a partition (Linux only)
+    RealServers(real_servers::Args),
+    /// Install all tools, and put Trunk and wasm-bindgen on the PATH for plain `trunk serve`
+    Setup,
 }
 
-fn run(mut args: Args) -> Result {
-    match args.next_word().as_deref() {
-        Some("serve") => serve::run(args),
-        Some("build") => build::run(args),
-        Some("test") => test::run(args),
-        Some("bench") => bench::run(args),
-        Some("look") => screenshots::run(args),
-        Some("mutants") => mutants::run(args),
-        Some("real") => real_servers::run(args),
-        Some("setup") => {
-            args.finish()?;
-            // First, as it brings along what a build needs.
-            tools::wasm_bindgen_test_runner()?;
-            tools::for_build(tools::Kind::Release)?;
-            test::set_up_all()
-        }
-        None | Some("help") => {
-            println!("{USAGE}");
-            Ok(())
-        }
-        Some(other) => Err(format!("there is no task `{other}`\n\n{USAGE}")),
+fn main() -> ExitCode {
+    run(Task::parse()).unwrap_or_else(|error| {
+        print_error(&error);
+        ExitCode::FAILURE
+    })
+}
+
+fn run(task: Task) -> Result<ExitCode> {
+    let sh = &shell()?;
+    match task {
+        // These report their own failures, so that the test counts remain the last line.
+        Task::Test(args) => return test::run(sh, &args),
+        Task::Soak(args) => return soak::run(sh, &args),
+        Task::Serve(args) => serve::run(sh, &args)?,
+        Task::Build(args) => build::run(sh, &args)?,
+        Task::Mutants(args) => mutants::run(sh, &args)?,
+        Task::Bench(args) => bench::run(sh, &args)?,
+        Task::Screenshots(args) => screenshots::run(sh, &args)?,
+        Task::RealServers(args) => real_servers::run(sh, &args)?,
+        Task::Setup => setup::run(sh)?,
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Creates a shell whose working directory is the workspace root.
+fn shell() -> Result<Shell> {
+    let sh = Shell::new()?;
+    sh.change_dir(paths::root());
+    Ok(sh)
+}
+
+/// Prints an error and its causes on one line, without a backtrace.
+fn print_error(error: &anyhow::Error) {
+    eprintln!("\nerror: {error:#}");
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::CommandFactory as _;
+
+    use super::*;
+
+    #[test]
+    fn command_line_definition_is_consistent() {
+        Task::command().debug_assert();
     }
 }

@@ -1,272 +1,267 @@
-//! Whether our own tests would notice: lines of the protocols are changed for the worse, one at a
-//! time, and a search has to find each of them out.
+//! Mutation testing: each bug in `tests/mutants.txt` must make a model checker test fail.
 //!
-//! All changes go into one copy of the source, each behind a number, so that it is built once and
-//! run as often as there are mutants.
+//! All mutations go into one copy of the workspace, each behind a runtime switch, so the copy is
+//! compiled once and then run once per mutant.
 
-use std::fs;
-use std::path::Path;
-use std::process::{Command, Stdio};
+use std::collections::BTreeSet;
 
-use crate::args::Args;
-use crate::{Result, paths, shell};
+use anyhow::{Context as _, Result, bail, ensure};
+use xshell::{Cmd, Shell, cmd};
 
-const LIST: &str = "tests/mutants.txt";
+use crate::paths;
+use crate::test_counts::{TestCounts, libtest};
 
-/// The test program that finds them out.
-const PROGRAM: &str = "gallery";
+const MUTANT_LIST: &str = "tests/mutants.txt";
 
-/// What names the mutant that is to live.
-const NAME: &str = "QUORATE_MUTANT";
+/// What Cargo needs to load the workspace and build the tests.
+const WORKSPACE_FILES: [&str; 8] = [
+    "Cargo.lock",
+    "Cargo.toml",
+    "benches",
+    "crates",
+    "src",
+    "static",
+    "tests",
+    "xtask",
+];
 
-/// What the copy has to be asked for: its number, 0 for none.
+/// The root of the crate that contains all mutated files.
+const MUTATED_CRATE_ROOT: &str = "crates/protocols/src/lib.rs";
+
+/// Appended to the mutated crate. Mutants are numbered from 1, and 0 selects none.
 const SWITCH: &str = r#"
-pub fn mutant() -> u32 {
-    static MUTANT: std::sync::OnceLock<u32> = std::sync::OnceLock::new();
-    *MUTANT.get_or_init(|| {
-        let number = std::env::var("QUORATE_MUTANT");
-        number.ok().and_then(|number| number.parse().ok()).unwrap_or(0)
-    })
+fn active_mutant() -> usize {
+    static ACTIVE: std::sync::OnceLock<usize> = std::sync::OnceLock::new();
+    *ACTIVE.get_or_init(|| std::env::var("QUORATE_MUTANT").map_or(0, |n| n.parse().unwrap()))
 }
 "#;
 
-/// What the copy is made of.
-const COPIED: [&str; 8] = [
-    "src",
-    "tests",
-    "static",
-    "xtask",
-    "build.rs",
-    "Cargo.toml",
-    "Cargo.lock",
-    "index.html",
-];
+/// A test target added to the copy, so that the crate's other tests need not be compiled.
+const TEST_TARGET: &str = "crates/run/tests/mutants.rs";
+const TEST_TARGET_SOURCE: &str = r#"#[path = "it/known_bugs/mod.rs"] mod known_bugs;"#;
 
-/// A change for the worse.
+/// The module of the tests that the mutant list names.
+const TEST_MODULE: &str = "known_bugs::correct_protocols";
+
+#[derive(clap::Args)]
+pub struct Args {
+    /// Check only the mutants whose name contains this text
+    #[arg(long, value_name = "TEXT")]
+    only: Option<String>,
+}
+
 struct Mutant {
     name: String,
     file: String,
-    /// What stands around what is changed, and that itself.
-    before: String,
-    old: String,
-    after: String,
-    new: String,
+    /// The source text before and after `original`, which makes the location unique.
+    prefix: String,
+    suffix: String,
+    original: String,
+    replacement: String,
+    /// The full name of the test that must fail.
     test: String,
 }
 
-pub fn run(mut args: Args) -> Result {
-    let only = args.option("--only")?;
-    args.finish()?;
-    let mutants = all(&paths::root())?;
-    let copy = paths::scratch().join("mutants");
-    make(&copy, &mutants)?;
-    build(&copy)?;
-    // Without a mutant the tests must pass, or they prove nothing.
-    for test in tests(&mutants) {
-        if let Some(why) = found_out(&copy, test, 0)? {
-            return Err(format!("`{test}` fails by itself: {why}"));
-        }
-    }
-    let mut survivors = 0;
-    println!("\n| mutant | found out by | how |\n|---|---|---|");
-    for (number, mutant) in (1..).zip(&mutants) {
-        if only
-            .as_ref()
-            .is_some_and(|only| !mutant.name.contains(only))
-        {
-            continue;
-        }
-        let how = found_out(&copy, &mutant.test, number)?;
-        survivors += u32::from(how.is_none());
-        let how = how.unwrap_or_else(|| "SURVIVED".to_owned());
-        println!("| {} | {} | {how} |", mutant.name, mutant.test);
-    }
-    match survivors {
-        0 => Ok(()),
-        _ => Err(format!("{survivors} mutants were not found out")),
-    }
+pub fn run(sh: &Shell, args: &Args) -> Result<()> {
+    let filter = args.only.as_deref().unwrap_or_default();
+    check(sh, filter, &mut TestCounts::default())
 }
 
-/// The names of the tests, each once.
-fn tests(mutants: &[Mutant]) -> Vec<&str> {
-    let mut tests: Vec<&str> = mutants.iter().map(|mutant| &*mutant.test).collect();
-    tests.sort_unstable();
-    tests.dedup();
-    tests
-}
-
-fn all(root: &Path) -> Result<Vec<Mutant>> {
-    let text = paths::read(&root.join(LIST))?;
-    let lines = text.lines().map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
-    lines.map(mutant).collect()
-}
-
-/// Fields are parted by a bar; one that belongs to a field has a backslash before it.
-fn mutant(line: &str) -> Result<Mutant> {
-    let line = line.replace("\\|", "\u{1}").replace("||", "\u{1}\u{1}");
-    let fields: Vec<String> = line
-        .split('|')
-        .map(|field| field.trim().replace('\u{1}', "|"))
+/// Checks the mutants whose name contains `filter`. Each one that is caught counts as a passed test.
+pub fn check(sh: &Shell, filter: &str, counts: &mut TestCounts) -> Result<()> {
+    let mutants = read_mutants(sh)?;
+    let selected: Vec<_> = (1..)
+        .zip(&mutants)
+        .filter(|(_, mutant)| mutant.name.contains(filter))
         .collect();
-    let [name, file, place, new, test] = fields.as_slice() else {
-        return Err(format!("{LIST}: five fields: {line}"));
-    };
-    let parts = place.split_once('«').and_then(|(before, rest)| {
-        let (old, after) = rest.split_once('»')?;
-        Some((before.to_owned(), old.to_owned(), after.to_owned()))
-    });
-    let (before, old, after) = parts.ok_or_else(|| format!("{LIST}: no «» in {place}"))?;
-    Ok(Mutant {
-        name: name.clone(),
-        file: file.clone(),
-        before,
-        old,
-        after,
-        new: new.clone(),
-        test: test.clone(),
-    })
-}
+    ensure!(!selected.is_empty(), "no mutant matches `{filter}`");
+    let copy = paths::scratch().join("mutants");
+    sh.remove_path(&copy)?;
+    let _dir = sh.push_dir(sh.create_dir(copy)?);
+    write_mutated_workspace(sh, &mutants)?;
 
-/// The text of a file with this mutant in it.
-fn with(text: &str, number: usize, mutant: &Mutant) -> Result<String> {
-    let Mutant {
-        before, old, after, ..
-    } = mutant;
-    let whole = format!("{before}{old}{after}");
-    let times = text.matches(&whole).count();
-    if times != 1 {
-        let (name, file) = (&mutant.name, &mutant.file);
-        return Err(format!("{name}: `{whole}` is {times} times in {file}"));
-    }
-    let switch = format!(
-        "(if crate::mutant() == {number} {{ {} }} else {{ {old} }})",
-        mutant.new
+    // A failure proves nothing unless the same test exists and passes without the mutant.
+    let tests: BTreeSet<_> = selected.iter().map(|(_, mutant)| &mutant.test).collect();
+    let mut baseline = TestCounts::default();
+    baseline.run(cargo_test(sh, 0).args(&tests), libtest)?;
+    ensure!(
+        baseline.passed as usize == tests.len(),
+        "some of these tests do not exist: {tests:?}"
     );
-    Ok(text.replace(&whole, &format!("{before}{switch}{after}")))
-}
 
-fn make(copy: &Path, mutants: &[Mutant]) -> Result {
-    let root = paths::root();
-    for name in COPIED {
-        copy_all(&root.join(name), &copy.join(name))?;
-    }
-    let mut files: Vec<&str> = mutants.iter().map(|mutant| &*mutant.file).collect();
-    files.sort_unstable();
-    files.dedup();
-    for file in files {
-        let mut text = paths::read(&root.join(file))?;
-        for (number, mutant) in (1..).zip(mutants) {
-            if mutant.file == file {
-                text = with(&text, number, mutant)?;
-            }
-        }
-        paths::write(&copy.join(file), &text)?;
-    }
-    // Switches stand in parentheses, which not every place needs.
-    let library = paths::read(&root.join("src/lib.rs"))?;
-    let library = library.replacen("#![", "#![allow(unused_parens)]\n#![", 1);
-    paths::write(&copy.join("src/lib.rs"), &(library + SWITCH))
-}
-
-fn copy_all(from: &Path, to: &Path) -> Result {
-    let failed = |error| format!("copying {}: {error}", from.display());
-    if from.is_file() {
-        // What has not changed keeps its age, so that it is not built again.
-        let new = fs::read(from).map_err(failed)?;
-        if fs::read(to).is_ok_and(|old| old == new) {
-            return Ok(());
-        }
-        return fs::write(to, new).map_err(failed);
-    }
-    fs::create_dir_all(to).map_err(failed)?;
-    for entry in fs::read_dir(from).map_err(failed)? {
-        let entry = entry.map_err(failed)?;
-        let name = entry.file_name();
-        if name != "node_modules" && name != "target" {
-            copy_all(&entry.path(), &to.join(name))?;
+    let mut survivors = Vec::new();
+    println!("| Mutant | Test | Result |\n|---|---|---|");
+    for (number, mutant) in selected {
+        let failure = test_failure(sh, number, &mutant.test)?;
+        let result = failure.as_deref().unwrap_or("SURVIVED");
+        println!("| {} | {} | {result} |", mutant.name, mutant.test);
+        if failure.is_some() {
+            counts.passed += 1;
+        } else {
+            counts.failed += 1;
+            survivors.push(&mutant.name);
         }
     }
+    ensure!(survivors.is_empty(), "surviving mutants: {survivors:?}");
     Ok(())
 }
 
-/// Dependencies are those of the project: only the copy itself is built.
-fn cargo(copy: &Path, args: &[&str]) -> Command {
-    let mut cargo = shell::cargo(args);
-    cargo
-        .current_dir(copy)
-        .env("CARGO_TARGET_DIR", paths::root().join("target"));
-    cargo
+/// Copies the workspace into the shell's working directory and applies all mutants.
+fn write_mutated_workspace(sh: &Shell, mutants: &[Mutant]) -> Result<()> {
+    let root = paths::root();
+    for name in WORKSPACE_FILES {
+        for file in paths::files_below(&root.join(name), &["node_modules", "target"])? {
+            sh.write_file(file.strip_prefix(&root)?, sh.read_binary_file(&file)?)?;
+        }
+    }
+    for (number, mutant) in (1..).zip(mutants) {
+        let source = sh.read_file(&mutant.file)?;
+        sh.write_file(&mutant.file, mutant.apply(&source, number)?)?;
+    }
+    let crate_root = sh.read_file(MUTATED_CRATE_ROOT)?;
+    let crate_root = format!("#![allow(unused_parens)]\n{crate_root}{SWITCH}");
+    sh.write_file(MUTATED_CRATE_ROOT, crate_root)?;
+    Ok(sh.write_file(TEST_TARGET, TEST_TARGET_SOURCE)?)
 }
 
-fn build(copy: &Path) -> Result {
-    shell::run(&mut cargo(
-        copy,
-        &["test", "--offline", "--no-run", "--test", PROGRAM],
-    ))
-}
-
-/// How a test fails with this mutant; `None` when it does not.
-fn found_out(copy: &Path, test: &str, number: usize) -> Result<Option<String>> {
-    let filter = format!("sound::{test}");
-    let output = cargo(
-        copy,
-        &[
-            "test",
-            "--offline",
-            "--test",
-            PROGRAM,
-            "--",
-            "--exact",
-            &filter,
-        ],
+/// Returns a command that runs tests with one mutant active. Append the test names.
+fn cargo_test(sh: &Shell, mutant_number: usize) -> Cmd<'_> {
+    // With `--workspace` and the same target directory, third-party crates get the same features
+    // as in the normal test build and are reused.
+    cmd!(
+        sh,
+        "cargo test --locked --workspace --test mutants -- --exact"
     )
-    .env(NAME, number.to_string())
-    .stdout(Stdio::piped())
-    .stderr(Stdio::null())
-    .output()
-    .map_err(|error| format!("cargo: {error}"))?;
-    let said = String::from_utf8_lossy(&output.stdout);
-    if !said.contains("running 1 test") {
-        return Err(format!("there is no test {filter}, or it does not build"));
+    .env("CARGO_TARGET_DIR", paths::target())
+    // Cargo would give the copied crates the same artifact names as the originals. It hashes
+    // the wrapper into those names, so a wrapper that does nothing keeps them apart.
+    .env("RUSTC_WORKSPACE_WRAPPER", "env")
+    .env("QUORATE_MUTANT", mutant_number.to_string())
+}
+
+/// Runs a test against a mutant. Returns a description of the failure, or `None` if it passes.
+fn test_failure(sh: &Shell, mutant_number: usize, test: &str) -> Result<Option<String>> {
+    let output = cargo_test(sh, mutant_number)
+        .arg(test)
+        .ignore_status()
+        .output()?;
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let Some(counts) = stdout.lines().find_map(libtest) else {
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        bail!("{test} did not finish with mutant {mutant_number}:\n{stderr}");
+    };
+    let panic_message = stdout
+        .lines()
+        .skip_while(|line| !line.contains("panicked at"))
+        .nth(1);
+    Ok((counts.failed > 0).then(|| panic_message.unwrap_or("failed").to_owned()))
+}
+
+fn read_mutants(sh: &Shell) -> Result<Vec<Mutant>> {
+    sh.read_file(MUTANT_LIST)?
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && !line.starts_with('#'))
+        .map(|line| Mutant::parse(line).with_context(|| format!("in {MUTANT_LIST}: {line}")))
+        .collect()
+}
+
+impl Mutant {
+    /// Parses `name | file | prefix«original»suffix | replacement | test`.
+    ///
+    /// Within a field, `\|` stands for `|`, and `||` needs no escaping.
+    fn parse(line: &str) -> Result<Self> {
+        let masked = line.replace("\\|", "\0").replace("||", "\0\0");
+        let fields: Vec<_> = masked
+            .split('|')
+            .map(|field| field.trim().replace('\0', "|"))
+            .collect();
+        let Ok([name, file, location, replacement, test]) = <[String; 5]>::try_from(fields) else {
+            bail!("expected five fields");
+        };
+        let (prefix, rest) = location.split_once('«').context("missing «")?;
+        let (original, suffix) = rest.split_once('»').context("missing »")?;
+        Ok(Self {
+            name,
+            file,
+            prefix: prefix.to_owned(),
+            suffix: suffix.to_owned(),
+            original: original.to_owned(),
+            replacement,
+            test: format!("{TEST_MODULE}::{test}"),
+        })
     }
-    if output.status.success() {
-        return Ok(None);
+
+    /// Returns `source` with this mutant behind the switch value `number`.
+    fn apply(&self, source: &str, number: usize) -> Result<String> {
+        let Self {
+            name,
+            file,
+            prefix,
+            suffix,
+            original,
+            replacement,
+            ..
+        } = self;
+        let location = format!("{prefix}{original}{suffix}");
+        let matches = source.matches(&location).count();
+        ensure!(
+            matches == 1,
+            "mutant `{name}`: expected `{location}` once in {file}, found it {matches} times"
+        );
+        let switch = format!(
+            "(if crate::active_mutant() == {number} {{ {replacement} }} else {{ {original} }})"
+        );
+        Ok(source.replace(&location, &format!("{prefix}{switch}{suffix}")))
     }
-    let found = said.lines().find_map(|line| line.split_once("found: "));
-    let how = found.map_or("it panics", |(_, found)| found);
-    Ok(Some(how.trim().to_owned()))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// A line that was written anew must not take its mutant with it.
+    /// Catches a refactoring that breaks the list without waiting for the nightly run.
     #[test]
-    fn every_mutant_fits_the_source() {
-        let root = paths::root();
-        let mutants = all(&root).expect("the list can be read");
-        for mutant in &mutants {
-            let text = paths::read(&root.join(&mutant.file)).expect("the file is there");
-            with(&text, 1, mutant).expect("it is there once");
+    fn every_mutant_matches_the_source_and_names_a_test() {
+        let sh = crate::shell().unwrap();
+        let module = TEST_MODULE.replace("::", "/");
+        let tests = sh
+            .read_file(format!("crates/run/tests/it/{module}.rs"))
+            .unwrap();
+        for mutant in read_mutants(&sh).unwrap() {
+            let source = sh.read_file(&mutant.file).unwrap();
+            mutant.apply(&source, 1).unwrap();
+            let (_, test) = mutant.test.rsplit_once("::").unwrap();
+            assert!(tests.contains(&format!("fn {test}(")), "no test {test}");
         }
-        let of = |name: &str| mutants.iter().filter(|m| m.test == name).count();
-        let paxos = [of("single_paxos"), of("multi_paxos")];
-        assert!(of("coordinator") >= 3 && of("leaderless") + of("peers") >= 3);
-        assert!(of("register") + of("register_in_order") >= 3);
-        assert!(of("raft") >= 3 && paxos.iter().all(|&n| n >= 3));
     }
 
     #[test]
-    fn bars_within_a_field_are_told_from_those_between() {
-        let line = "a: b | f.rs | if «x || y(\\|z\\| z)» { | true | t";
-        let mutant = mutant(line).expect("it is a mutant");
-        assert_eq!(mutant.old, "x || y(|z| z)");
-        let text = with("if x || y(|z| z) {}", 7, &mutant).expect("it is there");
+    fn each_core_protocol_has_at_least_three_mutants() {
+        let mutants = read_mutants(&crate::shell().unwrap()).unwrap();
+        for prefixes in [
+            &["vote:"][..],
+            &["leaderless:", "peers:"],
+            &["register:"],
+            &["single Paxos:"],
+            &["multi-Paxos:"],
+            &["Raft:"],
+        ] {
+            let count = mutants
+                .iter()
+                .filter(|mutant| prefixes.iter().any(|it| mutant.name.starts_with(it)))
+                .count();
+            assert!(count >= 3, "{prefixes:?} has {count} mutants");
+        }
+    }
+
+    #[test]
+    fn pipes_inside_a_field_are_not_separators() {
+        let line = r"a: b | f.rs | if «x || y(\|z\| z)» { | true | t";
+        let mutant = Mutant::parse(line).unwrap();
         assert_eq!(
-            text,
-            "if (if crate::mutant() == 7 { true } else { x || y(|z| z) }) {}"
+            mutant.apply("if x || y(|z| z) {}", 7).unwrap(),
+            "if (if crate::active_mutant() == 7 { true } else { x || y(|z| z) }) {}"
         );
     }
 }

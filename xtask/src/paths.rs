@@ -1,74 +1,90 @@
-//! Where things are: the project, its lock file, and the cache of tools.
+//! Locations in the workspace and in the user's home directory.
 
-use std::env;
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
+use std::{env, fs};
 
-use crate::Result;
+use anyhow::{Context as _, Result};
 
-/// The top of the project, wherever the command was started.
+/// The workspace root, regardless of the working directory.
 pub fn root() -> PathBuf {
-    // Set by `cargo run`; the compiled-in value serves a binary started by hand.
-    let here = env::var_os("CARGO_MANIFEST_DIR")
-        .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
-    here.parent()
-        .expect("xtask is a folder of the project")
+    // Checkouts can share a target directory, so prefer the value that `cargo run` sets.
+    let xtask = from_env("CARGO_MANIFEST_DIR").unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+    xtask
+        .parent()
+        .expect("xtask is inside the workspace")
         .to_owned()
 }
 
-/// What xtask itself writes down, apart from cargo's files.
-pub fn scratch() -> PathBuf {
-    root().join("target").join("xtask")
+/// Cargo's target directory.
+pub fn target() -> PathBuf {
+    root().join(from_env("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
-/// The finished page.
+/// The directory for files that xtask generates.
+pub fn scratch() -> PathBuf {
+    root().join("target/xtask")
+}
+
+/// The release build of the app.
 pub fn dist() -> PathBuf {
     root().join("dist")
 }
 
-/// The folder of a tool in the user's cache: one per name and version, shared by all checkouts.
+/// The directory of installed tools, shared by all checkouts.
+pub fn tool_cache() -> Result<PathBuf> {
+    Ok(from_env_or_home("XDG_CACHE_HOME", ".cache")?.join("quorate/tools"))
+}
+
+/// The installation directory of one version of a tool.
 pub fn tool(name: &str, version: &str) -> Result<PathBuf> {
-    let cache = match env::var_os("XDG_CACHE_HOME").filter(|value| !value.is_empty()) {
-        Some(cache) => PathBuf::from(cache),
-        None => home()?.join(".cache"),
-    };
-    Ok(cache
-        .join("quorate")
-        .join("tools")
-        .join(format!("{name}-{version}")))
+    Ok(tool_cache()?.join(format!("{name}-{version}")))
 }
 
-fn home() -> Result<PathBuf> {
-    env::var_os("HOME")
-        .or_else(|| env::var_os("USERPROFILE"))
+pub fn cargo_home() -> Result<PathBuf> {
+    from_env_or_home("CARGO_HOME", ".cargo")
+}
+
+/// Returns the path in an environment variable, unless it is unset or empty.
+pub fn from_env(variable: &str) -> Option<PathBuf> {
+    env::var_os(variable)
+        .filter(|value| !value.is_empty())
         .map(PathBuf::from)
-        .ok_or_else(|| "HOME is not set, so there is no place to keep tools".to_owned())
 }
 
-/// The version `Cargo.lock` holds a crate to.
-pub fn locked_version(krate: &str) -> Result<String> {
-    let path = root().join("Cargo.lock");
-    version_in_lock(&read(&path)?, krate)
-        .ok_or_else(|| format!("Cargo.lock does not mention {krate}"))
+fn from_env_or_home(variable: &str, default: &str) -> Result<PathBuf> {
+    from_env(variable)
+        .or_else(|| Some(env::home_dir()?.join(default)))
+        .with_context(|| format!("neither {variable} nor HOME is set"))
 }
 
-fn version_in_lock(lock: &str, krate: &str) -> Option<String> {
-    let name = format!("name = \"{krate}\"");
-    let mut lines = lock.lines().skip_while(|line| *line != name);
-    let version = lines.nth(1)?.strip_prefix("version = ")?;
-    Some(version.trim_matches('"').to_owned())
+/// Returns `PATH` with `dirs` prepended.
+pub fn search_path_with(dirs: &[PathBuf]) -> Result<OsString> {
+    let current = env::var_os("PATH").unwrap_or_default();
+    let all = dirs.iter().cloned().chain(env::split_paths(&current));
+    Ok(env::join_paths(all)?)
 }
 
-/// A text file, or a sentence that says which one could not be read.
-pub fn read(path: &Path) -> Result<String> {
-    std::fs::read_to_string(path).map_err(|error| format!("reading {}: {error}", path.display()))
+/// Lists the files at or below `path` in sorted order, skipping directories named in `excluded`.
+pub fn files_below(path: &Path, excluded: &[&str]) -> Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
+    if path.is_file() {
+        files.push(path.to_owned());
+    } else if path.is_dir() && !excluded.iter().any(|name| path.ends_with(name)) {
+        let entries =
+            fs::read_dir(path).with_context(|| format!("failed to list {}", path.display()))?;
+        for entry in entries {
+            files.extend(files_below(&entry?.path(), excluded)?);
+        }
+        files.sort();
+    }
+    Ok(files)
 }
 
-/// Writes a text file and the folders it needs.
-pub fn write(path: &Path, text: &str) -> Result {
-    let parent = path.parent().expect("a file is in a folder");
-    std::fs::create_dir_all(parent)
-        .and_then(|()| std::fs::write(path, text))
-        .map_err(|error| format!("writing {}: {error}", path.display()))
+/// Returns the last component of `path` as text.
+pub fn file_name(path: &Path) -> String {
+    let name = path.file_name().unwrap_or_default();
+    name.to_string_lossy().into_owned()
 }
 
 #[cfg(test)]
@@ -76,18 +92,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_a_version_by_the_whole_name() {
-        let lock = "[[package]]\nname = \"wasm-bindgen-futures\"\nversion = \"0.4.79\"\n\n\
-                    [[package]]\nname = \"wasm-bindgen\"\nversion = \"0.2.129\"\n";
-        assert_eq!(
-            version_in_lock(lock, "wasm-bindgen").as_deref(),
-            Some("0.2.129")
-        );
-        assert_eq!(version_in_lock(lock, "bindgen"), None);
+    fn root_contains_the_lock_file() {
+        assert!(root().join("Cargo.lock").is_file());
     }
 
     #[test]
-    fn the_root_holds_the_workspace() {
-        assert!(root().join("Cargo.lock").is_file());
+    fn files_below_is_recursive_and_skips_excluded_directories() {
+        let dir = tempfile::tempdir().unwrap();
+        let sh = xshell::Shell::new().unwrap();
+        for name in ["b", "a/x", "a/target/y"] {
+            sh.write_file(dir.path().join(name), "").unwrap();
+        }
+        assert_eq!(
+            files_below(dir.path(), &["target"]).unwrap(),
+            [dir.path().join("a/x"), dir.path().join("b")]
+        );
     }
 }

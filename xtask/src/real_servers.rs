@@ -1,48 +1,54 @@
-//! Real servers beside the simulated ones: what is tried with them, and the record in the library.
+//! `cargo xtask real-servers`: repeats the partition experiment on real servers and updates the
+//! result shown in the app's library.
 
-use std::path::Path;
+use anyhow::{Context as _, Result};
+use xshell::{Shell, cmd};
 
-use crate::args::Args;
 use crate::step::step;
-use crate::system::{self, ETCD, NETWORK, PYTHON, REDIS};
-use crate::{Result, paths, shell};
+use crate::system;
 
-/// What the library says of them.
+/// A JSON array with one record per line.
 const RECORDS: &str = "static/library/tried.json";
 
-pub fn run(mut args: Args) -> Result {
-    let which = args.next_word().unwrap_or_default();
-    args.finish()?;
-    let server = match which.as_str() {
-        "redis" => REDIS,
-        "etcd" => ETCD,
-        _ => return Err("which servers: redis or etcd?".to_owned()),
-    };
-    system::ensure(&[PYTHON, NETWORK, server])?;
-    let script = paths::root().join("xtask/real_servers.py");
-    let mut command = shell::command("python3", &[&script.to_string_lossy(), &which]);
-    let what = format!("trying {which}: writes, a cut, and what is left of them");
-    let mut record = String::new();
-    step(&what, "about 30 s", || {
-        shell::run_seeing(&mut command, |line| record = line.to_owned())
-    })?;
-    let file = paths::root().join(RECORDS);
-    let renewed = renewed(&paths::read(&file)?, &record)
-        .ok_or_else(|| format!("{RECORDS} has no line for this"))?;
-    paths::write(Path::new(&file), &renewed)
+#[derive(clap::Args)]
+pub struct Args {
+    server: Server,
 }
 
-/// The records with this one in place of the last of its kind: of the same system, without settings, which
-/// would follow a comma after the version.
-fn renewed(records: &str, record: &str) -> Option<String> {
-    let (kind, _) = record.split_once("\"with\"")?;
-    let plain = |line: &str| {
-        let with = line.trim().strip_prefix(kind)?.split('"').nth(3)?;
-        (!with.contains(',')).then_some(())
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Server {
+    Redis,
+    Etcd,
+}
+
+pub fn run(sh: &Shell, args: &Args) -> Result<()> {
+    let (name, server) = match args.server {
+        Server::Redis => ("redis", system::REDIS),
+        Server::Etcd => ("etcd", system::ETCD),
     };
-    let old = records.lines().find(|line| plain(line).is_some())?;
+    system::install(sh, &[system::PYTHON, system::NAMESPACE_TOOLS, server])?;
+    let record = step(&format!("Write to {name} during a partition"), || {
+        Ok(cmd!(sh, "python3 xtask/real_servers.py {name}").read()?)
+    })?;
+    println!("{record}");
+    let updated = replace_record(&sh.read_file(RECORDS)?, &record)
+        .with_context(|| format!("{RECORDS} has no record for {name}"))?;
+    Ok(sh.write_file(RECORDS, updated)?)
+}
+
+/// Replaces the record of the same system with default settings.
+///
+/// Other settings follow the version after a comma, as in `"with": "Redis 8.8.0, WAIT 1"`.
+fn replace_record(records: &str, new: &str) -> Option<String> {
+    let (system_prefix, _) = new.split_once("\"with\"")?;
+    let old = records.lines().find(|line| {
+        line.trim()
+            .strip_prefix(system_prefix)
+            .and_then(|fields| fields.split('"').nth(3))
+            .is_some_and(|version| !version.contains(','))
+    })?;
     let comma = if old.ends_with(',') { "," } else { "" };
-    Some(records.replace(old, &format!("  {record}{comma}")))
+    Some(records.replace(old, &format!("  {new}{comma}")))
 }
 
 #[cfg(test)]
@@ -50,14 +56,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_takes_the_place_of_its_kind() {
-        let records = "[\n  {\"system\": \"a\", \"with\": \"A 1, safe\", \"lost\": 0},\n  \
-                       {\"system\": \"a\", \"with\": \"A 1\", \"lost\": 5},\n  {\"system\": \"b\", \"with\": \"B\"}\n]\n";
-        let record = "{\"system\": \"a\", \"with\": \"A 2\", \"lost\": 4}";
-        let renewed = renewed(records, record).expect("there is one");
+    fn only_the_record_with_default_settings_is_replaced() {
+        let records = r#"[
+  {"system": "a", "with": "A 1, safe", "lost": 0},
+  {"system": "a", "with": "A 1", "lost": 5},
+  {"system": "b", "with": "B"}
+]"#;
+        let new = r#"{"system": "a", "with": "A 2", "lost": 4}"#;
         assert_eq!(
-            renewed,
-            records.replace("\"A 1\", \"lost\": 5", "\"A 2\", \"lost\": 4")
+            replace_record(records, new).unwrap(),
+            records.replace(r#""A 1", "lost": 5"#, r#""A 2", "lost": 4"#)
         );
     }
 }

@@ -1,23 +1,24 @@
-//! Pictures of everything that the built page shows, on one sheet, and what is amiss in them.
+//! `cargo xtask screenshots`: a contact sheet of the release build, with its layout problems.
 
-use crate::args::Args;
+use anyhow::Result;
+use xshell::Shell;
+
 use crate::step::step;
-use crate::{Result, build, npm, paths, shell, system};
+use crate::{e2e, paths};
 
-pub fn run(mut args: Args) -> Result {
-    let parts: Vec<String> = std::iter::from_fn(|| args.next_word()).collect();
-    args.finish()?;
-    build::release_for_anywhere()?;
-    system::ensure(&[system::CHROMIUM, system::FONTS, system::NODE])?;
-    let e2e = npm::install_e2e()?;
-    let chromium = system::chromium().ok_or("there is no Chromium")?;
-    let folder = paths::scratch().join("look");
-    let usually = if parts.is_empty() { "10 min" } else { "1 min" };
-    step("taking pictures", usually, || {
-        let mut node = shell::command("node", &["look.mjs"]);
-        node.arg(&folder).args(&parts).current_dir(e2e);
-        shell::run(node.env("CHROMIUM", chromium))
+#[derive(clap::Args)]
+pub struct Args {
+    /// lessons, slides, systems or views, or a path in one such as lessons/split/2 [default: all]
+    parts: Vec<String>,
+}
+
+pub fn run(sh: &Shell, args: &Args) -> Result<()> {
+    e2e::prepare(sh)?;
+    let output = paths::scratch().join("screenshots");
+    step("Take screenshots", || {
+        let script = e2e::script(sh, "screenshots.mjs")?;
+        Ok(script.arg(&output).args(&args.parts).run()?)
     })?;
-    println!("{}", folder.join("index.html").display());
+    println!("{}", output.join("index.html").display());
     Ok(())
 }

@@ -1,92 +1,77 @@
-//! Serving the page while someone works on it.
+//! `cargo xtask serve`: Trunk's development server, with its tools installed.
 
 use std::net::{IpAddr, SocketAddr, TcpListener};
-use std::process::Command;
 
-use crate::args::Args;
-use crate::tools::{self, Kind, Tools};
-use crate::{Result, build, paths, system};
+use anyhow::{Context as _, Result};
+use xshell::{Cmd, Shell};
 
-const USUAL_PORT: u16 = 8080;
+use crate::{build, paths, system};
 
-pub fn run(mut args: Args) -> Result {
-    let release = args.switch("--release");
-    let host = parsed(&mut args, "--host", "an address")?.unwrap_or(IpAddr::from([127, 0, 0, 1]));
-    let wanted = parsed(&mut args, "--port", "a port")?;
-    args.finish()?;
-    let port = free_port(host, wanted)?;
-    let tools = set_up(release)?;
+const DEFAULT_PORT: u16 = 8080;
 
-    let mut trunk = build::trunk(&tools, "serve")?;
-    trunk
-        .args(["--address", &host.to_string()])
+#[derive(clap::Args)]
+pub struct Args {
+    /// Serve an optimized build
+    #[arg(long)]
+    release: bool,
+    /// The port to listen on [default: the first free one from 8080]
+    #[arg(long)]
+    port: Option<u16>,
+    /// The address to listen on
+    #[arg(long, default_value = "127.0.0.1")]
+    host: IpAddr,
+}
+
+pub fn run(sh: &Shell, args: &Args) -> Result<()> {
+    let port = free_port(args.host, args.port)?;
+    let use_wasm_opt = args.release
+        && system::install(sh, &[system::NODE])
+            .inspect_err(|error| eprintln!("warning: serving without wasm-opt: {error:#}"))
+            .is_ok();
+    let trunk = build::trunk(sh, "serve", use_wasm_opt)?
+        .args(args.release.then_some("--cargo-profile=page"))
+        .args(["--address", &args.host.to_string()])
         .args(["--port", &port.to_string()])
-        // Apart from dist/, which is only ever what a host should get.
+        // Leaves the release build in dist/ intact.
         .arg("--dist")
         .arg(paths::scratch().join("served"));
-    if release {
-        trunk.args(["--cargo-profile", "page"]);
-    }
-    if release && tools.wasm_opt {
-        trunk.arg("--release");
-    }
-    let usually = if release {
-        "1 min"
-    } else {
-        "1 min, then seconds"
-    };
-    eprintln!("\n==> building and serving the page (about {usually}); Ctrl-C stops it");
-    println!("\n    http://{}/\n", SocketAddr::new(host, port));
-    hand_over(trunk)
+    eprintln!("\n==> Building and serving the app; press Ctrl-C to stop");
+    println!("\n    http://{}/\n", SocketAddr::new(args.host, port));
+    exec(trunk)
 }
 
-/// A page to look at needs no node: without it, even a release is served, only larger.
-fn set_up(release: bool) -> Result<Tools> {
-    if !release {
-        return tools::for_build(Kind::Debug);
-    }
-    match system::ensure(&[system::NODE]) {
-        Ok(()) => tools::for_build(Kind::Release),
-        Err(message) => {
-            eprintln!("\nwarning: serving without wasm-opt; {message}");
-            tools::for_build(Kind::Debug)
-        }
+fn free_port(host: IpAddr, requested: Option<u16>) -> Result<u16> {
+    match requested {
+        Some(port) => TcpListener::bind((host, port))
+            .map(|_| port)
+            .with_context(|| format!("cannot listen on port {port} of {host}; try another --port")),
+        None => (DEFAULT_PORT..DEFAULT_PORT + 100)
+            .find(|&port| TcpListener::bind((host, port)).is_ok())
+            .with_context(|| format!("found no free port on {host}; choose one with --port")),
     }
 }
 
-fn parsed<T: std::str::FromStr>(args: &mut Args, name: &str, what: &str) -> Result<Option<T>> {
-    args.option(name)?
-        .map(|value| {
-            let parsed = value.parse();
-            parsed.map_err(|_| format!("{name} takes {what}, not `{value}`"))
-        })
-        .transpose()
+/// Replaces this process with Trunk, so that a signal sent to xtask stops the server.
+#[cfg(unix)]
+fn exec(trunk: Cmd<'_>) -> Result<()> {
+    use std::os::unix::process::CommandExt as _;
+    use std::process::{Command, Stdio};
+    Err(Command::from(trunk).stdin(Stdio::null()).exec()).context("failed to start Trunk")
 }
 
-/// The wanted port, or else the first free one from the usual on.
-fn free_port(host: IpAddr, wanted: Option<u16>) -> Result<u16> {
-    let is_free = |port: u16| TcpListener::bind((host, port)).is_ok();
-    match wanted {
-        Some(port) if is_free(port) => Ok(port),
-        Some(port) => Err(format!(
-            "port {port} of {host} is taken; try another --port"
-        )),
-        None => (USUAL_PORT..USUAL_PORT + 100)
-            .find(|port| is_free(*port))
-            .ok_or_else(|| format!("no port of {host} is free; name one with --port")),
-    }
+#[cfg(not(unix))]
+fn exec(trunk: Cmd<'_>) -> Result<()> {
+    Ok(trunk.run()?)
 }
 
-/// Becomes the other program where that is possible, so that whoever stops us stops it.
-fn hand_over(mut command: Command) -> Result {
-    #[cfg(unix)]
-    {
-        use std::os::unix::process::CommandExt as _;
-        let error = command.exec();
-        Err(format!("starting trunk: {error}"))
-    }
-    #[cfg(not(unix))]
-    {
-        crate::shell::run(&mut command)
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn requested_port_is_rejected_while_in_use() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        assert!(free_port(address.ip(), Some(address.port())).is_err());
     }
 }

@@ -1,81 +1,69 @@
-//! What a browser keeps of the page: every file of `dist/`, as one version. All but two have a name
-//! that changes with what is in them, so that a visit fetches each once and versions cannot mix.
+//! Prepares `dist/` for offline caching.
+//!
+//! Every file except `index.html` and the service worker has a content hash in its name, so a
+//! browser fetches each file once and never mixes files from different versions.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::path::Path;
 
-use crate::{Result, one_file, paths};
+use anyhow::{Context as _, Result, ensure};
+use xshell::Shell;
 
-const WORKER: &str = "sw.js";
-const PAGE: &str = "index.html";
+use crate::{one_file, paths};
 
-/// What Trunk copies as it is, in an order in which each file is named by later ones alone.
-const COPIED: [&str; 3] = ["quorate.svg", "quorate-512.png", "manifest.webmanifest"];
+const SERVICE_WORKER: &str = "sw.js";
 
-/// What Trunk puts beside each script, to be filled in while it serves. A host does not.
-const NONCE: &str = " nonce=\"{{__TRUNK NONCE__}}\"";
+/// The files that Trunk copies without hashing. Each is referenced only by later entries and by
+/// `index.html`, so its contents are final by the time it is hashed.
+const COPIED_FILES: [&str; 3] = ["quorate.svg", "quorate-512.png", "manifest.webmanifest"];
 
-/// Gives the files that Trunk has copied the same kind of names as it gives the others.
-pub fn name_by_content(dist: &Path) -> Result {
-    for (at, name) in COPIED.iter().enumerate() {
-        let path = dist.join(name);
-        let bytes = fs::read(&path).map_err(|error| format!("reading {name}: {error}"))?;
+/// Adds a content hash to the name of each copied file, and updates the references to it.
+pub fn add_content_hashes(sh: &Shell, dist: &Path) -> Result<()> {
+    for (index, name) in COPIED_FILES.iter().enumerate() {
         let mut hasher = DefaultHasher::new();
-        bytes.hash(&mut hasher);
-        let (stem, ending) = name.split_once('.').expect("each has an ending");
-        let new = format!("{stem}-{:016x}.{ending}", hasher.finish());
-        fs::rename(&path, dist.join(&new)).map_err(|error| format!("renaming {name}: {error}"))?;
-        for naming in COPIED[at + 1..].iter().chain([&PAGE]) {
-            let naming = dist.join(naming);
-            // A picture names nobody.
-            if let Ok(text) = fs::read_to_string(&naming) {
-                paths::write(&naming, &text.replace(name, &new))?;
+        sh.read_binary_file(dist.join(name))?.hash(&mut hasher);
+        let (stem, extension) = name.split_once('.').expect("the name has an extension");
+        let hashed_name = format!("{stem}-{:016x}.{extension}", hasher.finish());
+        fs::rename(dist.join(name), dist.join(&hashed_name))
+            .with_context(|| format!("failed to rename {name}"))?;
+
+        for referrer in COPIED_FILES[index + 1..].iter().chain(&["index.html"]) {
+            let referrer = dist.join(referrer);
+            // Binary files contain no references.
+            if let Ok(text) = String::from_utf8(sh.read_binary_file(&referrer)?) {
+                sh.write_file(&referrer, text.replace(name, &hashed_name))?;
             }
         }
     }
-    let page = dist.join(PAGE);
-    paths::write(&page, &paths::read(&page)?.replace(NONCE, ""))
+    Ok(())
 }
 
-/// Fills the service worker in `dist` with the list of files, and a version that changes with any
-/// of them.
-pub fn fill(dist: &Path) -> Result {
-    let mut files = Vec::new();
-    for entry in fs::read_dir(dist).map_err(|error| format!("reading dist: {error}"))? {
-        let path = entry
-            .map_err(|error| format!("reading dist: {error}"))?
-            .path();
-        let name = path.file_name().and_then(|name| name.to_str());
-        match name {
-            Some(name) if path.is_file() && ![WORKER, one_file::NAME].contains(&name) => {
-                files.push(name.to_owned());
-            }
-            _ => {}
+/// Writes the list of files to cache, and a hash of their contents, into the service worker.
+pub fn write_file_list(sh: &Shell, dist: &Path) -> Result<()> {
+    let mut hasher = DefaultHasher::new();
+    let mut quoted_names = Vec::new();
+    for file in sh.read_dir(dist)? {
+        let name = paths::file_name(&file);
+        if file.is_file() && name != SERVICE_WORKER && name != one_file::NAME {
+            (&name, sh.read_binary_file(&file)?).hash(&mut hasher);
+            quoted_names.push(format!("\"{name}\""));
         }
     }
-    files.sort();
-    let mut hasher = DefaultHasher::new();
-    for file in &files {
-        file.hash(&mut hasher);
-        let bytes =
-            fs::read(dist.join(file)).map_err(|error| format!("reading {file}: {error}"))?;
-        bytes.hash(&mut hasher);
-    }
-    let path = dist.join(WORKER);
-    let worker = fs::read_to_string(&path).map_err(|error| format!("reading {WORKER}: {error}"))?;
-    let list: Vec<String> = files.iter().map(|file| format!("\"{file}\"")).collect();
-    let filled = worker
-        .replace(
-            "const VERSION = \"none\";",
-            &format!("const VERSION = \"{:016x}\";", hasher.finish()),
-        )
-        .replace(
-            "const FILES = [];",
-            &format!("const FILES = [{}];", list.join(", ")),
+    let version = format!("const VERSION = \"{:016x}\";", hasher.finish());
+    let files = format!("const FILES = [{}];", quoted_names.join(", "));
+
+    let path = dist.join(SERVICE_WORKER);
+    let mut script = sh.read_file(&path)?;
+    for (placeholder, value) in [
+        ("const VERSION = \"none\";", version),
+        ("const FILES = [];", files),
+    ] {
+        ensure!(
+            script.contains(placeholder),
+            "{SERVICE_WORKER} lacks the placeholder `{placeholder}`"
         );
-    if filled == worker {
-        return Err(format!("{WORKER} has no place for its list of files"));
+        script = script.replace(placeholder, &value);
     }
-    fs::write(&path, filled).map_err(|error| format!("writing {WORKER}: {error}"))
+    Ok(sh.write_file(path, script)?)
 }

@@ -1,30 +1,39 @@
-//! Saying what is about to happen, how long it usually takes, and how long it took.
+//! Progress messages and timing for long-running steps.
 
+use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use crate::Result;
+use anyhow::Result;
 
-/// Announces `what`, does `work`, and says how long that took.
-///
-/// `usually` is what to expect on a laptop, the first time: `about 40 s`.
-pub fn step<T>(what: &str, usually: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
-    eprintln!("\n==> {what} ({usually})");
+/// The summary lines of all finished steps, from all threads.
+static FINISHED: Mutex<Vec<String>> = Mutex::new(Vec::new());
+
+/// Announces a step, runs it, and records its duration for [`print_summary`].
+pub fn step<T>(name: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
+    eprintln!("\n==> {name}");
     let start = Instant::now();
-    let outcome = work();
-    let took = show(start.elapsed());
-    match &outcome {
-        Ok(_) => eprintln!("==> done in {took}: {what}"),
-        Err(_) => eprintln!("==> failed after {took}: {what}"),
-    }
-    outcome
+    let result = work();
+    let duration = format_duration(start.elapsed());
+    let status = if result.is_ok() { "ok" } else { "FAILED" };
+    eprintln!("==> {name}: {status} after {duration}");
+    let line = format!("{duration:>12}  {status:<6}  {name}");
+    FINISHED.lock().expect("no step panicked").push(line);
+    result
 }
 
-/// A duration as a person would say it.
-fn show(duration: Duration) -> String {
-    let seconds = duration.as_secs();
-    match seconds {
+/// Prints every finished step. Steps can overlap, so their sum can exceed `total`.
+pub fn print_summary(total: Duration) {
+    println!("\n==> Summary");
+    for line in FINISHED.lock().expect("no step panicked").iter() {
+        println!("{line}");
+    }
+    println!("{:>12}  total wall-clock time", format_duration(total));
+}
+
+fn format_duration(duration: Duration) -> String {
+    match duration.as_secs() {
         0..60 => format!("{:.1} s", duration.as_secs_f32()),
-        _ => format!("{} min {} s", seconds / 60, seconds % 60),
+        seconds => format!("{} min {} s", seconds / 60, seconds % 60),
     }
 }
 
@@ -33,8 +42,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_read_as_a_person_says_them() {
-        assert_eq!(show(Duration::from_millis(1_240)), "1.2 s");
-        assert_eq!(show(Duration::from_secs(125)), "2 min 5 s");
+    fn durations_over_a_minute_are_split_into_minutes_and_seconds() {
+        assert_eq!(format_duration(Duration::from_millis(1_240)), "1.2 s");
+        assert_eq!(format_duration(Duration::from_secs(125)), "2 min 5 s");
     }
 }

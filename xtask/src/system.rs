@@ -1,224 +1,208 @@
-//! What comes from the operating system: installed when we may, named in one line when not.
+//! System packages. They are installed with apt-get when running as root; otherwise the error says
+//! what to install.
 
 use std::path::{Path, PathBuf};
 
-use crate::step::step;
-use crate::{Result, shell};
+use anyhow::{Context as _, Result, ensure};
+use xshell::{Shell, cmd};
 
-/// Something the system should have.
+use crate::paths;
+use crate::step::step;
+
+/// Software that a task expects the operating system to provide.
 #[derive(Clone, Copy)]
-pub struct Need {
-    what: &'static str,
-    /// Why, as the end of "it is needed to …".
-    why: &'static str,
-    /// What Debian calls it.
-    packages: &'static [&'static str],
-    /// What to do where those packages do not help.
-    instead: Option<&'static str>,
-    present: fn() -> bool,
+pub struct Requirement {
+    name: &'static str,
+    debian_packages: &'static [&'static str],
+    /// Advice for systems where the Debian packages do not help.
+    hint: Option<&'static str>,
+    is_installed: fn(&Shell) -> bool,
 }
 
-pub const NODE: Need = Need {
-    what: "node 18 or later, with npm",
-    why: "run wasm-opt and the end-to-end tests",
-    packages: &["nodejs", "npm"],
-    instead: None,
-    present: || node_major() >= Some(18) && shell::find(&["npm"]).is_some(),
+const CHROME_HINT: &str = "where those packages only wrap a snap, as on Ubuntu, install Google \
+    Chrome and ChromeDriver and set CHROMIUM and CHROMEDRIVER to their paths";
+
+pub const NODE: Requirement = Requirement {
+    name: "Node.js 18 or later with npm",
+    debian_packages: &["nodejs", "npm"],
+    hint: None,
+    is_installed: |sh| node_major_version(sh) >= Some(18) && on_path("npm"),
 };
 
-pub const CHROMIUM: Need = Need {
-    what: "Chromium or Chrome",
-    why: "run the tests in a browser",
-    packages: &["chromium"],
-    instead: Some(OTHER_CHROME),
-    present: || chromium().is_some_and(|path| runs(&path)),
+pub const CHROMIUM: Requirement = Requirement {
+    name: "Chromium or Chrome",
+    debian_packages: &["chromium"],
+    hint: Some(CHROME_HINT),
+    is_installed: |sh| chromium().is_ok_and(|path| version(sh, &path).is_some()),
 };
 
-pub const DRIVER: Need = Need {
-    what: "ChromeDriver of the same version",
-    why: "let wasm-bindgen's tests steer the browser",
-    packages: &["chromium-driver"],
-    instead: Some(OTHER_CHROME),
-    present: || driver().is_some_and(|path| runs(&path)),
+pub const CHROMEDRIVER: Requirement = Requirement {
+    name: "a matching ChromeDriver",
+    debian_packages: &["chromium-driver"],
+    hint: Some(CHROME_HINT),
+    is_installed: |sh| chromedriver().is_ok_and(|path| version(sh, &path).is_some()),
 };
 
-pub const FIREFOX: Need = Need {
-    what: "Firefox",
-    why: "see that the page runs there, too",
-    packages: &["firefox-esr"],
-    instead: None,
-    present: || firefox().is_some_and(|path| runs(&path)),
+pub const FIREFOX: Requirement = Requirement {
+    name: "Firefox",
+    debian_packages: &["firefox-esr"],
+    hint: None,
+    is_installed: |sh| firefox().is_ok_and(|path| version(sh, &path).is_some()),
 };
 
-pub const FONTS: Need = Need {
-    what: "a font with Chinese characters",
-    why: "see the Chinese page as its readers do",
-    packages: &["fonts-noto-cjk"],
-    instead: None,
-    present: has_chinese_font,
+pub const CHINESE_FONT: Requirement = Requirement {
+    name: "a Chinese font",
+    debian_packages: &["fonts-noto-cjk"],
+    hint: None,
+    is_installed: has_chinese_font,
 };
 
-pub const PYTHON: Need = Need {
-    what: "Python 3",
-    why: "steer the servers",
-    packages: &["python3"],
-    instead: None,
-    present: || shell::find(&["python3"]).is_some(),
+pub const PYTHON: Requirement = Requirement {
+    name: "Python 3",
+    debian_packages: &["python3"],
+    hint: None,
+    is_installed: |_| on_path("python3"),
 };
 
-pub const NETWORK: Need = Need {
-    what: "`ip`, `unshare` and `nsenter`",
-    why: "give each server a network that can be cut",
-    packages: &["iproute2", "util-linux"],
-    instead: None,
-    present: || {
-        let all = ["ip", "unshare", "nsenter"];
-        all.iter().all(|name| shell::find(&[name]).is_some())
-    },
+pub const NAMESPACE_TOOLS: Requirement = Requirement {
+    name: "`ip`, `unshare` and `nsenter`",
+    debian_packages: &["iproute2", "util-linux"],
+    hint: None,
+    is_installed: |_| ["ip", "unshare", "nsenter"].into_iter().all(on_path),
 };
 
-pub const REDIS: Need = Need {
-    what: "Redis",
-    why: "try it",
-    packages: &["redis-server"],
-    instead: None,
-    present: || shell::find(&["redis-server"]).is_some(),
+pub const REDIS: Requirement = Requirement {
+    name: "Redis",
+    debian_packages: &["redis-server"],
+    hint: None,
+    is_installed: |_| on_path("redis-server"),
 };
 
-pub const ETCD: Need = Need {
-    what: "etcd",
-    why: "try it",
-    packages: &["etcd-server"],
-    instead: None,
-    present: || shell::find(&["etcd"]).is_some(),
+pub const ETCD: Requirement = Requirement {
+    name: "etcd",
+    debian_packages: &["etcd-server"],
+    hint: None,
+    is_installed: |_| on_path("etcd"),
 };
 
-/// Installs whichever of these are missing, or says in one line what to install and why.
-pub fn ensure(needs: &[Need]) -> Result {
-    let missing = missing(needs);
+/// Installs the missing requirements, or fails with instructions for installing them.
+pub fn install(sh: &Shell, requirements: &[Requirement]) -> Result<()> {
+    let mut missing = check_installable(sh, requirements)?;
     if missing.is_empty() {
         return Ok(());
     }
-    if !may_install() {
-        return Err(ask_for(&missing));
-    }
-    let what = format!("installing {} with apt-get", packages(&missing).join(", "));
-    // One by one: what one system does not have shall not keep the others away.
-    let installed = step(&what, "about 1 min", || {
-        let mut so_far = apt(&["update", "-q"]);
-        for need in &missing {
-            so_far = so_far.and(install(need));
+    let name = format!("Install {}", debian_packages(&missing).join(", "));
+    step(&name, || {
+        apt_get(sh, &["update"]);
+        // One at a time, so that an unavailable package does not block the others.
+        for requirement in &missing {
+            let install = ["install", "-y", "--no-install-recommends"];
+            apt_get(sh, &[&install, requirement.debian_packages].concat());
         }
-        so_far
-    });
-    if let Err(why) = installed {
-        println!("{why}");
-    }
-    match self::missing(needs) {
-        still if still.is_empty() => Ok(()),
-        still => Err(ask_for(&still)),
-    }
+        missing.retain(|requirement| !(requirement.is_installed)(sh));
+        ensure!(missing.is_empty(), instructions(&missing));
+        Ok(())
+    })
 }
 
-/// The browser: the one named in CHROMIUM, or the first of the usual ones.
-pub fn chromium() -> Option<PathBuf> {
-    let usual = [
+/// Returns the missing requirements, or fails with instructions if xtask cannot install them.
+pub fn check_installable(sh: &Shell, requirements: &[Requirement]) -> Result<Vec<Requirement>> {
+    let mut missing = requirements.to_vec();
+    missing.sort_by_key(|requirement| requirement.name);
+    missing.dedup_by_key(|requirement| requirement.name);
+    missing.retain(|requirement| !(requirement.is_installed)(sh));
+    ensure!(
+        missing.is_empty() || can_use_apt(sh),
+        instructions(&missing)
+    );
+    Ok(missing)
+}
+
+pub fn chromium() -> Result<PathBuf> {
+    let names = [
         "chromium",
         "chromium-browser",
         "google-chrome",
         "google-chrome-stable",
         "chrome",
     ];
-    from_environment("CHROMIUM").or_else(|| shell::find(&usual))
+    find_program("CHROMIUM", &names)
 }
 
-/// Firefox: the one named in FIREFOX, or the one on the PATH.
-pub fn firefox() -> Option<PathBuf> {
-    from_environment("FIREFOX").or_else(|| shell::find(&["firefox-esr", "firefox"]))
+pub fn chromedriver() -> Result<PathBuf> {
+    find_program("CHROMEDRIVER", &["chromedriver"])
 }
 
-/// ChromeDriver: the one named in CHROMEDRIVER, or the one on the PATH.
-pub fn driver() -> Option<PathBuf> {
-    from_environment("CHROMEDRIVER").or_else(|| shell::find(&["chromedriver"]))
+pub fn firefox() -> Result<PathBuf> {
+    find_program("FIREFOX", &["firefox-esr", "firefox"])
 }
 
-fn from_environment(name: &str) -> Option<PathBuf> {
-    let value = std::env::var_os(name).filter(|value| !value.is_empty())?;
-    Some(PathBuf::from(value))
+/// Returns the path in the environment variable, or else the first of `names` on the `PATH`.
+fn find_program(variable: &str, names: &[&str]) -> Result<PathBuf> {
+    paths::from_env(variable)
+        .or_else(|| names.iter().find_map(|name| which::which(name).ok()))
+        .with_context(|| format!("{} is not on the PATH and {variable} is not set", names[0]))
 }
 
-/// Each missing thing once, though several may need it.
-fn missing(needs: &[Need]) -> Vec<Need> {
-    let mut missing: Vec<Need> = Vec::new();
-    for need in needs {
-        let listed = missing.iter().any(|other| other.what == need.what);
-        if !listed && !(need.present)() {
-            missing.push(*need);
-        }
-    }
-    missing
+pub fn on_path(program: &str) -> bool {
+    which::which(program).is_ok()
 }
 
-/// The one line for a person who has to install something by hand.
-fn ask_for(missing: &[Need]) -> String {
-    let wants: Vec<_> = missing
-        .iter()
-        .map(|need| format!("{} (to {})", need.what, need.why))
-        .collect();
-    let line = format!(
+/// Returns the output of `program --version`, or `None` if the program does not run.
+///
+/// Finding a program is not enough: Ubuntu's `chromium` is a stub that fails in a container.
+pub fn version(sh: &Shell, program: &Path) -> Option<String> {
+    cmd!(sh, "{program} --version").ignore_stderr().read().ok()
+}
+
+fn instructions(missing: &[Requirement]) -> String {
+    let names: Vec<_> = missing.iter().map(|requirement| requirement.name).collect();
+    let instructions = format!(
         "please install {}; on Debian: sudo apt-get install {}",
-        wants.join(", "),
-        packages(missing).join(" ")
+        names.join(", "),
+        debian_packages(missing).join(" ")
     );
-    line + missing
+    match missing.iter().find_map(|requirement| requirement.hint) {
+        Some(hint) => format!("{instructions}; {hint}"),
+        None => instructions,
+    }
+}
+
+fn debian_packages(requirements: &[Requirement]) -> Vec<&'static str> {
+    requirements
         .iter()
-        .find_map(|need| need.instead)
-        .unwrap_or_default()
+        .flat_map(|requirement| requirement.debian_packages)
+        .copied()
+        .collect()
 }
 
-/// Ubuntu has Chromium as a snap alone.
-const OTHER_CHROME: &str = "; where that is no real browser, as on Ubuntu, install Google Chrome and \
-    ChromeDriver and name their programs in CHROMIUM and CHROMEDRIVER";
-
-fn packages(needs: &[Need]) -> Vec<&'static str> {
-    let packages = needs.iter().flat_map(|need| need.packages);
-    packages.copied().collect()
+fn can_use_apt(sh: &Shell) -> bool {
+    on_path("apt-get") && cmd!(sh, "id -u").read().is_ok_and(|uid| uid == "0")
 }
 
-fn may_install() -> bool {
-    shell::find(&["apt-get"]).is_some()
-        && shell::output(&mut shell::command("id", &["-u"])).as_deref() == Some("0")
+/// Runs apt-get. A failure is only a warning, because the caller checks what got installed.
+fn apt_get(sh: &Shell, args: &[&str]) {
+    // The timeout makes it wait for another apt process instead of failing.
+    let result = cmd!(sh, "apt-get -q -o DPkg::Lock::Timeout=300 {args...}")
+        .env("DEBIAN_FRONTEND", "noninteractive")
+        .run();
+    if let Err(error) = result {
+        eprintln!("warning: {error}");
+    }
 }
 
-fn install(need: &Need) -> Result {
-    let how: &[&str] = &["install", "-y", "-q", "--no-install-recommends"];
-    apt(&[how, need.packages].concat())
-}
-
-fn apt(args: &[&str]) -> Result {
-    let mut command = shell::command("apt-get", args);
-    // Another apt may be at work; waiting beats failing.
-    command
-        .args(["-o", "DPkg::Lock::Timeout=300"])
-        .env("DEBIAN_FRONTEND", "noninteractive");
-    shell::run(&mut command)
-}
-
-/// Ubuntu's `chromium` package is a stub that cannot run in a container, so existing is not enough.
-fn runs(program: &Path) -> bool {
-    shell::output(&mut shell::command(program, &["--version"])).is_some()
-}
-
-fn node_major() -> Option<u32> {
-    let version = shell::output(&mut shell::command("node", &["--version"]))?;
+fn node_major_version(sh: &Shell) -> Option<u32> {
+    let version = version(sh, Path::new("node"))?;
     version.strip_prefix('v')?.split('.').next()?.parse().ok()
 }
 
-fn has_chinese_font() -> bool {
-    // Only Linux lacks one, and there fontconfig knows.
+fn has_chinese_font(sh: &Shell) -> bool {
+    // macOS and Windows always have one.
     !cfg!(target_os = "linux")
-        || shell::output(&mut shell::command("fc-list", &[":lang=zh", "family"]))
-            .is_some_and(|fonts| !fonts.is_empty())
+        || cmd!(sh, "fc-list :lang=zh family")
+            .ignore_stderr()
+            .read()
+            .is_ok_and(|fonts| !fonts.is_empty())
 }
 
 #[cfg(test)]
@@ -226,14 +210,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_line_for_a_person_says_what_why_and_how() {
-        let line = ask_for(&[NODE, FONTS]);
+    fn instructions_name_the_software_and_its_packages() {
         assert_eq!(
-            line,
-            "please install node 18 or later, with npm (to run wasm-opt and the end-to-end tests), \
-             a font with Chinese characters (to see the Chinese page as its readers do); \
+            instructions(&[NODE, CHINESE_FONT]),
+            "please install Node.js 18 or later with npm, a Chinese font; \
              on Debian: sudo apt-get install nodejs npm fonts-noto-cjk"
         );
-        assert!(ask_for(&[FONTS, DRIVER]).ends_with(OTHER_CHROME));
+        assert!(instructions(&[CHINESE_FONT, CHROMEDRIVER]).ends_with(CHROME_HINT));
     }
 }

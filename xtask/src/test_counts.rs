@@ -1,102 +1,140 @@
-//! Counting tests from what the runners print: libtest, wasm-bindgen-test and node.
+//! Totals of passed and failed tests, parsed from the output of test runners.
 
 use std::fmt;
+use std::io::{BufRead as _, BufReader};
 use std::ops::AddAssign;
+use std::process::{Command, Stdio};
 
-/// How many tests ran, and how.
+use anyhow::{Context as _, Result, ensure};
+use xshell::Cmd;
+
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Tally {
+pub struct TestCounts {
     pub passed: u32,
     pub failed: u32,
 }
 
-impl Tally {
-    /// Adds what a line says, if it is the summary of a runner.
-    pub fn read(&mut self, line: &str) {
-        *self += libtest(line).or_else(|| node(line)).unwrap_or_default();
+/// Extracts the counts from a line of output, if it belongs to the runner's summary.
+pub type SummaryParser = fn(&str) -> Option<TestCounts>;
+
+impl TestCounts {
+    /// Runs a test runner, forwarding its output and adding the counts that it reports.
+    ///
+    /// Fails if the runner fails, or if it succeeds without running any test.
+    pub fn run(&mut self, runner: Cmd<'_>, parse: SummaryParser) -> Result<()> {
+        let description = runner.to_string();
+        eprintln!("$ {description}");
+        // xshell can forward output or capture it, but not both.
+        let mut child = Command::from(runner)
+            .stdin(Stdio::null())
+            .stdout(Stdio::piped())
+            .spawn()
+            .with_context(|| format!("failed to start `{description}`"))?;
+        let stdout = child.stdout.take().expect("stdout is piped");
+        let before = *self;
+        for line in BufReader::new(stdout).split(b'\n') {
+            let line = line?;
+            let line = String::from_utf8_lossy(&line);
+            println!("{line}");
+            *self += parse(&line).unwrap_or_default();
+        }
+        let status = child.wait()?;
+        ensure!(status.success(), "`{description}` failed ({status})");
+        ensure!(
+            self.failed == before.failed,
+            "`{description}` succeeded but reported failures"
+        );
+        ensure!(self.passed > before.passed, "`{description}` ran no tests");
+        Ok(())
     }
 }
 
-impl AddAssign for Tally {
+impl AddAssign for TestCounts {
     fn add_assign(&mut self, other: Self) {
         self.passed += other.passed;
         self.failed += other.failed;
     }
 }
 
-impl fmt::Display for Tally {
+impl fmt::Display for TestCounts {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} passed, {} failed", self.passed, self.failed)
     }
 }
 
-/// `test result: ok. 12 passed; 0 failed; 1 ignored; …`, from cargo and wasm-bindgen alike.
-fn libtest(line: &str) -> Option<Tally> {
-    let (_, counts) = line.strip_prefix("test result: ")?.split_once(". ")?;
-    let of = |what: &str| {
-        let part = counts.split("; ").find_map(|part| part.strip_suffix(what));
-        part?.trim().parse().ok()
+/// Parses `test result: ok. 12 passed; 0 failed; ...`, as printed by libtest and wasm-bindgen-test.
+pub fn libtest(line: &str) -> Option<TestCounts> {
+    let (_, fields) = line.strip_prefix("test result: ")?.split_once(". ")?;
+    let count = |label: &str| {
+        let mut fields = fields.split("; ");
+        fields.find_map(|field| field.strip_suffix(label)?.parse().ok())
     };
-    Some(Tally {
-        passed: of(" passed")?,
-        failed: of(" failed")?,
+    Some(TestCounts {
+        passed: count(" passed")?,
+        failed: count(" failed")?,
     })
 }
 
-/// `ℹ pass 3`, `ℹ fail 0`, `ℹ cancelled 0`; `#` stands for `ℹ` in its other format.
-fn node(line: &str) -> Option<Tally> {
-    let mut words = line.split_whitespace();
-    let (mark, what, number) = (words.next()?, words.next()?, words.next()?);
-    if words.next().is_some() || !matches!(mark, "ℹ" | "#") {
-        return None;
-    }
-    let number = number.parse().ok()?;
-    match what {
-        "pass" => Some(Tally {
-            passed: number,
-            failed: 0,
-        }),
-        "fail" | "cancelled" => Some(Tally {
-            passed: 0,
-            failed: number,
-        }),
-        _ => None,
-    }
+/// Parses `  12 passed (1.5m)` or `  3 failed`, as printed by Playwright's `list` reporter.
+pub fn playwright(line: &str) -> Option<TestCounts> {
+    let (count, outcome) = line.strip_prefix("  ")?.split_once(' ')?;
+    let count = count.parse().ok()?;
+    let (passed, failed) = match outcome.split(" (").next()? {
+        "passed" => (count, 0),
+        "failed" | "flaky" | "interrupted" => (0, count),
+        _ => return None,
+    };
+    Some(TestCounts { passed, failed })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn check(text: &str, passed: u32, failed: u32) {
-        let mut tally = Tally::default();
-        text.lines().for_each(|line| tally.read(line));
-        assert_eq!(tally, Tally { passed, failed }, "in:\n{text}");
+    fn total(output: &str, parse: SummaryParser) -> String {
+        let mut total = TestCounts::default();
+        for counts in output.lines().filter_map(parse) {
+            total += counts;
+        }
+        total.to_string()
     }
 
     #[test]
-    fn counts_what_cargo_prints() {
-        check(
-            "running 2 tests\ntest a ... ok\ntest result: ok. 2 passed; 0 failed; 0 ignored; \
-             0 measured; 0 filtered out; finished in 0.00s\n\
-             test result: FAILED. 12 passed; 3 failed; 1 ignored; 0 measured",
-            14,
-            3,
-        );
+    fn libtest_summaries_are_summed() {
+        let output = "running 2 tests\n\
+                      test a ... ok\n\
+                      test result: ok. 2 passed; 0 failed; 0 ignored; finished in 0.00s\n\
+                      test result: FAILED. 12 passed; 3 failed; 1 ignored; 0 measured";
+        assert_eq!(total(output, libtest), "14 passed, 3 failed");
     }
 
     #[test]
-    fn counts_what_node_prints() {
-        check(
-            "ℹ tests 4\nℹ suites 0\nℹ pass 3\nℹ fail 1\nℹ cancelled 0",
-            3,
-            1,
-        );
-        check("# pass 3\n# fail 0\n# cancelled 1\n# skipped 2", 3, 1);
+    fn playwright_summary_is_counted_and_test_titles_are_not() {
+        let output = [
+            "Running 96 tests using 2 workers",
+            "  ✓   1 load.test.mjs:9:1 › 3 passed (1.2s)",
+            "  1) share.test.mjs:4:1 › a link opens",
+            "  2 failed",
+            "    share.test.mjs:4:1 › a link opens",
+            "  1 flaky",
+            "  3 skipped",
+            "  90 passed (3.1m)",
+        ];
+        assert_eq!(total(&output.join("\n"), playwright), "90 passed, 3 failed");
     }
 
+    #[cfg(unix)]
     #[test]
-    fn other_lines_count_for_nothing() {
-        check("✔ pass 3 of them (2ms)\npass 3\n# pass the salt now", 0, 0);
+    fn run_succeeds_only_if_tests_ran_and_all_passed() {
+        let sh = xshell::Shell::new().unwrap();
+        let run = |script: &str| {
+            let mut counts = TestCounts::default();
+            let result = counts.run(xshell::cmd!(sh, "sh -c {script}"), playwright);
+            (result.is_ok(), counts.passed, counts.failed)
+        };
+        assert_eq!(run("echo '  2 passed'"), (true, 2, 0));
+        assert_eq!(run("echo '  2 passed'; exit 1"), (false, 2, 0));
+        assert_eq!(run("echo '  1 flaky'; echo '  2 passed'"), (false, 2, 1));
+        assert_eq!(run("true"), (false, 0, 0));
     }
 }

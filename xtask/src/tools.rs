@@ -1,238 +1,275 @@
-//! The programs a build needs beside cargo, each in the user's cache under its name and version.
+//! Build tools, installed on demand into the user's cache under their name and version.
 //!
-//! A tool counts as present only when it runs and reports the wanted version, so an install that
-//! was interrupted is repeated. Cargo holds a lock on a folder it installs into: two checkouts
-//! that set up at the same time wait for each other, and the second finds the work done.
+//! A tool counts as installed only if it runs and reports the expected version, so an interrupted
+//! installation is retried. Each function returns the directory that contains the executable.
 
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+
+use anyhow::{Context as _, Result, ensure};
+use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
-use crate::{Result, npm, paths, shell, system};
+use crate::{paths, system};
 
-const TARGET: &str = "wasm32-unknown-unknown";
+pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// Trunk's version. Later ones need a newer compiler than the one in rust-toolchain.toml.
-const TRUNK: &str = "0.21.14";
-/// Binaryen's version; Debian's own is too old for what the compiler emits.
-const BINARYEN: &str = "132";
+/// Later versions need a newer compiler than the one in rust-toolchain.toml.
+const TRUNK_VERSION: &str = "0.21.14";
 
-/// Which build to be ready for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Kind {
-    /// Quick to build and able to do without node.
-    Debug,
-    /// What a host gets, put through wasm-opt.
-    Release,
-}
+/// Debian's Binaryen is too old for the compiler's output, so wasm-opt comes from npm.
+const BINARYEN_VERSION: &str = "132";
 
-/// What a build calls: folders for the PATH, and whether wasm-opt is among them.
-pub struct Tools {
-    pub folders: Vec<PathBuf>,
-    pub wasm_opt: bool,
-}
+/// The crates in which wasm-bindgen spends its time. No other part of any tool is optimized,
+/// because that would cost more build time than it saves.
+const OPTIMIZED_CRATES: [&str; 6] = [
+    "leb128fmt",
+    "rustc-demangle",
+    "walrus",
+    "wasm-bindgen-cli-support",
+    "wasm-encoder",
+    "wasmparser",
+];
 
-/// Installs what is missing to build the page, and fetches the crates.
-pub fn for_build(kind: Kind) -> Result<Tools> {
-    wasm_target()?;
-    let mut folders = vec![trunk()?, wasm_bindgen()?];
-    let wasm_opt = match kind {
-        Kind::Debug => None,
-        Kind::Release => Some(binaryen()?),
-    };
-    fetch_crates()?;
-    let wasm_opt_found = wasm_opt.is_some();
-    folders.extend(wasm_opt);
-    Ok(Tools {
-        folders,
-        wasm_opt: wasm_opt_found,
-    })
-}
-
-/// The compiler's half for the browser. Named outright, since automatic installs may be off.
-pub fn wasm_target() -> Result {
-    let query = ["--print", "target-libdir", "--target", TARGET];
-    let folder = shell::output(&mut shell::command("rustc", &query));
-    if folder.is_some_and(|folder| PathBuf::from(folder).is_dir()) {
+/// Adds the wasm target explicitly, since rustup's automatic installation may be turned off.
+pub fn wasm_target(sh: &Shell) -> Result<()> {
+    let libdir = cmd!(sh, "rustc --print target-libdir --target {WASM_TARGET}").read()?;
+    if Path::new(&libdir).is_dir() {
         return Ok(());
     }
-    step("adding the compiler's wasm target", "about 10 s", || {
-        shell::run(&mut shell::command("rustup", &["target", "add", TARGET])).map_err(|error| {
-            format!("{error}; the page is compiled for {TARGET}: install rustup, or that target")
-        })
+    step("Install the wasm target", || {
+        cmd!(sh, "rustup target add {WASM_TARGET}")
+            .run()
+            .with_context(|| format!("please install rustup or the {WASM_TARGET} target"))
     })
 }
 
-/// rustfmt and clippy, which a minimal toolchain lacks.
-pub fn lint_components() -> Result {
+/// Adds rustfmt and clippy, which a minimal toolchain lacks.
+pub fn lint_components(sh: &Shell) -> Result<()> {
     for (subcommand, component) in [("fmt", "rustfmt"), ("clippy", "clippy")] {
-        if shell::output(&mut shell::cargo(&[subcommand, "--version"])).is_some() {
-            continue;
+        if cmd!(sh, "cargo {subcommand} --version").output().is_err() {
+            step(&format!("Install {component}"), || {
+                Ok(cmd!(sh, "rustup component add {component}").run()?)
+            })?;
         }
-        step(&format!("adding {component}"), "about 10 s", || {
-            shell::run(&mut shell::command(
-                "rustup",
-                &["component", "add", component],
-            ))
-        })?;
     }
     Ok(())
 }
 
-/// Trunk's folder. Building it takes longer than all the rest, so first those who may have it ready.
-fn trunk() -> Result<PathBuf> {
-    let built = paths::tool("trunk", TRUNK)?;
-    // A folder of its own: these programs want to begin with an empty one.
-    let unpacked = paths::tool("trunk-ready-made", TRUNK)?;
-    let ours = [built.join("bin"), unpacked.join("bin")];
-    if let Some(folder) = present("trunk", TRUNK, &ours) {
-        return Ok(folder);
-    }
-    for (name, mut install) in ready_made_trunk(&unpacked) {
-        let what = format!("getting trunk {TRUNK} ready-made, by {name}");
-        let done = step(&what, "some seconds", || shell::run(&mut install));
-        match done {
-            Ok(()) if reports(&ours[1].join("trunk"), TRUNK) => return Ok(ours[1].clone()),
-            Ok(()) => eprintln!("trunk does not run; trying another way"),
-            Err(error) => eprintln!("{error}; trying another way"),
-        }
-    }
-    // It only calls others, so that it need not be quick itself.
-    let source = ["trunk", "--version", TRUNK];
-    build("trunk", TRUNK, &source, "0", "about 3 min, once", &built)
-}
-
-/// Whoever is here and may have Trunk ready-made, with what to ask of them.
-fn ready_made_trunk(folder: &Path) -> Vec<(&'static str, Command)> {
-    let mut ways = Vec::new();
-    if shell::output(&mut shell::cargo(&["binstall", "-V"])).is_some() {
-        // From its makers or not at all: what has to be built is built below.
-        let how = ["binstall", "--no-confirm", "--strategies=crate-meta-data"];
-        let mut install = shell::cargo(&how);
-        install.arg("--root").arg(folder);
-        install.arg(format!("trunk@{TRUNK}"));
-        ways.push(("cargo binstall", install));
-    }
-    for conda in ["micromamba", "mamba", "conda"] {
-        if shell::find(&[conda]).is_some() {
-            let how = ["create", "--yes", "--quiet", "--override-channels"];
-            let mut install = shell::command(conda, &how);
-            install.args(["--channel", "conda-forge"]);
-            install.arg("--prefix").arg(folder);
-            install.arg(format!("trunk={TRUNK}"));
-            ways.push((conda, install));
-        }
-    }
-    ways
-}
-
-/// The folder of the wasm-bindgen that Trunk calls, at the version of the crate.
-fn wasm_bindgen() -> Result<PathBuf> {
-    let version = paths::locked_version("wasm-bindgen")?;
-    let folder = paths::tool("wasm-bindgen", &version)?;
-    let whole = paths::tool("wasm-bindgen-cli", &version)?;
-    let ours = [folder.join("bin"), whole.join("bin")];
-    if let Some(folder) = present("wasm-bindgen", &version, &ours) {
-        return Ok(folder);
-    }
-    let source = ["--path", "xtask/bindgen"];
-    let usually = "about 40 s, once";
-    build("wasm-bindgen", &version, &source, "1", usually, &folder)
-}
-
-/// The folder of wasm-bindgen's test runner, at the version of the crate.
-pub fn wasm_bindgen_test_runner() -> Result<PathBuf> {
-    let program = "wasm-bindgen-test-runner";
-    let version = paths::locked_version("wasm-bindgen")?;
-    let folder = paths::tool("wasm-bindgen-cli", &version)?;
-    if let Some(folder) = present(program, &version, &[folder.join("bin")]) {
-        return Ok(folder);
-    }
-    let source = ["wasm-bindgen-cli", "--version", &version];
-    build(
-        program,
-        &version,
-        &source,
-        "1",
-        "about 2 min, once",
-        &folder,
-    )
-}
-
-/// wasm-opt's folder.
-fn binaryen() -> Result<PathBuf> {
-    system::ensure(&[system::NODE])?;
-    let folder = paths::tool("binaryen", BINARYEN)?;
-    let bin = folder.join("node_modules").join(".bin");
-    if reports(&bin.join("wasm-opt"), BINARYEN) {
-        return Ok(bin);
-    }
-    step(
-        &format!("installing binaryen {BINARYEN}"),
-        "about 10 s",
-        || npm::install_package(&folder, "binaryen", BINARYEN),
-    )?;
-    if reports(&bin.join("wasm-opt"), BINARYEN) {
-        return Ok(bin);
-    }
-    Err(format!(
-        "binaryen {BINARYEN} was installed, but wasm-opt does not run; remove {} and try again",
-        folder.display()
-    ))
-}
-
-/// The folder that has the program in this version: the one on the PATH, or one of ours.
-fn present(program: &str, version: &str, ours: &[PathBuf]) -> Option<PathBuf> {
-    let on_path = shell::find(&[program]).and_then(|path| path.parent().map(PathBuf::from));
-    let mut folders = on_path.into_iter().chain(ours.iter().cloned());
-    folders.find(|folder| reports(&folder.join(program), version))
-}
-
-/// Has cargo build a tool into `folder`; gives back where its programs are.
-fn build(
-    program: &str,
-    version: &str,
-    source: &[&str],
-    optimized: &str,
-    usually: &str,
-    folder: &Path,
-) -> Result<PathBuf> {
-    step(&format!("building {program} {version}"), usually, || {
-        let mut install = shell::cargo(&["install", "--locked", "--root"]);
-        install
-            .arg(folder)
-            .args(source)
-            // Another folder than the project's, whose profiles and artifacts it would mix with.
-            .env_remove("CARGO_TARGET_DIR")
-            // Trunk's own release profile takes three times as long, and the tool runs as well.
-            .env("CARGO_PROFILE_RELEASE_LTO", "off")
-            .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
-            .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", optimized);
-        shell::run(&mut install)
-    })?;
-    let bin = folder.join("bin");
-    if reports(&bin.join(program), version) {
-        return Ok(bin);
-    }
-    Err(format!(
-        "{program} {version} was installed, but does not run; remove {} and try again",
-        folder.display()
-    ))
-}
-
-/// Whether the program runs and its `--version` has the wanted one among its words.
-fn reports(program: &Path, version: &str) -> bool {
-    shell::output(&mut shell::command(program, &["--version"]))
-        .is_some_and(|printed| printed.split_whitespace().any(|word| word == version))
-}
-
-/// Crates come before Trunk starts: it is run offline, so that it downloads nothing itself.
-fn fetch_crates() -> Result {
-    let fetch = ["fetch", "--locked", "--quiet"];
-    if shell::output(shell::cargo(&fetch).arg("--offline")).is_some() {
+/// Downloads the dependencies up front, because Trunk is run offline.
+pub fn fetch_crates(sh: &Shell) -> Result<()> {
+    if cmd!(sh, "cargo fetch --locked --offline").output().is_ok() {
         return Ok(());
     }
-    step("fetching the crates", "about 20 s", || {
-        shell::run(&mut shell::cargo(&fetch))
+    step("Fetch crates", || {
+        Ok(cmd!(sh, "cargo fetch --locked --quiet").run()?)
     })
+}
+
+/// Installs Trunk, preferring a prebuilt binary because compiling it takes minutes.
+pub fn trunk(sh: &Shell) -> Result<PathBuf> {
+    let tool = Tool {
+        program: "trunk",
+        version: TRUNK_VERSION,
+    };
+    let compiled = paths::tool("trunk", TRUNK_VERSION)?;
+    // A separate directory, because conda wants to create its prefix itself.
+    let prebuilt = paths::tool("trunk-prebuilt", TRUNK_VERSION)?;
+    if let Some(dir) = tool.find(sh, &[&compiled, &prebuilt]) {
+        return Ok(dir);
+    }
+    for (installer, command) in prebuilt_trunk_installers(sh, &prebuilt) {
+        let result = step(&format!("Install {tool} with {installer}"), || {
+            command.run()?;
+            tool.verify(sh, prebuilt.join("bin"))
+        });
+        match result {
+            Ok(dir) => return Ok(dir),
+            Err(error) => eprintln!("warning: {error:#}"),
+        }
+    }
+    let source = ["trunk", "--version", TRUNK_VERSION];
+    tool.cargo_install(sh, &compiled, &source, &[])
+}
+
+fn prebuilt_trunk_installers<'a>(sh: &'a Shell, dir: &Path) -> Vec<(&'static str, Cmd<'a>)> {
+    let mut installers = Vec::new();
+    if cmd!(sh, "cargo binstall -V").output().is_ok() {
+        // This strategy accepts only the release that Trunk's own authors publish.
+        let binstall = cmd!(
+            sh,
+            "cargo binstall --no-confirm --strategies=crate-meta-data --root {dir} trunk@{TRUNK_VERSION}"
+        );
+        installers.push(("cargo binstall", binstall));
+    }
+    for conda in ["micromamba", "mamba", "conda"] {
+        if system::on_path(conda) {
+            let create = cmd!(
+                sh,
+                "{conda} create --yes --quiet --override-channels --channel conda-forge --prefix {dir} trunk={TRUNK_VERSION}"
+            );
+            installers.push((conda, create));
+        }
+    }
+    installers
+}
+
+/// Installs the `wasm-bindgen` that Trunk calls. Unless the official command is already available,
+/// this builds the subset in `xtask/bindgen`, which compiles faster.
+pub fn wasm_bindgen(sh: &Shell) -> Result<PathBuf> {
+    let version = &wasm_bindgen_version(sh)?;
+    let tool = Tool {
+        program: "wasm-bindgen",
+        version,
+    };
+    let official = paths::tool("wasm-bindgen-cli", version)?;
+    let subset = paths::tool("wasm-bindgen", version)?;
+    match tool.find(sh, &[&official, &subset]) {
+        Some(dir) => Ok(dir),
+        None => tool.cargo_install(sh, &subset, &["--path", "xtask/bindgen"], &OPTIMIZED_CRATES),
+    }
+}
+
+/// Installs the official `wasm-bindgen` and `wasm-bindgen-test-runner`. A task that needs the test
+/// runner should call this first, so that [`wasm_bindgen`] has nothing left to build.
+pub fn wasm_bindgen_cli(sh: &Shell) -> Result<PathBuf> {
+    let version = &wasm_bindgen_version(sh)?;
+    let tool = Tool {
+        program: "wasm-bindgen-test-runner",
+        version,
+    };
+    let root = paths::tool("wasm-bindgen-cli", version)?;
+    if let Some(dir) = tool.find(sh, &[&root]) {
+        return Ok(dir);
+    }
+    let source = [
+        "wasm-bindgen-cli",
+        "--version",
+        version,
+        "--bin=wasm-bindgen",
+        "--bin=wasm-bindgen-test-runner",
+        // Leaves out TLS: the runner only talks to a local ChromeDriver.
+        "--no-default-features",
+    ];
+    tool.cargo_install(sh, &root, &source, &OPTIMIZED_CRATES)
+}
+
+/// Returns the version of the `wasm-bindgen` crate in Cargo.lock, which the commands must match.
+fn wasm_bindgen_version(sh: &Shell) -> Result<String> {
+    let id = cmd!(sh, "cargo pkgid wasm-bindgen").read()?;
+    let (_, version) = id
+        .rsplit_once('@')
+        .with_context(|| format!("no version in package id `{id}`"))?;
+    Ok(version.to_owned())
+}
+
+pub fn wasm_opt(sh: &Shell) -> Result<PathBuf> {
+    system::install(sh, &[system::NODE])?;
+    let tool = Tool {
+        program: "wasm-opt",
+        version: BINARYEN_VERSION,
+    };
+    let root = paths::tool("binaryen", BINARYEN_VERSION)?;
+    let dir = root.join("node_modules/.bin");
+    if tool.is_in(sh, &dir) {
+        return Ok(dir);
+    }
+    step(&format!("Install {tool}"), || {
+        // npm does not lock its prefix, so install elsewhere and then move the result into place.
+        let staging = tempfile::tempdir_in(sh.create_dir(paths::tool_cache()?)?)?;
+        let prefix = sh.create_dir(staging.path().join("binaryen"))?;
+        cmd!(
+            sh,
+            "npm install --no-save --no-audit --no-fund --prefix {prefix} binaryen@{BINARYEN_VERSION}"
+        )
+        .run()?;
+        sh.remove_path(&root)?;
+        fs::rename(&prefix, &root)
+            .with_context(|| format!("failed to create {}", root.display()))?;
+        tool.verify(sh, dir)
+    })
+}
+
+/// An executable at an exact version.
+struct Tool<'a> {
+    program: &'a str,
+    version: &'a str,
+}
+
+impl Tool<'_> {
+    /// Looks for the tool in the `bin` directory of each root, then on the `PATH`.
+    fn find(&self, sh: &Shell, roots: &[&Path]) -> Option<PathBuf> {
+        let on_path = which::which(self.program).ok();
+        roots
+            .iter()
+            .map(|root| root.join("bin"))
+            .chain(on_path.and_then(|path| Some(path.parent()?.to_owned())))
+            .find(|dir| self.is_in(sh, dir))
+    }
+
+    fn is_in(&self, sh: &Shell, dir: &Path) -> bool {
+        system::version(sh, &dir.join(self.program))
+            .is_some_and(|output| output.split_whitespace().any(|word| word == self.version))
+    }
+
+    /// Checks a finished installation and returns `dir`.
+    fn verify(&self, sh: &Shell, dir: PathBuf) -> Result<PathBuf> {
+        ensure!(
+            self.is_in(sh, &dir),
+            "{self} was installed into {}, but does not run or reports another version",
+            dir.display()
+        );
+        Ok(dir)
+    }
+
+    /// Compiles the tool into `root`. Cargo locks `root`, so concurrent installations are safe.
+    fn cargo_install(
+        &self,
+        sh: &Shell,
+        root: &Path,
+        source: &[&str],
+        optimized_crates: &[&str],
+    ) -> Result<PathBuf> {
+        step(&format!("Build {self}"), || {
+            let build_dir = tempfile::tempdir()?;
+            let overrides = optimized_crates
+                .iter()
+                .map(|name| format!("--config=profile.release.package.{name}.opt-level=1"));
+            cmd!(sh, "cargo install --locked --root {root} {source...}")
+                .args(overrides)
+                .env("CARGO_TARGET_DIR", build_dir.path())
+                .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
+                .env("CARGO_PROFILE_RELEASE_LTO", "off")
+                .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
+                .run()?;
+            self.verify(sh, root.join("bin"))
+        })
+    }
+}
+
+impl std::fmt::Display for Tool<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} {}", self.program, self.version)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bindgen_subset_is_locked_to_the_version_that_the_app_uses() {
+        let sh = crate::shell().unwrap();
+        let version = wasm_bindgen_version(&sh).unwrap();
+        let id = cmd!(
+            sh,
+            "cargo pkgid --manifest-path xtask/bindgen/Cargo.toml wasm-bindgen-cli-support"
+        )
+        .read()
+        .unwrap();
+        assert!(
+            id.ends_with(&format!("@{version}")),
+            "update xtask/bindgen to wasm-bindgen {version}; it uses {id}"
+        );
+    }
 }

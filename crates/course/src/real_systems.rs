@@ -41,7 +41,7 @@ pub struct Copies {
 }
 
 /// What came of it when real servers were tried: many clients wrote at once, half of them to a node that
-/// had just been cut off, and later it was looked what was left. `cargo xtask real` does it again.
+/// had just been cut off, and later it was looked what was left. `cargo xtask real-servers` does it again.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct Tried {

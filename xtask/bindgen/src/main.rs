@@ -1,5 +1,5 @@
-//! The `wasm-bindgen` command, as far as Trunk calls it. The whole one brings a test runner along, with
-//! a web server and a client, and takes minutes to build.
+//! The subset of the `wasm-bindgen` command that Trunk uses. The official package also contains a
+//! test runner with an HTTP server and client, which slows down the first `cargo xtask serve`.
 
 #![forbid(unsafe_code)]
 
@@ -8,7 +8,7 @@ use wasm_bindgen_cli_support::Bindgen;
 
 fn main() -> Result<()> {
     let mut bindgen = Bindgen::new();
-    let mut folder = None;
+    let mut out_dir = None;
     for arg in std::env::args().skip(1) {
         match arg.split_once('=').unwrap_or((&arg, "")) {
             ("--version", _) => {
@@ -16,14 +16,14 @@ fn main() -> Result<()> {
                 return Ok(());
             }
             ("--target", "web") => _ = bindgen.web(true)?,
-            ("--out-dir", path) => folder = Some(path.to_owned()),
+            ("--out-dir", path) => out_dir = Some(path.to_owned()),
             ("--out-name", name) => _ = bindgen.out_name(name),
             ("--no-typescript", _) => _ = bindgen.typescript(false),
             ("--keep-debug", _) => _ = bindgen.keep_debug(true),
             ("--no-demangle", _) => _ = bindgen.demangle(false),
-            (option, _) if option.starts_with('-') => bail!("{arg} means nothing here"),
+            (option, _) if option.starts_with('-') => bail!("unsupported option {arg}"),
             _ => _ = bindgen.input_path(&arg),
         }
     }
-    bindgen.generate(folder.context("--out-dir=FOLDER is missing")?)
+    bindgen.generate(out_dir.context("missing --out-dir=DIR")?)
 }

@@ -1,0 +1,87 @@
+//! Simulator and model checker throughput in a browser. Run it with `cargo xtask bench wasm`,
+//! which reads the `key value` lines that it logs.
+
+// Compiled natively too, so that clippy catches API changes.
+#![cfg_attr(
+    not(target_arch = "wasm32"),
+    expect(dead_code, reason = "runs only in a browser")
+)]
+
+use std::array;
+
+use quorate_check::cluster::budgets::Budgets;
+use quorate_check::model_checker::search::{Explorer, Limits, Order};
+use quorate_check::models::paxos::Paxos;
+use quorate_check::models::register;
+use quorate_core::ids::Micros;
+use quorate_run::{Run, open};
+use quorate_sim::scenario::catalog;
+
+#[cfg(target_arch = "wasm32")]
+wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+
+#[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
+fn throughput() {
+    for nodes in [5, 31] {
+        let rate = median::<5>(|| events_per_second(nodes));
+        report(&format!("events_per_second_{nodes}"), rate);
+    }
+    report("worst_seek_ms", worst_seek_ms());
+    report("explorer_states_per_second", median::<3>(states_per_second));
+}
+
+fn events_per_second(nodes: u32) -> f64 {
+    let mut run = busy_cluster(nodes);
+    let ms = elapsed_ms(|| advance_to_event(&mut run, 300_000));
+    run.moment().step as f64 / ms * 1_000.0
+}
+
+/// Returns the longest of 199 seeks to times scattered over a run of 100,000 events.
+fn worst_seek_ms() -> f64 {
+    let mut run = busy_cluster(5);
+    advance_to_event(&mut run, 100_000);
+    let end = run.end().at;
+    (1..200)
+        .map(|i| Micros(end.0 * (i * 73 % 200) / 200))
+        .map(|time| elapsed_ms(|| run.go_to_time(time)))
+        .fold(0.0, f64::max)
+}
+
+/// Explores the whole state space of Paxos with three servers and three clients.
+fn states_per_second() -> f64 {
+    const STATES: u32 = 1_194_428;
+    let model = register::model(Paxos { servers: 3 }, 3, Budgets::NONE);
+    let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
+    let ms = elapsed_ms(|| assert_eq!(explorer.run(u64::MAX).unique, STATES));
+    f64::from(STATES) / ms * 1_000.0
+}
+
+/// Opens a run in which four clients each send a request 1 ms after every response.
+fn busy_cluster(nodes: u32) -> Run {
+    let mut scenario = catalog::vote("coordinator", nodes);
+    scenario.clients.count = 4;
+    scenario.clients.busy_every = Some(Micros::from_millis(1));
+    open(&scenario).expect("the scenario is valid")
+}
+
+fn advance_to_event(run: &mut Run, event: u64) {
+    while run.moment().step < event {
+        run.advance_to(run.moment().at.plus(Micros::from_millis(1_000)));
+    }
+}
+
+fn elapsed_ms<T>(work: impl FnOnce() -> T) -> f64 {
+    let start = js_sys::Date::now();
+    work();
+    js_sys::Date::now() - start
+}
+
+fn median<const SAMPLES: usize>(mut measure: impl FnMut() -> f64) -> f64 {
+    let mut samples: [f64; SAMPLES] = array::from_fn(|_| measure());
+    samples.sort_by(f64::total_cmp);
+    samples[SAMPLES / 2]
+}
+
+fn report(key: &str, value: f64) {
+    web_sys::console::log_1(&format!("{key} {value:.0}").into());
+}

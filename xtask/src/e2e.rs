@@ -1,0 +1,59 @@
+//! The Node.js project in `tests/e2e`, which drives the release build in a browser.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+use xshell::{Cmd, Shell, cmd};
+
+use crate::step::step;
+use crate::system::{self, Requirement};
+use crate::test_counts::{self, TestCounts};
+use crate::{build, one_file, paths};
+
+pub const REQUIREMENTS: &[Requirement] = &[system::CHROMIUM, system::CHINESE_FONT, system::NODE];
+
+fn dir() -> PathBuf {
+    paths::root().join("tests/e2e")
+}
+
+/// Installs the packages in the lock file, unless they are installed already.
+pub fn install_packages(sh: &Shell) -> Result<()> {
+    let _dir = sh.push_dir(dir());
+    let lock = sh.read_file("package-lock.json")?;
+    // A copy of the lock file, written last, marks a complete installation.
+    let marker = "node_modules/.installed-lock.json";
+    if sh.read_file(marker).is_ok_and(|copy| copy == lock) {
+        return Ok(());
+    }
+    step("Install npm packages", || {
+        cmd!(sh, "npm ci --ignore-scripts --no-audit --no-fund").run()?;
+        Ok(sh.write_file(marker, lock)?)
+    })
+}
+
+/// Installs the browser and the npm packages, and brings `dist/` up to date.
+pub fn prepare(sh: &Shell) -> Result<()> {
+    system::install(sh, REQUIREMENTS)?;
+    install_packages(sh)?;
+    build::release(sh, &build::Args::default())
+}
+
+/// Returns a command that runs one of the project's scripts. Call [`prepare`] first.
+pub fn script<'a>(sh: &'a Shell, name: &str) -> Result<Cmd<'a>> {
+    let script = dir().join(name);
+    Ok(cmd!(sh, "node {script}").env("CHROMIUM", system::chromium()?))
+}
+
+/// Runs the Playwright tests. Call [`prepare`] first.
+pub fn test(sh: &Shell, counts: &mut TestCounts) -> Result<()> {
+    let one_file = paths::scratch().join(one_file::NAME);
+    sh.write_file(&one_file, one_file::bundle(sh, &paths::dist())?)?;
+    let _dir = sh.push_dir(dir());
+    let playwright = cmd!(sh, "npx playwright test")
+        .env("CHROMIUM", system::chromium()?)
+        .envs(system::firefox().ok().map(|path| ("FIREFOX", path)))
+        .env("ONE_FILE", one_file)
+        // Color codes would hide the summary from the parser.
+        .env_remove("FORCE_COLOR");
+    counts.run(playwright, test_counts::playwright)
+}

@@ -1,0 +1,106 @@
+//! Runs the phases of `test` and `soak`, and prints their summary.
+//!
+//! Installing packages and building the release (link-time optimization, wasm-opt) mostly use a
+//! single core, so they run on a background thread while the native phases compile.
+
+use std::process::ExitCode;
+use std::sync::LazyLock;
+use std::thread;
+use std::time::Instant;
+
+use anyhow::{Result, anyhow};
+use xshell::Shell;
+
+use crate::step::{self, step};
+use crate::system::{self, Requirement};
+use crate::test_counts::TestCounts;
+use crate::{e2e, print_error, shell, tools};
+
+#[derive(Clone, Copy)]
+pub struct Phase {
+    pub name: &'static str,
+    pub requirements: &'static [Requirement],
+    pub waits_for: Option<Artifact>,
+    pub run: fn(&Shell, &mut TestCounts) -> Result<()>,
+}
+
+/// Something that the background thread produces.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Artifact {
+    WasmTestRunner,
+    ReleaseBuild,
+}
+
+/// Runs all phases in order, even if some fail, then prints a summary with an optional note.
+///
+/// The last line printed is `N passed, N failed`.
+pub fn run(sh: &Shell, phases: &[Phase], note: Option<&str>) -> Result<ExitCode> {
+    let start = Instant::now();
+    let requirements: Vec<_> = phases
+        .iter()
+        .flat_map(|phase| phase.requirements)
+        .copied()
+        .collect();
+    system::check_installable(sh, &requirements)?;
+    let is_needed = |artifact| phases.iter().any(|phase| phase.waits_for == Some(artifact));
+
+    // rustup must not change the toolchain while a build is running.
+    if phases.iter().any(|phase| phase.waits_for.is_some()) {
+        tools::wasm_target(sh)?;
+    }
+    tools::fetch_crates(sh)?;
+
+    // A phase that reads one of these blocks until the background thread has computed it.
+    let tools_installed = LazyLock::new(|| {
+        let sh = shell()?;
+        system::install(&sh, &requirements)?;
+        if is_needed(Artifact::WasmTestRunner) {
+            tools::wasm_bindgen_cli(&sh)?;
+        }
+        anyhow::Ok(())
+    });
+    let release_built = LazyLock::new(|| {
+        wait_for(&tools_installed)?;
+        if is_needed(Artifact::ReleaseBuild) {
+            e2e::prepare(&shell()?)?;
+        }
+        Ok(())
+    });
+
+    let mut counts = TestCounts::default();
+    let mut errors = Vec::new();
+    thread::scope(|scope| {
+        scope.spawn(|| LazyLock::force(&release_built));
+        for phase in phases {
+            let ready = match phase.waits_for {
+                Some(Artifact::WasmTestRunner) => wait_for(&tools_installed),
+                Some(Artifact::ReleaseBuild) => wait_for(&release_built),
+                None => Ok(()),
+            };
+            let result = step(phase.name, || {
+                ready?;
+                (phase.run)(sh, &mut counts)
+            });
+            errors.extend(result.err().map(|error| error.context(phase.name)));
+        }
+    });
+
+    step::print_summary(start.elapsed());
+    if let Some(note) = note {
+        println!("\n{note}");
+    }
+    errors.iter().for_each(print_error);
+    println!("\n{counts}");
+    Ok(if errors.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    })
+}
+
+fn wait_for(task: &LazyLock<Result<()>, impl FnOnce() -> Result<()>>) -> Result<()> {
+    match LazyLock::force(task) {
+        Ok(()) => Ok(()),
+        Err(error) => Err(anyhow!("{error:#}")),
+    }
+}

@@ -1,0 +1,57 @@
+//! `cargo xtask setup`: installs everything up front and makes plain `trunk serve` work.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+use xshell::Shell;
+
+use crate::{e2e, paths, system, tools};
+
+pub fn run(sh: &Shell) -> Result<()> {
+    tools::wasm_target(sh)?;
+    tools::lint_components(sh)?;
+    tools::fetch_crates(sh)?;
+
+    // Trunk tries to download wasm-bindgen unless it finds the right version on the PATH.
+    add_to_path(sh, &tools::trunk(sh)?, "trunk")?;
+    let wasm_bindgen = tools::wasm_bindgen_cli(sh)?;
+    add_to_path(sh, &wasm_bindgen, "wasm-bindgen")?;
+    add_to_path(sh, &wasm_bindgen, "wasm-bindgen-test-runner")?;
+
+    // System packages come last: if they cannot be installed, serving still works.
+    let for_other_tests = [system::CHROMEDRIVER, system::FIREFOX];
+    system::install(sh, &[e2e::REQUIREMENTS, &for_other_tests].concat())?;
+    tools::wasm_opt(sh)?;
+    e2e::install_packages(sh)
+}
+
+/// Links a program into Cargo's `bin` directory, unless the user has installed their own copy.
+fn add_to_path(sh: &Shell, dir: &Path, program: &str) -> Result<()> {
+    let executable = which::which(dir.join(program))?;
+    let link = sh
+        .create_dir(paths::cargo_home()?.join("bin"))?
+        .join(paths::file_name(&executable));
+    let cache = paths::tool_cache()?;
+    if executable.starts_with(&cache)
+        && fs::read_link(&link).is_ok_and(|target| target.starts_with(&cache))
+    {
+        // An earlier setup made this link, possibly to another version.
+        fs::remove_file(&link)?;
+    }
+    if !system::on_path(program) && !link.exists() {
+        #[cfg(unix)]
+        let result = std::os::unix::fs::symlink(&executable, &link);
+        #[cfg(not(unix))]
+        let result = fs::hard_link(&executable, &link);
+        result.with_context(|| format!("failed to create {}", link.display()))?;
+        println!("{} -> {}", link.display(), executable.display());
+    }
+    if system::version(sh, Path::new(program)) != system::version(sh, &executable) {
+        eprintln!(
+            "warning: to use {program} without xtask, put {} first on your PATH",
+            dir.display()
+        );
+    }
+    Ok(())
+}
