@@ -1,4 +1,4 @@
-# Tests the page, builds it and publishes it, with the files of one's own course beside it.
+# Tests and builds the app, and publishes it to GitHub Pages together with course/, if that exists.
 name: Site
 
 on:
@@ -18,19 +18,13 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/cache@v4
-        with:
-          path: |
-            ~/.cargo/registry
-            ~/.cache/quorate
-            target
-          key: site-${{ hashFiles('Cargo.lock', 'xtask/src/**') }}
+      - uses: ./.github/actions/setup
       - name: Check the course
         if: hashFiles('course/**') != ''
-        run: cargo run --release --bin quorate -- check course
+        run: cargo quorate check course
       - name: Test
         run: cargo xtask test native
-      - name: Build the page
+      - name: Build the app
         run: cargo xtask build
       - name: Add the course
         if: hashFiles('course/**') != ''

@@ -1,0 +1,20 @@
+name: Set up
+description: Installs the Rust toolchain and restores the caches. xtask installs the other tools.
+
+runs:
+  using: composite
+  steps:
+    - name: Install the toolchain in rust-toolchain.toml
+      shell: bash
+      run: rustup toolchain install
+    - uses: Swatinem/rust-cache@v2
+      with:
+        cache-on-failure: true
+    - uses: actions/cache@v4
+      with:
+        path: ~/.cache/quorate/tools
+        key: tools-${{ github.job }}-${{ hashFiles('xtask/src/tools.rs', 'xtask/bindgen/**') }}
+    # xtask uses it to download Trunk instead of compiling it.
+    - uses: taiki-e/install-action@v2
+      with:
+        tool: cargo-binstall

@@ -1,0 +1,57 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
+    inputs:
+      seed:
+        description: Base seed of a run to reproduce (random if empty)
+        type: string
+
+permissions:
+  contents: read
+
+jobs:
+  soak:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - uses: ./.github/actions/browsers
+      - run: cargo xtask soak ${SEED:+--seed "$SEED"}
+        env:
+          SEED: ${{ inputs.seed }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: playwright-results
+          path: tests/e2e/test-results
+          if-no-files-found: ignore
+
+  # `cargo xtask test` lints the native build of the workspace, which leaves out these two.
+  lint:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/setup
+      - name: Lint the wasm build
+        run: >
+          cargo clippy --locked --package quorate-app --target wasm32-unknown-unknown
+          --lib --bins --test browser --bench wasm_throughput -- -Dwarnings
+      - name: Lint xtask/bindgen
+        working-directory: xtask/bindgen
+        run: cargo fmt --check && cargo clippy --locked -- -Dwarnings
+
+  deny:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-deny
+      - run: cargo deny --locked --workspace check
