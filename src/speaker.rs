@@ -1,7 +1,6 @@
 //! The speaker's window: what to say, what comes next and the time gone, beside the run on the wall. It
 //! is the same page with `?speaker`; the two talk through a channel of the browser, without a network.
 
-use std::borrow::Cow;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -13,9 +12,10 @@ use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::Words;
 use quorate_core::{key, say};
-use quorate_course::lecture::{self, Lecture};
-use quorate_course::lesson::{self, Beat, Lesson};
-use quorate_session::course::position::Learning;
+use quorate_course::Content;
+use quorate_course::lecture::Lecture;
+use quorate_course::lesson::{Beat, Lesson};
+use quorate_session::course::position::{Learning, SavedLearning};
 use quorate_session::{Intent, LearnIntent, Selection, SharedRun, Shown, Theme};
 use quorate_sim::scenario::{Scenario, parse};
 use serde::{Deserialize, Serialize};
@@ -50,16 +50,16 @@ pub enum Word {
 /// What the speaker's window needs to follow, told anew only when it changes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Script {
-    pub lecture: Cow<'static, Lecture>,
+    pub lecture: Option<Lecture>,
     /// The lesson that one is in, where it does not come with the page.
-    pub lesson: Option<Cow<'static, Lesson>>,
+    pub lesson: Option<Lesson>,
     pub run: Scenario,
 }
 
 /// What is on the wall.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Here {
-    pub learning: Learning,
+    pub learning: SavedLearning,
     /// What stands there in place of the run: the two groups of nodes, or the end.
     pub instead: Option<Vec<String>>,
     pub at: Micros,
@@ -141,6 +141,9 @@ pub struct Speaker {
     lang: Lang,
     line: Option<Rc<Line>>,
     here: Option<Here>,
+    /// The content from the last [`Script`].
+    lesson: Option<Content<Lesson>>,
+    lecture: Option<Rc<Lecture>>,
     player: Option<SharedRun>,
     stage: StageHandle,
     _listeners: (EventListener, Interval),
@@ -171,6 +174,8 @@ impl Component for Speaker {
             lang,
             line,
             here: None,
+            lesson: None,
+            lecture: None,
             player: None,
             stage: StageHandle::default(),
             _listeners: (keys, Interval::new(1_000, move || tick.emit(()))),
@@ -215,11 +220,8 @@ impl Component for Speaker {
 
 impl Speaker {
     fn learn(&mut self, script: Script) {
-        lecture::hold(script.lecture.into_owned());
-        if let Some(lesson) = script.lesson {
-            // The wall plays it, so it is sound.
-            lesson::open(lesson.into_owned()).ok();
-        }
+        self.lecture = script.lecture.map(Rc::new);
+        self.lesson = script.lesson.map(Rc::new).map(Content::Loaded);
         let player = quorate_run::open(&script.run).ok();
         self.player = player.map(|player| Rc::new(RefCell::new(player)));
     }
@@ -236,12 +238,16 @@ impl Speaker {
         self.here = Some(here);
     }
 
+    fn learning(&self) -> Option<Learning> {
+        let saved = self.here.as_ref()?.learning;
+        saved.restore(self.lesson.clone(), self.lecture.clone())
+    }
+
     fn draw(&self) -> Html {
         let lang = self.lang;
-        let Some(here) = &self.here else {
+        let (Some(here), Some(learning)) = (&self.here, &self.learning()) else {
             return html! { <main class="speaker"><p class="speaker-wait">{ t(lang, key!("speaker.wait")) }</p></main> };
         };
-        let learning = here.learning;
         let of = learning.moments().len();
         let place = say!(
             "speaker.moment",
@@ -257,13 +263,13 @@ impl Speaker {
         html! {
             <main class="speaker" data-testid="speaker">
                 <header>
-                    <b data-testid="time-gone">{ time_gone(here) }</b><span>{ plan(here) }</span>
+                    <b data-testid="time-gone">{ time_gone(here) }</b><span>{ plan(learning, here) }</span>
                     <span class="push" /><span data-testid="speaker-moment">{ render(&place, lang) }</span>
                 </header>
-                <section class="speaker-notes">{ learning.beat().map(|beat| notes(beat, here)) }</section>
+                <section class="speaker-notes">{ learning.beat().map(|beat| notes(beat, learning, here)) }</section>
                 <aside>
                     <h2>{ t(lang, if here.black { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
-                    <div class="speaker-wall">{ self.wall() }</div>
+                    <div class="speaker-wall">{ self.wall(learning) }</div>
                     <h2>{ t(lang, key!("speaker.next")) }</h2>
                     <p>{ next }</p>
                 </aside>
@@ -277,12 +283,12 @@ impl Speaker {
         }
     }
 
-    fn wall(&self) -> Option<Html> {
+    fn wall(&self, learning: &Learning) -> Option<Html> {
         if let Some(lines) = &self.here.as_ref()?.instead {
             return Some(html! { for line in lines { <p>{ rich(line) }</p> } });
         }
         let shown = Shown::of(&self.player.as_ref()?.borrow(), None);
-        let moment = self.here.as_ref()?.learning.of_lecture();
+        let moment = learning.of_lecture();
         let layout = moment.and_then(|moment| moment.layout).unwrap_or_default();
         Some(html! {
             <StageView handle={self.stage.clone()} stage={shown.stage} selection={Selection::Nothing}
@@ -312,9 +318,13 @@ fn time_gone(here: &Here) -> String {
 }
 
 /// How that fits the minutes that the lecture gives to each moment.
-fn plan(here: &Here) -> Option<String> {
-    let moment = here.learning.lecturing?;
-    let moments = lecture::held().moments.iter().map(|moment| moment.minutes);
+fn plan(learning: &Learning, here: &Here) -> Option<String> {
+    let moment = learning.moment();
+    let moments = learning
+        .lecture()?
+        .moments
+        .iter()
+        .map(|moment| moment.minutes);
     // Where one has no minutes there is no plan.
     let minutes: Vec<u32> = moments.collect::<Option<_>>()?;
     let gone = seconds_gone(here) / 60;
@@ -327,8 +337,8 @@ fn plan(here: &Here) -> Option<String> {
 }
 
 /// What to say, and what happened as soon as it has.
-fn notes(beat: &'static Beat, here: &Here) -> Html {
-    let (learning, lang) = (here.learning, here.lang);
+fn notes(beat: &Beat, learning: &Learning, here: &Here) -> Html {
+    let lang = here.lang;
     let moment = learning.of_lecture();
     let notes = moment.map_or(beat.notes.as_ref(), |moment| moment.notes());
     let if_asked = moment.and_then(|moment| moment.if_asked.as_ref());

@@ -78,12 +78,12 @@ impl App {
                 <Branches {tree} />
                 { self.files_sheet() }
                 { self.hunt_sheet() }
-                { moments(session.sheets.moments, session.stage.learning, &page) }
+                { moments(session.sheets.moments, &session.stage.learning, &page) }
                 <Desk open={lectures.open} lecture={lectures.first().filter(|_| lectures.open).cloned()} moment={lectures.moment}
                     can_undo={lectures.can_undo()} only_here={lectures.only_here}
                     refused={session.sheets.files.refused.clone().filter(|_| lectures.open)} />
                 <Library open={session.sheets.library} {own} progress={session.progress.clone()}
-                    here={session.stage.learning.place.lesson} offers={session.offers.clone()} />
+                    here={session.stage.learning.lesson.built_in_index()} offers={session.offers.clone()} />
             </>
         }
     }
@@ -106,7 +106,7 @@ impl App {
 
     fn task_caption(&self) -> Html {
         let session = &self.session;
-        let learning = session.stage.learning;
+        let learning = &session.stage.learning;
         let (Some(task), Some(number)) = (learning.task(), learning.task) else {
             return Html::default();
         };

@@ -273,7 +273,7 @@ impl App {
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="ground" id="stage-area" tabindex="-1">
                     <div class="captions">
-                        if asks { { framed(session.stage.learning, &self.page()) } }
+                        if asks { { framed(&session.stage.learning, &self.page()) } }
                         { self.caption() }
                     </div>
                     { self.stages() }

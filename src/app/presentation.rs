@@ -1,12 +1,9 @@
 //! The page on a wall, in front of people: what shows only while the pointer moves, and the line to the
 //! speaker's window.
 
-use std::borrow::Cow;
-
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
 use quorate_core::i18n::render;
-use quorate_course::{lecture, lesson};
 use quorate_session::{Session, View};
 use yew::html::Scope;
 
@@ -56,8 +53,7 @@ impl Wall {
 /// What stands on the wall in place of a run.
 fn instead(session: &Session) -> Option<Vec<String>> {
     let lang = session.lang;
-    if session.closing {
-        let lecture = lecture::held();
+    if let Some(lecture) = session.closing_lecture() {
         let lines = match lecture.closing.is_empty() {
             true => std::slice::from_ref(&lecture.title),
             false => &lecture.closing[..],
@@ -99,12 +95,11 @@ impl App {
         }
         told.at_ms = now_ms;
         let run = session.stage.run.borrow();
-        let learning = session.stage.learning;
-        let place = learning.place;
-        let opened = lesson::get(place.lesson).filter(|_| place.name().is_none());
+        let learning = &session.stage.learning;
+        let is_loaded = learning.place().is_none();
         let script = Box::new(Script {
-            lecture: Cow::Borrowed(lecture::held()),
-            lesson: opened.map(Cow::Borrowed),
+            lecture: learning.lecture().cloned(),
+            lesson: is_loaded.then(|| (*learning.lesson).clone()),
             run: run.scenario(),
         });
         if told.script.as_ref() != Some(&script) {
@@ -112,7 +107,7 @@ impl App {
             told.script = Some(script);
         }
         let here = Here {
-            learning,
+            learning: learning.save(),
             instead: instead(session),
             at: run.moment().at,
             black: session.black,

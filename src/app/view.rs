@@ -96,8 +96,8 @@ impl App {
                 }
                 <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.spoken.text }</p>
                 <p class="sr-only" aria-live="polite" data-testid="told">{ &self.told }</p>
-                if session.closing {
-                    { closing(session.public_page(), &self.page()) }
+                if let Some(lecture) = session.closing_lecture() {
+                    { closing(lecture, session.public_page(), &self.page()) }
                 }
                 { self.overlap() }
                 { self.sheets() }
@@ -208,7 +208,7 @@ impl App {
         let about = offer.filter(|offer| offer.id != stage.shown.spec.id);
         let about = about.map(|offer| said(session.lang, &offer.about).to_owned());
         Some(html! {
-            <Program {text} exercise={stage.exercise} solved={session.solved.clone()} about={about.map(AttrValue::from)} attack={session.attack_says()} attacking={session.is_attacking()} watching={session.watched().is_some()} mend={session.line_to_mend()} wrong={draft.and_then(|draft| draft.wrong.clone())} at={at.collect::<Vec<_>>()}
+            <Program {text} exercise={stage.exercise.clone()} solved={session.solved.clone()} about={about.map(AttrValue::from)} attack={session.attack_says()} attacking={session.is_attacking()} watching={session.watched().is_some()} mend={session.line_to_mend()} wrong={draft.and_then(|draft| draft.wrong.clone())} at={at.collect::<Vec<_>>()}
                 examples={shelf.map(|shelf| shelf.stories.clone()).unwrap_or_default()} />
         })
     }
@@ -231,7 +231,7 @@ impl App {
                 }
             }
             View::Present if session.is_on_lesson() => {
-                letters(session.stage.learning, session.lang)
+                letters(&session.stage.learning, session.lang)
             }
             View::Present => Html::default(),
         }

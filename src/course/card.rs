@@ -17,27 +17,24 @@ use crate::widgets::icons::{Sign, sign};
 use crate::widgets::{rich, unbroken};
 
 pub fn card(session: &Session, page: &Page) -> Html {
-    let learning = session.stage.learning;
-    let place = learning.place;
-    let Some(lesson) = lesson::get(place.lesson) else {
-        return html! { <p>{ page.t(key!("learn.none")) }</p> };
-    };
+    let learning = &session.stage.learning;
+    let lesson = &learning.lesson;
     let inside = match learning.beat() {
         _ if !session.is_on_lesson() => astray(page),
         Some(beat) if learning.seen => told(beat, lesson, learning, page),
         Some(beat) => asked(beat, session, page),
-        None => html! { <End key={lesson.id.clone()} {learning} /> },
+        None => html! { <End key={lesson.id.clone()} learning={learning.clone()} /> },
     };
     html! {
-        <article data-testid="card" data-lesson={lesson.id.clone()} data-beat={(place.beat + 1).to_string()}>
+        <article data-testid="card" data-lesson={lesson.id.clone()} data-beat={(learning.beat_index + 1).to_string()}>
             // A question that came with a link has no place in the course.
             if lesson.number > 0 {
                 <div class="where">
                     // Nor has a lesson of one's own.
-                    if place.lesson < lesson::all().len() {
+                    if lesson.built_in_index().is_some() {
                         <span class="eyebrow">{ render(&say!("learn.where", n = u32::from(lesson.number), of = super::of_all()), page.lang) }</span>
                     }
-                    { steps(lesson, place.beat) }
+                    { steps(lesson, learning.beat_index) }
                 </div>
             }
             <h1 data-testid="lesson-title">{ lesson.title.in_lang(page.lang) }</h1>
@@ -101,9 +98,9 @@ fn link(id: &'static str, wants: LearnIntent, words: &'static str) -> Html {
     html! { <Button {id} class="link" wants={Intent::Learn(wants)}>{ words }</Button> }
 }
 
-fn told(beat: &Beat, lesson: &Lesson, learning: Learning, page: &Page) -> Html {
+fn told(beat: &Beat, lesson: &Lesson, learning: &Learning, page: &Page) -> Html {
     let lang = page.lang;
-    let next = match lesson.beats.get(learning.place.beat + 1) {
+    let next = match lesson.beats.get(learning.beat_index + 1) {
         None => key!("learn.finish"),
         Some(next) if next.asks() => key!("learn.next_question"),
         Some(_) => key!("learn.next"),
@@ -170,33 +167,27 @@ fn End(props: &EndProps) -> Html {
     let page = use_page();
     let lang = page.lang;
     let working = use_state_eq(|| false);
-    let Some(lesson) = lesson::get(props.learning.place.lesson) else {
-        return Html::default();
-    };
-    let next = match (
-        &lesson.next,
-        lesson::get(props.learning.next().place.lesson),
-    ) {
+    let lesson = &props.learning.lesson;
+    let next = match &lesson.next {
         // After one's own comes another of one's own, if any.
-        (Some(next), _) => {
+        Some(next) => {
             let asks = format!("?lesson={}", js_sys::encode_uri_component(next));
             let onclick = move |_: MouseEvent| url::go_to(&asks);
             html! {
                 <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t(key!("learn.next_own")) }</button>
             }
         }
-        (None, Some(next)) => html! {
+        None => html! {
             <Button id="learn-next" class="primary large" wants={Intent::Learn(LearnIntent::Next)}>
-                { render(&say!("learn.next_lesson", title = next.title.in_lang(lang)), lang) }
+                { render(&say!("learn.next_lesson", title = props.learning.next().lesson.title.in_lang(lang)), lang) }
             </Button>
         },
-        (None, None) => Html::default(),
     };
     if *working {
         return html! {
             <>
-                { lesson.choose.as_ref().map(|choose| html! { <Settings {choose} /> }) }
-                { lesson.sort.as_ref().map(|sort| html! { <Sorting {sort} /> }) }
+                { lesson.choose.as_ref().map(|choose| html! { <Settings choose={choose.clone()} /> }) }
+                { lesson.sort.as_ref().map(|sort| html! { <Sorting sort={sort.clone()} /> }) }
                 { next }
             </>
         };

@@ -7,7 +7,7 @@ use super::card;
 use crate::context::Page;
 use crate::widgets::rich;
 
-pub fn framed(learning: Learning, page: &Page) -> Html {
+pub fn framed(learning: &Learning, page: &Page) -> Html {
     let Some(beat) = learning.beat() else {
         return Html::default();
     };

@@ -11,22 +11,16 @@ use yew::prelude::*;
 use crate::context::{Button, use_page};
 use crate::widgets::icons::{Sign, sign};
 
-#[derive(Properties)]
+#[derive(Properties, PartialEq)]
 pub struct SettingsProps {
-    pub choose: &'static Choose,
-}
-
-impl PartialEq for SettingsProps {
-    fn eq(&self, other: &SettingsProps) -> bool {
-        std::ptr::eq(self.choose, other.choose)
-    }
+    pub choose: Choose,
 }
 
 #[component]
 pub fn Settings(props: &SettingsProps) -> Html {
     let page = use_page();
     let lang = page.lang;
-    let choose = props.choose;
+    let choose = &props.choose;
     let values = use_state(|| vec![None; choose.settings.len()]);
     let tried = use_state(Vec::<Tried>::new);
     let setting = |(at, setting): (usize, &Setting)| {
@@ -54,7 +48,7 @@ pub fn Settings(props: &SettingsProps) -> Html {
     let chosen: Option<Vec<u32>> = values.iter().copied().collect();
     let ready = chosen.is_some();
     let onclick = {
-        let (chosen, tried) = (chosen.clone(), tried.clone());
+        let (choose, chosen, tried) = (choose.clone(), chosen.clone(), tried.clone());
         move |_: MouseEvent| {
             if let Some(chosen) = &chosen {
                 tried.set(choose.tried(chosen));
@@ -100,15 +94,9 @@ pub fn Settings(props: &SettingsProps) -> Html {
     }
 }
 
-#[derive(Properties)]
+#[derive(Properties, PartialEq)]
 pub struct SortingProps {
-    pub sort: &'static Sort,
-}
-
-impl PartialEq for SortingProps {
-    fn eq(&self, other: &SortingProps) -> bool {
-        std::ptr::eq(self.sort, other.sort)
-    }
+    pub sort: Sort,
 }
 
 /// One thing after the other; what was not right is said, and counts.
@@ -116,7 +104,7 @@ impl PartialEq for SortingProps {
 pub fn Sorting(props: &SortingProps) -> Html {
     let page = use_page();
     let lang = page.lang;
-    let sort = props.sort;
+    let sort = &props.sort;
     // What was answered to each so far, from 1.
     let answers = use_state(Vec::<usize>::new);
     let right = answers.iter().zip(&sort.things);

@@ -3,8 +3,8 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::{key, say};
-use quorate_course::lecture::{self, Shows};
-use quorate_course::lesson::{self, Beat, Choice};
+use quorate_course::lecture::{Lecture, Shows};
+use quorate_course::lesson::{Beat, Choice};
 use quorate_render::qr;
 use quorate_render::text_metrics::width;
 use quorate_session::course::lecture_store::LectureIntent;
@@ -22,7 +22,7 @@ use crate::widgets::{rich, unbroken};
 
 /// The question, or what the run is called, and what can be done here.
 pub fn head(session: &Session, page: &Page) -> Html {
-    let learning = session.is_on_lesson().then_some(session.stage.learning);
+    let learning = session.is_on_lesson().then_some(&session.stage.learning);
     let beat = learning.and_then(Learning::beat);
     let words = learning.and_then(|learning| question(learning, page.lang));
     // Without a question what is to be seen stands in its place; once that was seen, what came of it.
@@ -63,18 +63,18 @@ pub fn head(session: &Session, page: &Page) -> Html {
 }
 
 /// The question of a beat, with what it is about where both fit into a line.
-fn question(learning: Learning, lang: Lang) -> Option<String> {
+fn question(learning: &Learning, lang: Lang) -> Option<String> {
     let beat = learning.beat()?;
     if let Some(Shows::Own(_)) = learning.of_lecture().map(|moment| &moment.beat) {
         return Some(name_of(beat, lang));
     }
     let ask = beat.ask.in_lang(lang);
-    let title = lesson::get(learning.place.lesson)?.title.in_lang(lang);
+    let title = learning.lesson.title.in_lang(lang);
     let stop = if lang == Lang::Zh { "。" } else { ". " };
     let both = width(ask, 1.0) + width(title, 1.0) < 30.0;
     // Two questions at once would confuse, and what a lesson is about is said once.
     Some(
-        match both && learning.place.beat == 0 && !title.ends_with(['?', '？']) {
+        match both && learning.beat_index == 0 && !title.ends_with(['?', '？']) {
             true => format!("{title}{stop}{ask}"),
             false => ask.to_owned(),
         },
@@ -82,8 +82,8 @@ fn question(learning: Learning, lang: Lang) -> Option<String> {
 }
 
 /// The end of a lecture: what is to be remembered, and where everybody finds the page.
-pub fn closing(address: &str, page: &Page) -> Html {
-    let (lecture, lang) = (lecture::held(), page.lang);
+pub fn closing(lecture: &Lecture, address: &str, page: &Page) -> Html {
+    let lang = page.lang;
     // Not to the lecture, which is for whoever speaks.
     let address = address.split('?').next().unwrap_or_default();
     let code = is_for_phones(address).then(|| qr::code(address)).flatten();
@@ -104,7 +104,7 @@ pub fn closing(address: &str, page: &Page) -> Html {
 }
 
 /// The options of the question, lettered as lecturers call them.
-pub fn letters(learning: Learning, lang: Lang) -> Html {
+pub fn letters(learning: &Learning, lang: Lang) -> Html {
     let Some(beat) = learning.beat() else {
         return Html::default();
     };
@@ -121,9 +121,11 @@ pub fn letters(learning: Learning, lang: Lang) -> Html {
 }
 
 /// All moments, to go to any.
-pub fn moments(open: bool, learning: Learning, page: &Page) -> Html {
+pub fn moments(open: bool, learning: &Learning, page: &Page) -> Html {
     let moment = |(at, beat): (usize, &Beat)| {
-        let planned = learning.lecturing.and(lecture::held().moments.get(at));
+        let planned = learning
+            .lecture()
+            .and_then(|lecture| lecture.moments.get(at));
         let name = planned.map_or_else(
             || name_of(beat, page.lang),
             |moment| called(moment, page.lang),

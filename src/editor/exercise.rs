@@ -9,14 +9,8 @@ use crate::context::{Button, Page};
 use crate::widgets::icons::{Sign, sign};
 use crate::widgets::rich;
 
-pub fn card(exercise: Exercise, page: &Page) -> Html {
-    let Some(task) = exercise.task() else {
-        return Html::default();
-    };
-    let next = Exercise {
-        number: exercise.number + 1,
-        ..exercise
-    };
+pub fn card(exercise: &Exercise, page: &Page) -> Html {
+    let task = &exercise.task;
     let hint = exercise.hints.min(task.hints.len()).checked_sub(1);
     let more = exercise.hints < task.hints.len();
     html! {
@@ -26,8 +20,8 @@ pub fn card(exercise: Exercise, page: &Page) -> Html {
             <h2>{ task.title.in_lang(page.lang) }</h2>
             if exercise.solved {
                 <p>{ rich(task.idea.in_lang(page.lang)) }</p>
-                if next.task().is_some() {
-                    <Button id="program-task-next" class="small" wants={Intent::Exercise(ExerciseIntent::Begin(next.number))}>
+                if let Some(next) = exercise.next_index() {
+                    <Button id="program-task-next" class="small" wants={Intent::Exercise(ExerciseIntent::Begin(next))}>
                         { page.t(key!("own.task.next")) }
                     </Button>
                 }

@@ -85,7 +85,7 @@ pub fn Program(props: &ProgramProps) -> Html {
         let word = word.clone();
         Callback::from(move |found| word.set(found))
     };
-    let (wants, does) = match (props.attacking, props.exercise) {
+    let (wants, does) = match (props.attacking, &props.exercise) {
         (true, _) => (HuntIntent::Stop, key!("own.stop")),
         (false, Some(_)) => (HuntIntent::Attack, key!("own.check")),
         (false, None) => (HuntIntent::Attack, key!("own.break")),
@@ -150,7 +150,7 @@ pub fn Program(props: &ProgramProps) -> Html {
                 <Button id="program-break" class={classes!((!props.attacking).then_some("primary"))} disabled={props.wrong.is_some()}
                     wants={Intent::Hunt(wants)}>{ page.t(does) }</Button>
             </div>
-            { props.exercise.map(|exercise| exercise::card(exercise, &page)) }
+            { props.exercise.as_ref().map(|exercise| exercise::card(exercise, &page)) }
             <Editor text={props.text.clone()} label={page.t(key!("own.param.program"))}
                 wrong={props.wrong.as_ref().map(|(line, _)| *line)} at={props.at.clone()} {on_write} {on_word} />
             <div role="status">{ says }</div>

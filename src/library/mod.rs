@@ -27,7 +27,7 @@ pub struct LibraryProps {
     pub open: bool,
     pub progress: Progress,
     /// The lesson that one is in.
-    pub here: usize,
+    pub here: Option<usize>,
     pub offers: Rc<Offers>,
     /// The visitor's own lectures.
     pub own: Vec<Rc<Lecture>>,
@@ -189,7 +189,7 @@ pub fn Library(props: &LibraryProps) -> Html {
 fn lessons(props: &LibraryProps, wanted: &str, page: &Page) -> Vec<Html> {
     let lang = page.lang;
     let lesson = |(at, lesson): (usize, &Lesson)| {
-        let (done, here) = (props.progress.has(&lesson.id), at == props.here);
+        let (done, here) = (props.progress.has(&lesson.id), Some(at) == props.here);
         let wants = Intent::Learn(LearnIntent::GoTo(Place {
             lesson: at,
             beat: 0,

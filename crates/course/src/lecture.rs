@@ -2,7 +2,7 @@
 //! one's own. The one that comes with the page and those that lecturers make are the same kind of file.
 
 use std::fmt;
-use std::sync::{LazyLock, RwLock};
+use std::sync::LazyLock;
 
 use quorate_core::localized::{Say, Words};
 use quorate_core::say;
@@ -201,23 +201,6 @@ pub fn ready_made() -> &'static Lecture {
         lecture.with_versions()
     });
     &LECTURE
-}
-
-static HELD: RwLock<Option<&'static Lecture>> = RwLock::new(None);
-
-/// The lecture that is being held, or was last.
-pub fn held() -> &'static Lecture {
-    let held = HELD.read().ok().and_then(|held| *held);
-    held.unwrap_or_else(ready_made)
-}
-
-/// Begins a lecture. It stays as long as the page.
-pub fn hold(lecture: Lecture) {
-    if lecture != *held()
-        && let Ok(mut held) = HELD.write()
-    {
-        *held = Some(Box::leak(Box::new(lecture)));
-    }
 }
 
 /// A lecture from a file, which may come from anyone. What is wrong is named by its place.

@@ -1,5 +1,6 @@
 //! Course content: lessons, lectures, exercises, experiments and real systems.
 
+mod content;
 pub mod exercise;
 pub mod experiments;
 pub mod file_kind;
@@ -7,3 +8,5 @@ pub mod formulas;
 pub mod lecture;
 pub mod lesson;
 pub mod real_systems;
+
+pub use content::Content;

@@ -37,8 +37,6 @@ pub struct Files {
     pub(crate) beat: Option<usize>,
     /// The folder that it comes from, as it stands in the address, with a slash at its end.
     pub(crate) folder: String,
-    /// What the runs of a lesson do not bear out, by its id: for whoever wrote it.
-    untrue: (String, Vec<Say>),
 }
 
 /// A file that is on the stage.
@@ -181,9 +179,9 @@ impl Session {
             Kind::Lecture => return self.read_lecture(bytes),
             Kind::Task => {
                 return match coding::open(bytes) {
-                    Ok(number) => {
+                    Ok(task) => {
                         self.sheets.files.open = false;
-                        self.begin_exercise(number);
+                        self.begin_exercise(task);
                     }
                     Err(why) => self.do_files(FilesIntent::Refused(why)),
                 };
@@ -199,7 +197,7 @@ impl Session {
             return self.do_files(FilesIntent::Refused(why));
         }
         match lesson::of_question(&file).map(lesson::open) {
-            Some(Ok(place)) => self.go_to_own(Learning::at(place)),
+            Some(Ok(lesson)) => self.go_to_own(Learning::start(lesson)),
             _ => {
                 self.reopen(scenario);
                 self.tell_what_it_is_about();
@@ -236,11 +234,11 @@ impl Session {
             _ => Vec::new(),
         };
         match lesson.and_then(lesson::open) {
-            Ok(place) => {
+            Ok(lesson) => {
                 self.sheets.files.open = false;
                 self.sheets.files.beat = None;
                 let beat = asked.unwrap_or_default();
-                self.go_to_own(Learning::at(place).at_moment(beat));
+                self.go_to_own(Learning::start(lesson).at_moment(beat));
                 if asked.is_none() {
                     self.tell_first(idle, bytes);
                 }
@@ -250,23 +248,17 @@ impl Session {
     }
 
     /// Begins a lesson that has just been opened, and holds it against its runs.
-    fn go_to_own(&mut self, learning: Learning) {
+    fn go_to_own(&mut self, mut learning: Learning) {
         // Anybody may have written it, and longer ones would hold the page up.
-        let lesson = lesson::get(learning.place.lesson);
-        if let Some(lesson) = lesson.filter(|lesson| lesson.beats.len() <= BEATS_MAX) {
-            let untrue = unproven_beats(lesson, Run::run_on);
-            self.sheets.files.untrue = (lesson.id.clone(), untrue);
+        if learning.lesson.beats.len() <= BEATS_MAX {
+            learning.unproven = unproven_beats(&learning.lesson, Run::run_on).into();
         }
         self.go_to_beat(learning);
     }
 
     /// What is not true in the lesson on show, if it is from a file.
     pub fn untrue_in_lesson(&self) -> &[Say] {
-        let (id, untrue) = &self.sheets.files.untrue;
-        let here = self.stage.learning.place.lesson;
-        let is_here =
-            here == lesson::all().len() && lesson::get(here).is_some_and(|it| it.id == *id);
-        if is_here { untrue } else { &[] }
+        &self.stage.learning.unproven
     }
 
     /// Whoever opens a file, and did not come for it by a link, may have written it: they hear of the first slip.
@@ -287,14 +279,14 @@ impl Session {
     }
 
     /// What the lesson or the lecture calls what it shows.
-    fn name_in_course(&self) -> Option<&'static Words> {
+    fn name_in_course(&self) -> Option<&Words> {
         if !self.is_on_moment() {
             return None;
         }
-        let learning = self.stage.learning;
+        let learning = &self.stage.learning;
         match learning.of_lecture().map(|moment| &moment.beat) {
             Some(Shows::Own(beat)) => Some(&beat.card).filter(|card| !card.is_empty()),
-            _ => Some(&lesson::get(learning.place.lesson)?.title),
+            _ => Some(&learning.lesson.title),
         }
     }
 

@@ -75,7 +75,7 @@ impl Session {
 
     /// What was written is there the next time.
     fn keep_program(&self, program: &str) {
-        let task = self.stage.exercise.and_then(Exercise::task);
+        let task = self.stage.coding_task();
         let name = task.map_or(KEPT.to_owned(), Exercise::kept_as);
         self.storage.set(&name, program);
     }
@@ -124,7 +124,7 @@ impl Session {
             return;
         };
         self.keep_program(&draft.text);
-        let task = self.stage.exercise.and_then(Exercise::task);
+        let task = self.stage.coding_task();
         let mut scenario: Scenario = match (task, self.watched()) {
             (Some(task), _) => task.run.clone(),
             // What was found in the old program is no part of the run.
@@ -147,7 +147,7 @@ impl Session {
 
     /// Another run of what is written, with the stage as somebody has set it up.
     pub(crate) fn put_program_on(&mut self, scenario: Scenario, run: Run) {
-        let next = OnStage::new(Rc::new(scenario), run, self.stage.learning);
+        let next = OnStage::new(Rc::new(scenario), run, self.stage.learning.clone());
         let old = std::mem::replace(&mut self.stage, next);
         self.stage.layout = old.layout;
         self.stage.opened = old.opened;

@@ -13,7 +13,6 @@ use quorate_run::Run;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::permalink;
 
-use crate::course::position::Learning;
 use crate::input::keys;
 use crate::share::url::Address;
 use crate::{Arm, Effect, Intent, News, Panel, Selection, Session, ToastKind, View, storage};
@@ -204,7 +203,7 @@ impl Session {
             let learning = &mut self.stage.learning;
             let shown = learning.of_lecture().map(|moment| &moment.beat);
             if let Some(Shows::Own(_)) = shown {
-                *learning = Learning::at(learning.place);
+                *learning = learning.at_beat(learning.beat_index);
                 view = View::Explore;
             }
             learning.lecturing = None;
@@ -272,7 +271,7 @@ impl Session {
         let now = run.moment().at;
         self.stage.slow_now = now;
         drop(run);
-        let learning = self.stage.learning;
+        let learning = &self.stage.learning;
         // A frame shows its question and the answer in one place: before the question nothing is answered.
         if self.embedded.is_some() && learning.beat().is_some_and(|beat| now < beat.ask_at) {
             self.stage.learning = learning.afresh();
@@ -345,7 +344,8 @@ impl Session {
             task: self
                 .stage
                 .exercise
-                .and_then(|it| coding::in_link(it.number)),
+                .as_ref()
+                .and_then(|it| coding::in_link(&it.task)),
             ..Address::default()
         }
     }

@@ -8,9 +8,9 @@ pub mod lint_no_ops;
 pub mod validate;
 pub mod verify;
 
-use std::cmp::Ordering;
 use std::iter::successors;
-use std::sync::{LazyLock, RwLock};
+use std::rc::Rc;
+use std::sync::LazyLock;
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{Say, Words};
@@ -21,6 +21,7 @@ use quorate_sim::scenario::quiz::{Question, Story};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
 use serde::{Deserialize, Serialize};
 
+use crate::Content;
 pub use crate::exercise::challenge::Task;
 pub use crate::exercise::classify::Sort;
 pub use crate::exercise::parameters::Choose;
@@ -62,7 +63,7 @@ pub struct Lesson {
     pub coming: Option<Words>,
 }
 
-/// A beat of a lesson, both counted from 0. After the last beat of a lesson comes its end.
+/// A beat of a built-in lesson, both counted from 0. After the last beat of a lesson comes its end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Place {
     pub lesson: usize,
@@ -86,7 +87,7 @@ impl Place {
     }
 
     pub fn beat(self) -> Option<&'static Beat> {
-        get(self.lesson)?.beats.get(self.beat)
+        all().get(self.lesson)?.beats.get(self.beat)
     }
 }
 
@@ -208,20 +209,13 @@ pub(crate) struct Entry {
     pub text: &'static str,
 }
 
-/// A lesson by its place: one that comes with the page, or after them the one that was opened.
-pub fn get(at: usize) -> Option<&'static Lesson> {
-    let opened = || OPENED.read().ok().and_then(|opened| *opened);
-    match at.cmp(&all().len()) {
-        Ordering::Less => all().get(at),
-        Ordering::Equal => opened(),
-        Ordering::Greater => None,
-    }
+/// Returns the built-in lesson at `index`.
+pub fn built_in(index: usize) -> Option<Content<Lesson>> {
+    Some(Content::BuiltIn(index, all().get(index)?))
 }
 
-static OPENED: RwLock<Option<&'static Lesson>> = RwLock::new(None);
-
-/// Takes a lesson from a file to its place, if all of it can be played. It stays as long as the page.
-pub fn open(lesson: Lesson) -> Result<Place, Say> {
+/// Checks that every beat and task of a loaded lesson can be run, and returns a handle to it.
+pub fn open(lesson: Lesson) -> Result<Content<Lesson>, Say> {
     for (number, beat) in lesson.beats.iter().enumerate() {
         let place = format!("/beats/{number}/run");
         quorate_run::open(&beat.run).map_err(|why| validate::within(why, &place))?;
@@ -229,15 +223,7 @@ pub fn open(lesson: Lesson) -> Result<Place, Say> {
     for task in lesson.tasks() {
         quorate_run::open(&task.run).map_err(|why| validate::within(why, "/task/run"))?;
     }
-    if get(all().len()) != Some(&lesson)
-        && let Ok(mut opened) = OPENED.write()
-    {
-        *opened = Some(Box::leak(Box::new(lesson)));
-    }
-    Ok(Place {
-        lesson: all().len(),
-        beat: 0,
-    })
+    Ok(Content::Loaded(Rc::new(lesson)))
 }
 
 /// The question that a scenario asks, as a lesson of its own, without a place in the course.
@@ -273,10 +259,10 @@ pub fn of_question(file: &ScenarioFile) -> Option<Lesson> {
 }
 
 /// And the other way round: the question of a beat, for a link to whoever does not have the lesson.
-pub fn story_of(place: Place) -> Option<Story> {
-    let beat = place.beat()?;
+pub fn story_of(lesson: &Lesson, beat_index: usize) -> Option<Story> {
+    let beat = lesson.beats.get(beat_index)?;
     Some(Story {
-        title: Some(get(place.lesson)?.title.clone()),
+        title: Some(lesson.title.clone()),
         about: Some(beat.card.clone()),
         captions: Vec::new(),
         question: Some(beat.question()),

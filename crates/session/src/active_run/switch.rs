@@ -48,7 +48,7 @@ impl Session {
         // Settings can lead to a run of the library, too; then they stay open.
         let offer = self.offers.of(&scenario).cloned();
         let chosen = self.sheets.library && offer.is_some();
-        let mut learning = self.stage.learning;
+        let mut learning = self.stage.learning.clone();
         learning.task = None;
         let next = OnStage::new(scenario, run, learning);
         match chosen {

@@ -25,7 +25,7 @@ impl Session {
     pub(crate) fn begin_task(&mut self, number: usize) {
         let learning = Learning {
             task: Some(number),
-            ..self.stage.learning
+            ..self.stage.learning.clone()
         };
         let Some(task) = learning.task() else {
             return;

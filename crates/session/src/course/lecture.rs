@@ -4,12 +4,11 @@ use std::rc::Rc;
 
 use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture, MOMENTS_MAX, Moment, Shows};
-use quorate_course::lesson;
 use quorate_run::Run;
 
 use super::lecture_store::{Change, LectureIntent};
 use crate::files::{BEATS_MAX, FilesIntent};
-use crate::{Effect, Intent, LearnIntent, Session, ToastKind, View};
+use crate::{Effect, Intent, Session, ToastKind, View};
 
 impl Session {
     pub(crate) fn lecture(&mut self, intent: LectureIntent) {
@@ -72,10 +71,9 @@ impl Session {
         let on_lesson = self.view != View::Explore && self.is_on_lesson();
         if let Some(beat) = self.stage.learning.beat().filter(|_| on_lesson) {
             let of_lecture = self.stage.learning.of_lecture().cloned();
-            let place = self.stage.learning.place;
-            let shows = match place.lesson < lesson::all().len() {
-                true => Shows::Lesson(place),
-                false => Shows::Own(Box::new(beat.clone())),
+            let shows = match self.stage.learning.place() {
+                Some(place) => Shows::Lesson(place),
+                None => Shows::Own(Box::new(beat.clone())),
             };
             return of_lecture.unwrap_or_else(|| Moment::of(shows));
         }
@@ -83,9 +81,11 @@ impl Session {
         let title = opened.and_then(|opened| opened.file.title.clone());
         let title = title.or_else(|| Some(self.offers.of(&self.stage.base)?.name.clone()));
         let of_lesson = || {
-            let place = self.stage.learning.place;
-            place.beat().filter(|beat| beat.run == *self.stage.base)?;
-            Some(lesson::get(place.lesson)?.title.clone())
+            let learning = &self.stage.learning;
+            learning
+                .lesson_beat()
+                .filter(|beat| beat.run == *self.stage.base)?;
+            Some(learning.lesson.title.clone())
         };
         let title = title.or_else(of_lesson);
         let captions = self.captions();
@@ -112,10 +112,14 @@ impl Session {
     }
 
     fn go_to_lecture(&mut self, lecture: Lecture, moment: usize) {
-        lecture::hold(lecture);
         self.lectures.open = false;
-        self.stage.learning.lecturing = Some(0);
-        self.learn(LearnIntent::Moment(moment));
+        self.sheets.moments = false;
+        self.go_to_beat(self.stage.learning.in_lecture(Rc::new(lecture), moment));
+    }
+
+    /// Returns the lecture whose closing slide is shown.
+    pub fn closing_lecture(&self) -> Option<&Lecture> {
+        self.stage.learning.lecture().filter(|_| self.closing)
     }
 
     /// Takes in the lecture of a file. One that the address asks for begins at once.

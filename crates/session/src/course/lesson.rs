@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture};
-use quorate_course::lesson::{self, Beat};
+use quorate_course::lesson::{self, Beat, Place};
 use quorate_run::Run;
 use quorate_run::view_model::blocktree::SETTLES;
 
@@ -17,7 +17,7 @@ use crate::intersection::{Groups, Overlapping, Step};
 use crate::{Effect, Intent, LearnIntent, OnStage, Selection, Session, ToastKind, View, storage};
 
 impl Session {
-    fn beat(&self) -> Option<&'static Beat> {
+    fn beat(&self) -> Option<&Beat> {
         self.stage.learning.beat()
     }
 
@@ -170,10 +170,11 @@ impl Session {
                 self.go_to_beat(self.stage.learning.at_moment(moment));
             }
             LearnIntent::Again => {
-                let number =
-                    lesson::get(self.stage.learning.place.lesson).map_or(0, |lesson| lesson.number);
+                let number = self.stage.learning.lesson.number;
                 let again = lesson::open(again(number, (self.clock)() as u32));
-                self.go_to_beat(Learning::at(again.expect("its runs are tried by a test")));
+                self.go_to_beat(Learning::start(
+                    again.expect("its runs are tried by a test"),
+                ));
             }
             LearnIntent::Caption => self.go_to_caption(true),
             LearnIntent::Task(number) => self.begin_task(number),
@@ -195,7 +196,7 @@ impl Session {
 
     /// Whether nothing comes after this in front of people: no other lesson begins by itself.
     fn is_last_on_wall(&self) -> bool {
-        let learning = self.stage.learning;
+        let learning = &self.stage.learning;
         let last = learning.moments().len().saturating_sub(1);
         self.view == View::Present && learning.moment() >= last
     }
@@ -304,7 +305,7 @@ impl Session {
         let is_own = learning.lecturing.is_none() && self.embedded.is_none();
         // The end of a lesson has nothing to come back to but its last question.
         let is_own = is_own && learning.beat().is_some();
-        if let Some(name) = learning.place.name().filter(|_| is_own) {
+        if let Some(name) = learning.place().and_then(Place::name).filter(|_| is_own) {
             self.storage.set(storage::PLACE, &name);
         }
     }
@@ -320,18 +321,18 @@ impl Session {
         self.panel = None;
         self.remember_place(&learning);
         let Some(beat) = learning.beat() else {
-            self.stage.learning = learning;
             self.stage.beside = None;
             self.stage.selection = Selection::Nothing;
             // Others than the page's own are not counted.
-            if let Some(lesson) = lesson::all().get(learning.place.lesson) {
-                self.progress.add(&lesson.id, &*self.storage);
+            if learning.place().is_some() {
+                self.progress.add(&learning.lesson.id, &*self.storage);
             }
+            self.stage.learning = learning;
             return;
         };
         // In front of people, and on slides, nothing moves before the lecturer wants it to.
         let stands = self.view == View::Present || self.embedded.is_some() || self.reduced_motion;
-        let mut next = OnStage::of_beat(beat, learning, stands);
+        let mut next = OnStage::of_beat(beat, &learning, stands);
         next.playing = !stands;
         self.put_on(next);
     }
@@ -348,7 +349,7 @@ pub(crate) fn ready_made(minutes: Option<u32>) -> Lecture {
 
 impl OnStage {
     /// A beat with its question in sight, or at its question where nothing moves by itself.
-    pub(crate) fn of_beat(beat: &Beat, learning: Learning, stands: bool) -> OnStage {
+    pub(crate) fn of_beat(beat: &Beat, learning: &Learning, stands: bool) -> OnStage {
         // What led to the question is worth watching; what came long before is on the line of time.
         const WATCHED: Micros = Micros(350_000);
         // Every lesson is played by the tests.
@@ -364,7 +365,7 @@ impl OnStage {
         if let Some(step) = step.filter(|step| run.moment().step > *step) {
             run.go_to_step(step);
         }
-        let mut on_stage = OnStage::new(Rc::new(beat.run.clone()), run, learning);
+        let mut on_stage = OnStage::new(Rc::new(beat.run.clone()), run, learning.clone());
         if let Some(layout) = moment.and_then(|moment| moment.layout) {
             on_stage.layout = layout;
         }

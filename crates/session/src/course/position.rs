@@ -1,116 +1,244 @@
-//! Where a visitor is in the course or in a lecture.
+//! The user's position in a lesson or a lecture, together with the content it refers to.
 
-use quorate_course::lecture::{self, Moment, Shows};
-use quorate_course::lesson::{self, Beat, Place, Task};
+use std::rc::Rc;
+
+use quorate_core::localized::Say;
+use quorate_course::Content;
+use quorate_course::lecture::{Lecture, Moment, Shows};
+use quorate_course::lesson::{self, Beat, Lesson, Place, Task};
 use serde::{Deserialize, Serialize};
 
-/// Where a visitor is in the course.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+/// The current lesson and lecture, and the position in them.
+///
+/// The active run owns this value, so undoing a run switch also restores the content.
+#[derive(Clone, PartialEq, Debug)]
 pub struct Learning {
-    pub place: Place,
-    /// What was answered to the question.
+    pub lesson: Content<Lesson>,
+    /// The index of the lesson's beat. One past the last beat is the lesson's end screen.
+    pub beat_index: usize,
     pub answer: Option<Answer>,
-    /// The run has been to where the answer can be seen.
+    /// The run has reached the time at which the answer is visible.
     pub seen: bool,
-    /// Which moment of the lecture it is, from 0: then others follow than in the lesson.
-    #[serde(default)]
-    pub lecturing: Option<usize>,
-    /// Which of the lesson's tasks is on the stage, from 0.
-    #[serde(default)]
+    /// The lecture being presented. Its order of moments replaces the lesson's order of beats.
+    pub lecturing: Option<LecturePosition>,
+    /// The index of the lesson's task that is being attempted.
     pub task: Option<usize>,
+    /// Claims of a lesson file that its runs contradict.
+    pub(crate) unproven: Rc<[Say]>,
+}
+
+/// A lecture and the index of its current moment.
+#[derive(Clone, PartialEq, Debug)]
+pub struct LecturePosition {
+    pub lecture: Rc<Lecture>,
+    pub moment: usize,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Answer {
     Guessed(usize),
-    /// The visitor wanted to be told.
+    /// The user asked for the answer without guessing.
     Told,
 }
 
+impl Default for Learning {
+    /// Returns the start of the first built-in lesson.
+    fn default() -> Learning {
+        Learning::start(lesson::built_in(0).expect("there are built-in lessons"))
+    }
+}
+
 impl Learning {
-    pub fn at(place: Place) -> Learning {
+    /// Returns the start of a lesson.
+    pub fn start(lesson: Content<Lesson>) -> Learning {
         Learning {
-            place,
-            ..Learning::default()
+            lesson,
+            beat_index: 0,
+            answer: None,
+            seen: false,
+            lecturing: None,
+            task: None,
+            unproven: Rc::default(),
         }
     }
 
-    /// The beat on show; none after the last of a lesson.
-    pub fn beat(self) -> Option<&'static Beat> {
+    /// Returns the start of a built-in beat, or the start of the course if the lesson does not exist.
+    pub fn at(place: Place) -> Learning {
+        lesson::built_in(place.lesson).map_or_else(Learning::default, |lesson| {
+            Learning::start(lesson).at_beat(place.beat)
+        })
+    }
+
+    /// Returns the start of a beat of the same lesson, outside any lecture.
+    pub(crate) fn at_beat(&self, beat_index: usize) -> Learning {
+        Learning {
+            beat_index,
+            unproven: self.unproven.clone(),
+            ..Learning::start(self.lesson.clone())
+        }
+    }
+
+    /// Returns the position in the built-in course, or `None` in a loaded lesson.
+    pub fn place(&self) -> Option<Place> {
+        Some(Place {
+            lesson: self.lesson.built_in_index()?,
+            beat: self.beat_index,
+        })
+    }
+
+    /// Returns the current beat of the lecture or lesson, or `None` at the end of a lesson.
+    pub fn beat(&self) -> Option<&Beat> {
         match self.lecturing {
             Some(_) => self.of_lecture()?.beat.beat(),
-            None => self.place.beat(),
+            None => self.lesson_beat(),
         }
     }
 
-    /// The moment of the lecture on show.
-    pub fn of_lecture(self) -> Option<&'static Moment> {
-        lecture::held().moments.get(self.lecturing?)
+    /// Returns the current beat of the lesson, ignoring any lecture.
+    pub(crate) fn lesson_beat(&self) -> Option<&Beat> {
+        self.lesson.beats.get(self.beat_index)
     }
 
-    /// What the visitor is to bring about.
-    pub fn task(self) -> Option<&'static Task> {
-        lesson::get(self.place.lesson)?.tasks().nth(self.task?)
+    pub fn lecture(&self) -> Option<&Lecture> {
+        Some(&self.lecturing.as_ref()?.lecture)
     }
 
-    /// What one goes through from here: the moments of the lecture, or the beats of the lesson.
-    pub fn moments(self) -> Vec<&'static Beat> {
-        if self.lecturing.is_some() {
-            let moments = lecture::held().moments.iter();
-            return moments.filter_map(|moment| moment.beat.beat()).collect();
+    /// Returns the current moment of the lecture.
+    pub fn of_lecture(&self) -> Option<&Moment> {
+        self.lecture()?.moments.get(self.moment())
+    }
+
+    /// Returns the task that is being attempted.
+    pub fn task(&self) -> Option<&Task> {
+        self.lesson.tasks().nth(self.task?)
+    }
+
+    /// Returns all beats of the lecture or, outside a lecture, of the lesson.
+    pub fn moments(&self) -> Vec<&Beat> {
+        match self.lecture() {
+            Some(lecture) => {
+                let moments = lecture.moments.iter();
+                moments.filter_map(|moment| moment.beat.beat()).collect()
+            }
+            None => self.lesson.beats.iter().collect(),
         }
-        let lesson = lesson::get(self.place.lesson);
-        lesson.map_or(Vec::new(), |lesson| lesson.beats.iter().collect())
     }
 
-    /// Which of the moments it is, from 0.
-    pub fn moment(self) -> usize {
-        self.lecturing.unwrap_or(self.place.beat)
+    /// Returns the current index into [`Learning::moments`].
+    pub fn moment(&self) -> usize {
+        let lecturing = self.lecturing.as_ref();
+        lecturing.map_or(self.beat_index, |position| position.moment)
     }
 
-    /// The beginning of one of the moments; after the last it stays there.
-    pub fn at_moment(self, moment: usize) -> Learning {
-        let moment = moment.min(self.moments().len().saturating_sub(1));
-        if self.lecturing.is_none() {
-            let beat = moment;
-            return Learning::at(Place { beat, ..self.place });
+    /// Returns the start of one of [`Learning::moments`], clamped to the last.
+    pub fn at_moment(&self, moment: usize) -> Learning {
+        match &self.lecturing {
+            Some(position) => self.in_lecture(position.lecture.clone(), moment),
+            None => self.at_beat(moment.min(self.lesson.beats.len().saturating_sub(1))),
         }
-        // A run of one's own belongs to no lesson: the one before waits for when the lecture ends.
-        let place = match lecture::held().moments.get(moment).map(|one| &one.beat) {
-            Some(Shows::Lesson(place)) => *place,
-            _ => self.place,
+    }
+
+    /// Returns the start of a moment of `lecture`, clamped to the last.
+    pub(crate) fn in_lecture(&self, lecture: Rc<Lecture>, moment: usize) -> Learning {
+        let moment = moment.min(lecture.moments.len().saturating_sub(1));
+        let start = match lecture.moments.get(moment).map(|moment| &moment.beat) {
+            Some(Shows::Lesson(place)) => Learning::at(*place),
+            // A custom moment belongs to no lesson. Keep the current one for when the lecture ends.
+            _ => self.at_beat(self.beat_index),
         };
         Learning {
-            lecturing: Some(moment),
-            ..Learning::at(place)
+            lecturing: Some(LecturePosition { lecture, moment }),
+            ..start
         }
     }
 
-    /// The same beat from its beginning.
-    pub fn afresh(self) -> Learning {
+    /// Returns the start of the current beat.
+    pub fn afresh(&self) -> Learning {
         Learning {
-            lecturing: self.lecturing,
-            ..Learning::at(self.place)
+            lecturing: self.lecturing.clone(),
+            ..self.at_beat(self.beat_index)
         }
     }
 
-    /// What comes next: the next moment of a lecture; or the next beat, the lesson's end, or the next
-    /// lesson.
-    pub fn next(self) -> Learning {
+    /// Returns the lecture's next moment, or else the next beat, the lesson's end or the next lesson.
+    pub fn next(&self) -> Learning {
         if self.lecturing.is_some() {
             return self.at_moment(self.moment() + 1);
         }
-        let Place { lesson, beat } = self.place;
-        if beat < self.moments().len() {
-            let beat = beat + 1;
-            return Learning::at(Place { lesson, beat });
+        if self.beat_index < self.lesson.beats.len() {
+            return self.at_beat(self.beat_index + 1);
         }
-        // One that was opened from a file has its place by its number, too.
-        let number = lesson::get(lesson).map_or(0, |lesson| lesson.number);
-        let after = lesson::all()
-            .iter()
-            .position(|lesson| lesson.number > number);
-        let lesson = after.unwrap_or_default();
-        Learning::at(Place { lesson, beat: 0 })
+        // Going by number also places a loaded lesson in the course.
+        let mut lessons = lesson::all().iter();
+        let next = lessons.position(|lesson| lesson.number > self.lesson.number);
+        Learning::at(Place {
+            lesson: next.unwrap_or_default(),
+            beat: 0,
+        })
+    }
+
+    /// Returns the position without the content.
+    pub fn save(&self) -> SavedLearning {
+        SavedLearning {
+            place: Place {
+                lesson: self.lesson.built_in_index().unwrap_or(lesson::all().len()),
+                beat: self.beat_index,
+            },
+            answer: self.answer,
+            seen: self.seen,
+            lecturing: self.lecturing.as_ref().map(|position| position.moment),
+            task: self.task,
+        }
+    }
+}
+
+/// The serialized form of [`Learning`], for reloads and the speaker window.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct SavedLearning {
+    /// A lesson index that is out of range marks a loaded lesson.
+    place: Place,
+    answer: Option<Answer>,
+    seen: bool,
+    #[serde(default)]
+    lecturing: Option<usize>,
+    #[serde(default)]
+    task: Option<usize>,
+}
+
+impl SavedLearning {
+    /// Returns the beat index if the position is in a loaded lesson.
+    pub(crate) fn loaded_beat_index(self) -> Option<usize> {
+        let is_loaded = lesson::built_in(self.place.lesson).is_none();
+        is_loaded.then_some(self.place.beat)
+    }
+
+    /// Returns the same state at another beat of the lesson.
+    pub(crate) fn with_beat_index(mut self, beat_index: usize) -> SavedLearning {
+        self.place.beat = beat_index;
+        self
+    }
+
+    /// Joins the position with its content. Returns `None` if content that it needs is missing.
+    pub fn restore(
+        self,
+        loaded_lesson: Option<Content<Lesson>>,
+        lecture: Option<Rc<Lecture>>,
+    ) -> Option<Learning> {
+        let lesson = lesson::built_in(self.place.lesson).or(loaded_lesson)?;
+        let lecturing = match self.lecturing {
+            Some(moment) => Some(LecturePosition {
+                lecture: lecture?,
+                moment,
+            }),
+            None => None,
+        };
+        Some(Learning {
+            beat_index: self.place.beat,
+            answer: self.answer,
+            seen: self.seen,
+            lecturing,
+            task: self.task,
+            ..Learning::start(lesson)
+        })
     }
 }

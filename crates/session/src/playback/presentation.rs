@@ -148,7 +148,7 @@ impl Session {
             return;
         };
         run.reach(moment);
-        let mut next = OnStage::new(old.base.clone(), run, old.learning);
+        let mut next = OnStage::new(old.base.clone(), run, old.learning.clone());
         next.layout = old.layout;
         next.opened = old.opened.clone();
         next.system = old.system;

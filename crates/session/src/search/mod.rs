@@ -255,11 +255,11 @@ impl Session {
             }
         };
         run.run_on(from);
-        let mut learning = self.stage.learning;
+        let mut learning = self.stage.learning.clone();
         learning.task = None;
         let base = self.base_of(&subject.scenario);
         // What was found in a program is watched beside its task.
-        let exercise = self.stage.exercise.filter(|_| self.is_attacking());
+        let exercise = self.stage.exercise.clone().filter(|_| self.is_attacking());
         self.put_on(OnStage::new(base, run, learning));
         self.stage.exercise = exercise;
         let back = Some((key!("toast.take_back"), Intent::TakeBackReopen));

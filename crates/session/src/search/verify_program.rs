@@ -11,7 +11,6 @@ use quorate_run::worker_protocol::{FromWorker, ToWorker};
 use super::Session;
 use super::state::{Desk, Status};
 use crate::Effect;
-use crate::course::coding::Exercise;
 
 /// How it stands with it.
 #[derive(Clone, Debug, Default)]
@@ -44,7 +43,7 @@ impl Session {
         if self.is_program_waiting() {
             self.run_draft();
         }
-        let jobs = match self.stage.exercise.and_then(Exercise::task) {
+        let jobs = match self.stage.coding_task() {
             Some(task) => {
                 let program = self.stage.program().unwrap_or_default().to_owned();
                 if let Some(outcome) = task.judge_run(&program) {
@@ -85,7 +84,7 @@ impl Session {
     /// What is wrong shows only when messages take that long.
     fn show_slower(&mut self, delay: Micros) {
         let program = self.stage.program().unwrap_or_default();
-        let task = self.stage.exercise.and_then(Exercise::task);
+        let task = self.stage.coding_task();
         let slowed = task.map(|task| task.slowed(program, delay));
         if let Some(scenario) = slowed
             && let Ok(run) = open(&scenario)
@@ -108,9 +107,7 @@ impl Session {
         attack.stand = Stand::Nothing;
         if let (Some(exercise), false) = (&mut self.stage.exercise, attack.cut_short) {
             exercise.solved = true;
-            if let Some(task) = exercise.task() {
-                self.solved.add(&task.id, &*self.storage);
-            }
+            self.solved.add(&exercise.task.id, &*self.storage);
         }
     }
 

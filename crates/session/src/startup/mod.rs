@@ -53,12 +53,12 @@ pub struct Arrival {
 pub type Query = BTreeMap<String, String>;
 
 /// What is to be said and asked about the run of a link.
-#[derive(Clone, Copy, Default)]
+#[derive(Default)]
 struct Words {
     /// It was more than can be run at once.
     cut_short: bool,
     /// The question that goes with the run.
-    asks: Option<Place>,
+    asks: Option<Learning>,
     /// Somebody has changed the run, which may answer otherwise now.
     changed: bool,
 }
@@ -70,7 +70,7 @@ impl Session {
         let learning = Learning::at(kept.unwrap_or_default());
         let link = arrival.link;
         let mut toasts = Toasts::default();
-        let linked = match link.as_ref().map(|link| open_link(link, learning)) {
+        let linked = match link.as_ref().map(|link| open_link(link, learning.clone())) {
             Some(Err(why)) => {
                 let why = say!("toast.bad_link", why = why);
                 toasts.add(ToastKind::Refused, why, None);
@@ -150,7 +150,7 @@ impl Session {
         }
         // After a reload it goes on where it was, and asks nothing anew.
         let asks_anew = arrival.left.is_none();
-        session.take_words(words, asks_anew);
+        session.take_words(&words, asks_anew);
         match arrival.left {
             Some(left) => session.come_back(left, words.asks, &arrival.query),
             // A link to a question of somebody's own lesson brings all of the lesson.
@@ -169,7 +169,7 @@ impl Session {
 
     /// Puts on the stage what a link asks for. One that is refused changes nothing.
     pub fn follow_link(&mut self, address: &Address) -> Result<Vec<Effect>, Say> {
-        let mut learning = self.stage.learning;
+        let mut learning = self.stage.learning.clone();
         learning.task = None;
         let (stage, words) = open_link(address, learning)?;
         self.put_on(stage);
@@ -180,7 +180,7 @@ impl Session {
         if self.view == View::Learn {
             self.enter(View::Explore);
         }
-        self.take_words(words, true);
+        self.take_words(&words, true);
         if let Some(layout) = address.layout {
             self.stage.layout = layout;
         }
@@ -195,10 +195,10 @@ impl Session {
         place_kept(&*self.storage).unwrap_or_default()
     }
 
-    fn take_words(&mut self, words: Words, asks: bool) {
-        if let Some(place) = words.asks.filter(|_| asks && !words.changed) {
+    fn take_words(&mut self, words: &Words, asks: bool) {
+        if let Some(question) = words.asks.as_ref().filter(|_| asks && !words.changed) {
             let opened = self.stage.opened.take();
-            self.go_to_beat(Learning::at(place));
+            self.go_to_beat(question.clone());
             self.stage.opened = opened;
             self.past = Past::default();
         }
@@ -209,22 +209,12 @@ impl Session {
     }
 
     /// After a reload: only the question is kept of a lesson from a file, but the address may name all of it.
-    fn come_back(&mut self, mut left: Left, asks: Option<Place>, query: &Query) {
-        let place = left.learning.place;
-        let is_from_file = place.lesson >= lesson::all().len();
-        if is_from_file {
-            left.learning = match asks {
-                Some(place) => Learning {
-                    place,
-                    ..left.learning
-                },
-                None => Learning::at(self.own_place()),
-            };
-        }
-        self.go_on(left);
-        if is_from_file && query.contains_key("lesson") {
+    fn come_back(&mut self, left: Left, question: Option<Learning>, query: &Query) {
+        let loaded_beat = left.learning.loaded_beat_index();
+        self.go_on(left, question);
+        if let Some(beat) = loaded_beat.filter(|_| query.contains_key("lesson")) {
             let mut query = query.clone();
-            query.insert("beat".to_owned(), (place.beat + 1).to_string());
+            query.insert("beat".to_owned(), (beat + 1).to_string());
             self.open_asked(&query);
         }
     }
@@ -235,13 +225,13 @@ impl Session {
         let Some((page, query)) = page.split_once('?') else {
             return page.to_owned();
         };
-        let place = self.stage.learning.place;
-        let is_there = self.is_on_lesson() && place.lesson >= lesson::all().len();
+        let learning = &self.stage.learning;
+        let is_there = self.is_on_lesson() && learning.place().is_none();
         let mut parts: Vec<&str> = query.split('&').collect();
         parts.retain(|part| {
             !part.starts_with("beat=") && (is_there || !part.starts_with("lesson="))
         });
-        let beat = format!("beat={}", place.beat + 1);
+        let beat = format!("beat={}", learning.beat_index + 1);
         if is_there && parts.iter().any(|part| part.starts_with("lesson=")) {
             parts.push(&beat);
         }
@@ -275,8 +265,11 @@ impl Session {
                 lesson
             }
             (.., Some(file)) => file,
-            _ => match (asked("task").and_then(coding::number_of), asked("task")) {
-                (Some(number), _) => return self.begin_exercise(number),
+            _ => match (
+                asked("task").and_then(coding::built_in_named),
+                asked("task"),
+            ) {
+                (Some(task), _) => return self.begin_exercise(task),
                 (None, Some(file)) => file,
                 (None, None) => return,
             },
@@ -293,16 +286,16 @@ impl Session {
         if let Some(opened) = &self.stage.opened {
             return (None, opened.story.clone());
         }
-        let place = self.stage.learning.place;
-        let shown = self.stage.learning.of_lecture().map(|moment| &moment.beat);
+        let learning = &self.stage.learning;
+        let shown = learning.of_lecture().map(|moment| &moment.beat);
         let is_lecturers_own = matches!(shown, Some(Shows::Own(_)));
-        let asks = self.is_on_lesson() && place.beat().is_some() && !is_lecturers_own;
+        let asks = self.is_on_lesson() && learning.lesson_beat().is_some() && !is_lecturers_own;
         if self.view == View::Explore || !asks {
             return (None, None);
         }
-        match place.name() {
+        match learning.place().and_then(Place::name) {
             None => {
-                let story = lesson::story_of(place);
+                let story = lesson::story_of(&learning.lesson, learning.beat_index);
                 (None, story.as_ref().and_then(permalink::encode_story))
             }
             name => (name, None),
@@ -336,7 +329,7 @@ fn place_kept(storage: &dyn Storage) -> Option<Place> {
 /// What is on the stage for whoever follows no link. It plays by itself, unless it is to stand.
 fn first_stage(learning: Learning, view: View, stands: bool) -> OnStage {
     let mut stage = match learning.beat().filter(|_| view != View::Explore) {
-        Some(beat) => OnStage::of_beat(beat, learning, stands),
+        Some(beat) => OnStage::of_beat(beat, &learning, stands),
         None => {
             let scenario = catalog::opening();
             let run = quorate_run::open(&scenario).expect("what comes with the page is sound");
@@ -370,13 +363,13 @@ fn open_link(address: &Address, learning: Learning) -> Result<(OnStage, Words), 
 }
 
 /// What a link says about its run: the question that goes with it, and the words of a file.
-fn words_of(address: &Address, base: &Scenario) -> Result<(Option<Place>, Option<Opened>), Say> {
+fn words_of(address: &Address, base: &Scenario) -> Result<(Option<Learning>, Option<Opened>), Say> {
     let Some(story) = &address.story else {
         let named = address.ask.as_deref().and_then(Place::named);
         let same = |place: &Place| place.beat().is_some_and(|beat| beat.run == *base);
-        return Ok((named.filter(same), None));
+        return Ok((named.filter(same).map(Learning::at), None));
     };
     let file = permalink::decode_story(story)?.about(base.clone())?;
     let asks = lesson::of_question(&file).map(lesson::open).transpose()?;
-    Ok((asks, Some(Opened::by_link(file))))
+    Ok((asks.map(Learning::start), Some(Opened::by_link(file))))
 }

@@ -1,12 +1,14 @@
 //! What is kept while the page is reloaded: how it was set. The run itself is in the link.
 
+use std::rc::Rc;
+
 use quorate_core::ids::Peer;
 use quorate_course::lecture;
 use quorate_sim::scenario::file::Layout;
 use serde::{Deserialize, Serialize};
 
-use crate::course::coding::Exercise;
-use crate::course::position::Learning;
+use crate::course::coding::{Exercise, SavedExercise};
+use crate::course::position::{Learning, SavedLearning};
 use crate::playback::speed::Speed;
 use crate::share::url::Address;
 use crate::{Selection, Session, View};
@@ -20,13 +22,13 @@ pub struct Left {
     automatic: bool,
     layout: Layout,
     selection: Selection,
-    pub(crate) learning: Learning,
+    pub(crate) learning: SavedLearning,
     /// The one on the wall, which may be from a file.
     #[serde(default)]
     lecture: Option<String>,
     /// The task for which a program is written.
     #[serde(default)]
-    exercise: Option<Exercise>,
+    exercise: Option<SavedExercise>,
     /// A program that was being written and does not run yet.
     #[serde(default)]
     draft: Option<String>,
@@ -41,7 +43,7 @@ impl Session {
         if self.stage.welcome.is_some() {
             return None;
         }
-        let learning = self.stage.learning;
+        let learning = &self.stage.learning;
         let here = Address {
             lang: (self.lang != self.own_lang).then_some(self.lang),
             play: self.stage.playing,
@@ -54,35 +56,44 @@ impl Session {
             automatic: self.pace.automatic,
             layout: self.stage.layout,
             selection: self.stage.selection,
-            learning,
+            learning: learning.save(),
             lecture: learning
-                .lecturing
-                .and_then(|_| serde_json::to_string(lecture::held()).ok()),
+                .lecture()
+                .and_then(|lecture| serde_json::to_string(lecture).ok()),
             draft: self
                 .stage
                 .draft
                 .as_ref()
                 .map(|draft| draft.text.to_string()),
-            exercise: self.stage.exercise,
+            exercise: self.stage.exercise.as_ref().map(Exercise::save),
             began_ms,
         })
     }
 
-    /// Sets the page as it was left.
-    pub(crate) fn go_on(&mut self, left: Left) {
+    /// Restores the saved state. `question` is the question in the link, which is all that remains of a
+    /// loaded lesson.
+    pub(crate) fn go_on(&mut self, left: Left, question: Option<Learning>) {
         self.enter(left.view);
-        let lecture = left.lecture.map(|text| lecture::parse(text.as_bytes()));
-        if let Some(Ok(lecture)) = lecture {
-            lecture::hold(lecture);
-        }
-        self.stage.learning = left.learning;
+        let lecture = left
+            .lecture
+            .and_then(|text| lecture::parse(text.as_bytes()).ok());
+        let lecture = Rc::new(lecture.unwrap_or_else(|| lecture::ready_made().clone()));
+        let learning = match question {
+            Some(question) if left.learning.loaded_beat_index().is_some() => {
+                let saved = left.learning.with_beat_index(question.beat_index);
+                saved.restore(Some(question.lesson), Some(lecture))
+            }
+            _ => left.learning.restore(None, Some(lecture)),
+        };
+        self.stage.learning = learning.unwrap_or_else(|| Learning::at(self.own_place()));
         self.pace.speed = left.speed;
         self.pace.automatic = left.automatic;
         self.stage.layout = left.layout;
         // Whoever reloads the page once more, or shares its address, means this run standing still.
         self.show_link();
         self.stage.base = self.base_of(&self.stage.base);
-        self.stage.exercise = left.exercise;
+        let linked_task = self.stage.exercise.take().map(|exercise| exercise.task);
+        self.stage.exercise = left.exercise.and_then(|saved| saved.restore(linked_task));
         if let Some(draft) = left.draft {
             self.write_program(draft.into());
         }

@@ -4,7 +4,8 @@
 pub mod grader;
 
 use std::collections::BTreeMap;
-use std::sync::{LazyLock, RwLock};
+use std::rc::Rc;
+use std::sync::LazyLock;
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::localized::{Say, Words};
@@ -18,6 +19,7 @@ use quorate_sim::scenario::validate::{check_version, field};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use serde::{Deserialize, Deserializer};
 
+use crate::Content;
 use crate::lesson::Entry;
 use crate::lesson::validate::{CARD_MAX, check_id, check_run, line, marked, within};
 pub use grader::Outcome;
@@ -107,46 +109,36 @@ pub fn named(id: &str) -> Option<&'static ProgramTask> {
     all().iter().find(|task| task.id == id)
 }
 
-/// A task by its number: one that comes with the page, or after them the one that was opened.
-pub fn get(number: usize) -> Option<&'static ProgramTask> {
-    let opened = || OPENED.read().ok().and_then(|opened| *opened);
-    all()
-        .get(number)
-        .or_else(|| opened().filter(|_| number == all().len()))
+/// Returns the built-in task at `index`.
+pub fn built_in(index: usize) -> Option<Content<ProgramTask>> {
+    Some(Content::BuiltIn(index, all().get(index)?))
 }
 
-static OPENED: RwLock<Option<&'static ProgramTask>> = RwLock::new(None);
-
-/// Gives a task from a file its number, if it can begin. It stays as long as the page.
-pub fn open(file: &[u8]) -> Result<usize, Say> {
+/// Parses a task file and checks that its starter program runs.
+pub fn open(file: &[u8]) -> Result<Content<ProgramTask>, Say> {
     let mut task = parse(file)?;
     quorate_run::open(&task.scenario(&task.begin.program))?;
     task.packed = packed(file);
-    if get(all().len()) != Some(&task)
-        && let Ok(mut opened) = OPENED.write()
-    {
-        *opened = Some(Box::leak(Box::new(task)));
-    }
-    Ok(all().len())
+    Ok(Content::Loaded(Rc::new(task)))
 }
 
-/// The number of one that comes with the page.
-pub fn number_of(id: &str) -> Option<usize> {
-    all().iter().position(|task| task.id == id)
+/// Returns the built-in task with the given id.
+pub fn built_in_named(id: &str) -> Option<Content<ProgramTask>> {
+    built_in(all().iter().position(|task| task.id == id)?)
 }
 
-/// What a link has of a task: its name if it comes with the page, and else all of it.
-pub fn in_link(number: usize) -> Option<String> {
-    match all().get(number) {
-        Some(task) => Some(task.id.clone()),
-        None => get(number)?.packed.clone(),
+/// Encodes a task for a link: the id of a built-in task, or a whole loaded task without its answers.
+pub fn in_link(task: &Content<ProgramTask>) -> Option<String> {
+    match task {
+        Content::BuiltIn(_, task) => Some(task.id.clone()),
+        Content::Loaded(task) => task.packed.clone(),
     }
 }
 
-/// The number of the task that a link has.
-pub fn of_link(text: &str) -> Result<usize, Say> {
-    match number_of(text) {
-        Some(number) => Ok(number),
+/// Decodes the output of [`in_link`].
+pub fn of_link(text: &str) -> Result<Content<ProgramTask>, Say> {
+    match built_in_named(text) {
+        Some(task) => Ok(task),
         None => open(&permalink::decode_words(text)?),
     }
 }

@@ -1,13 +1,12 @@
 //! A lecturer with a clicker: a lecture, any run with its story, and questions from the room.
 
 use std::rc::Rc;
-use std::sync::PoisonError;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_core::localized::Words;
-use quorate_course::lecture::{self, Shows};
+use quorate_course::lecture::Shows;
 use quorate_course::lesson::Choice;
 use quorate_course::real_systems::{SYSTEMS, Seen};
 use quorate_protocols::view_model::Condition;
@@ -17,7 +16,6 @@ use quorate_session::share::ShareIntent;
 use quorate_session::{Effect, Intent, Selection, Session, View};
 use quorate_sim::scenario::{Scenario, catalog};
 
-use super::WALL;
 use super::user::{Device, Visitor, Way, asked};
 
 /// Opens a run as from the library, and puts it on the wall.
@@ -104,7 +102,6 @@ fn a_question_from_the_room_is_a_detour() {
 
 #[test]
 fn a_run_is_added_to_a_lecture_with_its_story() {
-    let _wall = WALL.lock();
     let mut visitor = presents(majority_survives());
     let story = goes_through(&mut visitor);
     visitor.presses(&["Home", "w"]);
@@ -140,7 +137,7 @@ fn a_run_is_added_to_a_lecture_with_its_story() {
     assert!(visitor.session.stage.learning.seen);
     visitor.presses(&["PageDown"]);
     assert!(visitor.session.closing);
-    assert_eq!(lecture::held().closing.len(), 2);
+    assert_eq!(visitor.session.closing_lecture().unwrap().closing.len(), 2);
 }
 
 #[test]
@@ -156,12 +153,11 @@ fn a_page_from_a_file_is_shared_by_its_public_address() {
 
 #[test]
 fn a_clicker_goes_through_the_lecture_and_back() {
-    let _wall = WALL.lock().unwrap_or_else(PoisonError::into_inner);
     let mut visitor = asked(&[("lecture", "quorums")]);
     let moments = visitor.session.stage.learning.moments().len();
     assert_eq!(visitor.session.view, View::Present);
     for moment in 0..moments {
-        let here = visitor.session.stage.learning;
+        let here = visitor.session.stage.learning.clone();
         assert_eq!(here.moment(), moment);
         if visitor.session.stage.overlap.is_some() {
             // Each click chooses a group or goes on, until there is nothing left.
@@ -202,7 +198,6 @@ fn a_clicker_goes_through_the_lecture_and_back() {
 
 #[test]
 fn a_lecture_of_ones_own_is_kept_changed_and_shown() {
-    let _wall = WALL.lock().unwrap_or_else(PoisonError::into_inner);
     let device = Rc::new(Device::default());
     let mut visitor = Way {
         query: &[("view", "explore")],

@@ -4,18 +4,15 @@ use std::rc::Rc;
 
 use quorate_core::ids::Micros;
 use quorate_core::key;
-use quorate_course::lesson::{self, Place};
 use quorate_session::files::FilesIntent;
 use quorate_session::{Effect, Intent, LearnIntent, View};
 use quorate_sim::scenario::catalog;
 
-use crate::flows::WALL;
 use crate::flows::user::{Visitor, Way, asked};
 
 /// Students, who come by a link, do not.
 #[test]
 fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
-    let _alone = WALL.lock();
     let file = include_str!("../../../../../static/lessons/02-majority.json");
     let at = file.find("\"ask_at\": ").expect("it asks") + "\"ask_at\": ".len();
     let end = at + file[at..].find(',').expect("there is more");
@@ -36,7 +33,6 @@ fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
 /// An address may name a beat that is not there, and the next file lies in the same folder.
 #[test]
 fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
-    let _alone = WALL.lock();
     let file = include_str!("../../../../../static/lessons/02-majority.json");
     let file = file.replacen("\"number\"", "\"next\": \"week-3.json\", \"number\"", 1);
     let wrong = file.replacen("\"committed\"", "\"blocked\"", 1);
@@ -44,9 +40,8 @@ fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
     for (file, is_true) in [(file, true), (wrong, false)] {
         let mut visitor = asked(&[("lesson", "course/week-2.json"), ("beat", "99")]);
         visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
-        let place = visitor.session.stage.learning.place;
-        let lesson = lesson::get(place.lesson).expect("it was opened");
-        assert_eq!(place.beat, lesson.beats.len() - 1);
+        let lesson = &visitor.session.stage.learning.lesson;
+        assert_eq!(visitor.beat(), lesson.beats.len() - 1);
         assert_eq!(lesson.next.as_deref(), Some("course/week-3.json"));
         assert_eq!(visitor.session.untrue_in_lesson().is_empty(), is_true);
     }
@@ -54,7 +49,6 @@ fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
 
 #[test]
 fn a_lesson_of_ones_own_comes_whole_by_a_link() {
-    let _alone = WALL.lock();
     let file = include_str!("../../../../../static/lessons/02-majority.json");
     let file = file.replacen("majority", "week-2", 1);
     let reads = |visitor: &mut Visitor| {
@@ -65,8 +59,7 @@ fn a_lesson_of_ones_own_comes_whole_by_a_link() {
     let lesson = ("lesson", "course/week-2.json");
     let mut student = asked(&[lesson]);
     reads(&mut student);
-    let place = student.session.stage.learning.place;
-    student.learns(LearnIntent::GoTo(Place { beat: 1, ..place }));
+    student.learns(LearnIntent::Moment(1));
     let link = student.session.link();
     assert!(
         link.contains("?lesson=course/week-2.json&beat=2#"),
@@ -80,7 +73,7 @@ fn a_lesson_of_ones_own_comes_whole_by_a_link() {
     }
     .comes();
     reads(&mut other);
-    assert_eq!(other.session.stage.learning.place.beat, 1);
+    assert_eq!(other.session.stage.learning.beat_index, 1);
 
     // From elsewhere nobody is led to it.
     other.wants(Intent::Reopen(Rc::new(catalog::opening())));

@@ -2,6 +2,7 @@
 //! links and an embedded page. Time passes in frames, as on a screen.
 
 mod clicker;
+mod content_undo;
 mod files;
 mod intersection;
 mod programs;
@@ -9,7 +10,6 @@ mod slides;
 pub mod user;
 
 use std::rc::Rc;
-use std::sync::Mutex;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
@@ -31,9 +31,6 @@ use quorate_sim::scenario::catalog;
 use quorate_sim::scenario::file::Layout;
 use user::{Device, Visitor, Way, asked, fragment};
 
-/// A program holds one lecture, and one lesson from a file, at a time.
-static WALL: Mutex<()> = Mutex::new(());
-
 #[test]
 fn every_lesson_is_played_from_its_first_question_to_its_last() {
     let device = Rc::new(Device::default());
@@ -45,7 +42,10 @@ fn every_lesson_is_played_from_its_first_question_to_its_last() {
     }
     .comes();
     for (number, lesson) in lesson::all().iter().enumerate() {
-        assert_eq!(visitor.session.stage.learning.place.lesson, number);
+        assert_eq!(
+            visitor.session.stage.learning.lesson.built_in_index(),
+            Some(number)
+        );
         for (at, beat) in lesson.beats.iter().enumerate() {
             let what = format!("{}/{}", lesson.id, at + 1);
             assert_eq!(visitor.beat(), at, "{what}");
@@ -285,7 +285,13 @@ fn a_reload_goes_on_where_it_was() {
         ..Way::default()
     };
     let again = again.comes();
-    let same = |session: &Session| (session.view, session.stage.layout, session.stage.learning);
+    let same = |session: &Session| {
+        (
+            session.view,
+            session.stage.layout,
+            session.stage.learning.clone(),
+        )
+    };
     assert_eq!(same(&again.session), same(&visitor.session));
     assert_eq!(again.hash(), visitor.hash());
     assert!(again.session.is_asking());
@@ -380,12 +386,15 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     counts(&mut visitor, true);
     // The course begins with its first lesson, and whoever comes again goes on there.
     visitor.wants(Intent::View(View::Learn));
-    assert_eq!(visitor.session.stage.learning.place, Place::default());
+    assert_eq!(
+        visitor.session.stage.learning.place(),
+        Some(Place::default())
+    );
     visitor.learns(LearnIntent::Next);
-    let place = visitor.session.stage.learning.place;
+    let place = visitor.session.stage.learning.place();
     let again = comes().session.stage;
     assert!(again.welcome.is_none());
-    assert_eq!(again.learning.place, place);
+    assert_eq!(again.learning.place(), place);
 }
 
 #[test]

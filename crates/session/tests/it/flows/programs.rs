@@ -138,7 +138,12 @@ fn a_task_shows_what_lacks_and_is_solved() {
     writes(&mut visitor, &task_solution(&task.id));
     visitor.wants(attack);
     work(&mut visitor);
-    let exercise = visitor.session.stage.exercise.expect("the task is there");
+    let exercise = visitor
+        .session
+        .stage
+        .exercise
+        .clone()
+        .expect("the task is there");
     assert!(exercise.solved && visitor.session.solved.has(&task.id));
 
     // What was written is there when one comes back to it.
@@ -170,8 +175,13 @@ fn a_search_that_dies_stops_no_other() {
 #[test]
 fn a_task_comes_by_its_name_by_file_and_by_link() {
     let visitor = asked(&[("task", "three-towers")]);
-    let exercise = visitor.session.stage.exercise.expect("it has begun");
-    assert_eq!(exercise.task().expect("it is there").id, "three-towers");
+    let exercise = visitor
+        .session
+        .stage
+        .exercise
+        .clone()
+        .expect("it has begun");
+    assert_eq!(exercise.task.id, "three-towers");
 
     // A lecturer opens one of his own, and passes it on.
     let file = include_str!("../../../../../static/tasks/02-three-towers.json");
@@ -179,8 +189,13 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
     let mut lecturer = asked(&[]);
     lecturer.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
     let task = |visitor: &Visitor| {
-        let exercise = visitor.session.stage.exercise.expect("it has begun");
-        exercise.task().expect("it is there")
+        let exercise = visitor
+            .session
+            .stage
+            .exercise
+            .clone()
+            .expect("it has begun");
+        exercise.task
     };
     assert_eq!(task(&lecturer).id, "week-6");
     assert_ne!(task(&lecturer).solution, "");

@@ -10,7 +10,6 @@ use quorate_session::share::ShareIntent;
 use quorate_session::share::embed::{Frame, Wish};
 use quorate_session::{Effect, Intent, LearnIntent, Session, Tool};
 
-use crate::flows::WALL;
 use crate::flows::user::{Visitor, Way, asked};
 
 /// The frame that "Copy embed code" gives, on a slide, and its code.
@@ -58,7 +57,6 @@ fn a_question_on_a_slide_waits_for_the_clicker() {
 
 #[test]
 fn a_moment_of_a_lecture_takes_its_words_to_a_slide() {
-    let _alone = WALL.lock();
     let mut author = asked(&[("lecture", "quorums")]);
     let moment = &lecture::ready_made().moments[0];
     let card = &moment.beat.beat().expect("it has a run").card;

@@ -145,6 +145,6 @@ impl Visitor {
     }
 
     pub fn beat(&self) -> usize {
-        self.session.stage.learning.place.beat
+        self.session.stage.learning.beat_index
     }
 }

@@ -89,7 +89,12 @@ pub fn visit_all(look: Look) {
         session.update(Intent::Learn(LearnIntent::Moment(moment)));
         // Groups of nodes are another picture.
         if session.stage.overlap.is_none() {
-            let name = session.stage.learning.place.name().unwrap_or_default();
+            let name = session
+                .stage
+                .learning
+                .place()
+                .and_then(lesson::Place::name)
+                .unwrap_or_default();
             beat(
                 &mut session,
                 &format!("moment {} ({name})", moment + 1),
@@ -165,7 +170,7 @@ fn values(text: &str) -> BTreeMap<char, BTreeSet<u32>> {
 impl Sight<'_> {
     /// What the headline says of a value that the card does not speak of.
     pub fn other_values(&self, lang: Lang) -> Option<String> {
-        let learning = self.session.stage.learning;
+        let learning = &self.session.stage.learning;
         let beat = learning.beat().filter(|_| learning.seen)?;
         if self.session.view == View::Explore {
             return None;
