@@ -60,9 +60,9 @@ pub fn bounds(page: &Page, desk: &Desk) -> Html {
 
 fn budget(page: &Page, cost: Cost, most: u32) -> Html {
     let name = labels::budget(cost);
-    let id = format!("hunt-{}", name.name().trim_start_matches("hunt.budget."));
+    let id = format!("hunt-{}", cost.name());
     html! {
-        <NumberField key={name.name()} {id} label={t(page.lang, name)} min={0} max={MOST} value={most}
+        <NumberField key={cost.name()} {id} label={t(page.lang, name)} min={0} max={MOST} value={most}
             on_change={change(page, move |count| HuntIntent::Allow(cost, count as u8))} />
     }
 }

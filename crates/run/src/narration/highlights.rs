@@ -1,5 +1,6 @@
 //! What happens in a run that is worth telling, each in a sentence.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, RequestId, Response};
@@ -26,11 +27,17 @@ pub(super) struct News {
     pub what: Told,
 }
 
+#[derive(PartialEq)]
 pub(super) enum Told {
     /// The same happens to one node or several at once.
     To(NodeSet, Fate),
     /// What happens over and over in many runs.
     Routine(Say),
+    BlockMined(NodeId),
+    /// A property was violated; holds the key of its name.
+    Violation(TextKey),
+    /// An intervention that has no sentence of its own.
+    Intervention(Say),
     Other(Say),
 }
 
@@ -61,7 +68,7 @@ impl Run {
                 .broken_at
                 .filter(|_| state.standing == Standing::Broken);
             if let Some(moment) = broken {
-                let what = Told::Other(say!("story.broken", promise = state.promise.name));
+                let what = Told::Violation(state.promise.name);
                 news.push(News {
                     at: moment.at,
                     what,
@@ -107,7 +114,7 @@ impl Run {
             MarkedWhat::Acted(Action::Ring { node, .. })
                 if !self.branch().record.work.found.is_empty() =>
             {
-                Some(Told::Routine(say!("story.block", who = node)))
+                Some(Told::BlockMined(node))
             }
             MarkedWhat::Acted(action) => {
                 so_far.leader = None;
@@ -243,7 +250,7 @@ fn acted(action: &Action) -> Option<Told> {
         }
         // What comes of it is told.
         Action::Request { .. } | Action::Ring { .. } => return None,
-        _ => Told::Other(say!("story.did", what = timeline::describe(action))),
+        _ => Told::Intervention(timeline::describe(action)),
     })
 }
 
@@ -273,9 +280,24 @@ impl News {
             *all = all.union(*more);
         }
     }
+}
+
+impl Told {
+    pub(super) fn is_routine(&self) -> bool {
+        matches!(self, Told::Routine(_) | Told::BlockMined(_))
+    }
+
+    /// Returns how many highlights of this kind one stop may show.
+    pub(super) fn max_per_stop(&self) -> usize {
+        match self {
+            Told::Violation(_) => 1,
+            Told::Intervention(_) => 2,
+            Told::To(..) | Told::Routine(_) | Told::BlockMined(_) | Told::Other(_) => usize::MAX,
+        }
+    }
 
     pub(super) fn say(self) -> Say {
-        match self.what {
+        match self {
             Told::To(nodes, Fate::Down) => say!("story.down", nodes = nodes),
             Told::To(nodes, Fate::Back) => say!("story.back", nodes = nodes),
             Told::To(nodes, Fate::Paused) => say!("story.paused", nodes = nodes),
@@ -283,6 +305,9 @@ impl News {
             Told::To(nodes, Fate::Lies) => say!("story.lies", nodes = nodes),
             Told::To(nodes, Fate::CutOff) => say!("story.split", nodes = nodes),
             Told::To(nodes, Fate::Undoes(what)) => say!("story.undone", nodes = nodes, what = what),
+            Told::BlockMined(node) => say!("story.block", who = node),
+            Told::Violation(name) => say!("story.broken", promise = name),
+            Told::Intervention(what) => say!("story.did", what = what),
             Told::Routine(say) | Told::Other(say) => say,
         }
     }

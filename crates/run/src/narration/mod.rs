@@ -2,9 +2,11 @@
 
 pub mod highlights;
 
+use std::mem::discriminant;
+
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_core::{key, say};
+use quorate_core::say;
 use quorate_protocols::Protocol as _;
 use quorate_sim::scenario::Scenario;
 
@@ -52,18 +54,13 @@ pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop>
         run.advance_to(next);
         until = next.plus(PATIENCE_AFTER);
     }
-    let mut stops = run.stops();
-    stops.truncate(STOPS_MAX);
-    // What a vote has changed is in its place a moment later.
-    for at in 0..stops.len() {
-        let next = stops.get(at + 1).map_or(until, |next| next.at);
-        // And a block counts when others have heard of it.
-        let is_block = stops[at]
-            .what
-            .iter()
-            .any(|say| say.key == key!("story.block"));
-        let settled = stops[at].at.plus(if is_block { HEARD } else { SETTLES });
-        stops[at].at = settled.min(next.minus(Micros(1))).max(stops[at].at);
+    let mut groups = run.highlight_groups();
+    groups.truncate(STOPS_MAX);
+    let mut groups = groups.into_iter().peekable();
+    let mut stops = Vec::new();
+    while let Some(group) = groups.next() {
+        let next_at = groups.peek().map_or(until, |next| next.at);
+        stops.push(group.into_stop(next_at));
     }
     if stops.last().is_none_or(|last| last.at < until) {
         let what = vec![say!("story.end")];
@@ -73,9 +70,9 @@ pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop>
 }
 
 impl Run {
-    fn stops(&self) -> Vec<Stop> {
+    fn highlight_groups(&self) -> Vec<HighlightGroup> {
         let mut news = self.news();
-        let routine = |one: &&News| matches!(one.what, Told::Routine(_));
+        let routine = |one: &&News| one.what.is_routine();
         if news.iter().filter(routine).count() > ROUTINE {
             let mut was_routine = false;
             news.retain(|one| {
@@ -83,26 +80,26 @@ impl Run {
                 !(again && was_routine)
             });
         }
-        let mut stops: Vec<Stop> = Vec::new();
+        let mut groups: Vec<HighlightGroup> = Vec::new();
         let mut news = news.into_iter().peekable();
         while let Some(mut one) = news.next() {
             // Several nodes that fail together are one sentence.
             while let Some(next) = news.next_if(|next| one.takes(next)) {
                 one.join(&next);
             }
-            let (at, what) = (one.at, one.say());
-            match stops.last_mut() {
+            let News { at, what } = one;
+            match groups.last_mut() {
                 Some(last) if at.minus(last.at) <= TOGETHER => {
                     last.at = at;
                     last.add(what);
                 }
-                _ => stops.push(Stop {
+                _ => groups.push(HighlightGroup {
                     at,
-                    what: vec![what],
+                    highlights: vec![what],
                 }),
             }
         }
-        stops
+        groups
     }
 
     /// Whether a request has no answer yet.
@@ -114,23 +111,39 @@ impl Run {
     }
 }
 
-impl Stop {
-    fn add(&mut self, what: Say) {
-        // One broken promise and two links tell enough.
-        let most = match what.key {
-            key if key == key!("story.broken") => 1,
-            key if key == key!("story.did") => 2,
-            _ => usize::MAX,
-        };
-        let same = self.what.iter().filter(|said| said.key == what.key);
-        if same.count() < most && !self.what.contains(&what) {
-            self.what.push(what);
+/// Highlights that are close enough in time to share a stop.
+struct HighlightGroup {
+    at: Micros,
+    highlights: Vec<Told>,
+}
+
+impl HighlightGroup {
+    fn add(&mut self, highlight: Told) {
+        let same_kind = |other: &&Told| discriminant(*other) == discriminant(&highlight);
+        let count = self.highlights.iter().filter(same_kind).count();
+        if count < highlight.max_per_stop() && !self.highlights.contains(&highlight) {
+            self.highlights.push(highlight);
+        }
+    }
+
+    /// Places the stop after the effects have become visible, but before `next_at`.
+    fn into_stop(self, next_at: Micros) -> Stop {
+        // A block needs time to reach the other nodes.
+        let has_block = self
+            .highlights
+            .iter()
+            .any(|highlight| matches!(highlight, Told::BlockMined(_)));
+        let settled = self.at.plus(if has_block { HEARD } else { SETTLES });
+        Stop {
+            at: settled.min(next_at.minus(Micros(1))).max(self.at),
+            what: self.highlights.into_iter().map(Told::say).collect(),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use quorate_core::key;
     use quorate_sim::scenario::catalog;
 
     use super::*;

@@ -7,7 +7,9 @@ use quorate_protocols::inspect::Teach;
 use quorate_protocols::{Body, Note, Protocol};
 use quorate_sim::observer::Happening;
 
-use super::{Arrow, EventLine, Fate, MessageDetail, MessageNo, Seen, Timeline, timeline};
+use super::{
+    Arrow, EventKind, EventLine, Fate, MessageDetail, MessageNo, Seen, Timeline, timeline,
+};
 use crate::record::{MarkedWhat, Message, Operation};
 use crate::tree::Run;
 
@@ -18,8 +20,17 @@ impl Run {
             return EventLine {
                 step,
                 at: Micros::ZERO,
+                kind: EventKind::Other,
                 what: say!("event.thinned"),
             };
+        };
+        let is_delivered = |message: &Message| !matches!(message.fate, Fate::Lost(..));
+        let kind = match event.what {
+            Happening::Arrived(no) if record.message(no).is_some_and(is_delivered) => {
+                EventKind::Delivery
+            }
+            Happening::Acted(action) => EventKind::Intervention(action),
+            _ => EventKind::Other,
         };
         let what = match event.what {
             Happening::Started => say!("event.started"),
@@ -30,9 +41,10 @@ impl Run {
                         timeline::peer(message.key.to),
                     );
                     let what = self.face_of(message).label;
-                    match message.fate {
-                        Fate::Lost(..) => say!("event.lost", what = what, from = from, to = to),
-                        _ => say!("event.arrived", what = what, from = from, to = to),
+                    if is_delivered(message) {
+                        say!("event.arrived", what = what, from = from, to = to)
+                    } else {
+                        say!("event.lost", what = what, from = from, to = to)
                     }
                 }
                 None => say!("event.thinned"),
@@ -46,6 +58,7 @@ impl Run {
         EventLine {
             step,
             at: event.at,
+            kind,
             what,
         }
     }

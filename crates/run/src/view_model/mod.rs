@@ -14,7 +14,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Order, Response};
 use quorate_protocols::view_model::{Condition, MessageFace, NodeFace, Promise, Scene, Tone};
-use quorate_sim::action::{LinkTrouble, MessageKey};
+use quorate_sim::action::{Action, LinkTrouble, MessageKey};
 pub use quorate_sim::observer::{Fate, Loss};
 use quorate_sim::scenario::file::Layout;
 pub use quorate_sim::scenario::tree::Moment;
@@ -77,7 +77,17 @@ pub struct MessageDetail {
 pub struct EventLine {
     pub step: u64,
     pub at: Micros,
+    pub kind: EventKind,
     pub what: Say,
+}
+
+/// The kind of event that an [`EventLine`] describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EventKind {
+    /// A message reached its recipient.
+    Delivery,
+    Intervention(Action),
+    Other,
 }
 
 /// A node as the stage needs it.

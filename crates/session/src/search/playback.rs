@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_core::{key, say};
+use quorate_core::say;
 use quorate_run::Run;
 use quorate_run::search::{Finding, Schedule, StepNote};
-use quorate_run::view_model::{EventLine, Lane, Moment};
+use quorate_run::view_model::{EventKind, EventLine, Lane, Moment};
+use quorate_sim::action::Action;
 
 /// At the usual pace a step should take about as long as this is shown for.
 const STEP: Micros = Micros::from_millis(50);
@@ -35,14 +35,21 @@ impl Watching {
         let notes = schedule.times.iter().zip(&finding.steps);
         let captions = notes.map(|(at, note)| {
             let mut then = events.iter().filter(|event| event.at == *at);
-            // Of these the run knows more to tell: which message, which request.
-            let telling: &[TextKey] = match note {
-                StepNote::Heard(..) => &[key!("event.arrived")],
-                StepNote::Asked(_) => &[key!("did.request")],
-                StepNote::Ordered(_) => &[key!("did.order")],
-                _ => &[],
-            };
-            let told = then.find(|event| telling.contains(&event.what.key));
+            // For these steps the recorded event has more detail: which message, which request.
+            let told = then.find(|event| {
+                matches!(
+                    (note, event.kind),
+                    (StepNote::Heard(..), EventKind::Delivery)
+                        | (
+                            StepNote::Asked(_),
+                            EventKind::Intervention(Action::Request { .. })
+                        )
+                        | (
+                            StepNote::Ordered(_),
+                            EventKind::Intervention(Action::Order { .. })
+                        )
+                )
+            });
             (
                 *at,
                 told.map_or_else(|| note.say(), |event| event.what.clone()),
