@@ -1,5 +1,6 @@
 //! Identifiers, client operations and localized messages shared by all Quorate crates.
 
+pub mod expected;
 pub mod i18n;
 pub mod ids;
 pub mod localized;

@@ -1,12 +1,12 @@
 //! How ids are spelt in files that people write: nodes from 1, clients by letter, keys by name.
-//! Packed in links they are bare numbers from 0. What is wanted instead of a name of nobody is said
-//! by the key of a text, for whoever can put it in words.
+//! Packed in links they are bare numbers from 0.
 
 use std::fmt;
 
 use serde::de::{Error, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::expected::ExpectedValue;
 use crate::ids::{ClientId, Micros, NODES_MAX, NodeId};
 use crate::op::Key;
 
@@ -30,7 +30,7 @@ impl<'de> Deserialize<'de> for NodeId {
             label @ 1.. if label <= NODES_MAX.into() => Ok(NodeId((label - 1) as u8)),
             label => Err(D::Error::invalid_value(
                 Unexpected::Unsigned(label),
-                &"file.node",
+                &ExpectedValue::Node,
             )),
         }
     }
@@ -55,7 +55,7 @@ impl<'de> Deserialize<'de> for ClientId {
             letter @ 'A'..='Z' => Ok(ClientId(letter as u8 - b'A')),
             other => Err(D::Error::invalid_value(
                 Unexpected::Char(other),
-                &"file.client",
+                &ExpectedValue::Client,
             )),
         }
     }
@@ -78,7 +78,7 @@ impl<'de> Deserialize<'de> for Key {
         }
         let letter = char::deserialize(from)?;
         let found = (0..Key::COUNT).map(Key).find(|key| key.letter() == letter);
-        found.ok_or_else(|| D::Error::invalid_value(Unexpected::Char(letter), &"file.key"))
+        found.ok_or_else(|| D::Error::invalid_value(Unexpected::Char(letter), &ExpectedValue::Key))
     }
 }
 
@@ -99,7 +99,7 @@ impl Visitor<'_> for Time {
     type Value = Micros;
 
     fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str("file.time")
+        to.write_str(ExpectedValue::Time.description())
     }
 
     fn visit_u64<E: Error>(self, micros: u64) -> Result<Micros, E> {

@@ -4,6 +4,7 @@
 use std::fmt;
 use std::sync::LazyLock;
 
+use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::{Say, Words};
 use quorate_core::say;
 use quorate_run::Run;
@@ -238,7 +239,7 @@ impl<'de> Visitor<'de> for NameOrBeat {
     type Value = Shows;
 
     fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str("lesson.no_beat")
+        to.write_str(ExpectedValue::LessonStep.description())
     }
 
     fn visit_str<E: Error>(self, name: &str) -> Result<Shows, E> {
@@ -248,7 +249,7 @@ impl<'de> Visitor<'de> for NameOrBeat {
         let id = name.split('/').next();
         let found = Unexpected::Str(name);
         Err(match id.is_some_and(crate::lesson::is_built_in) {
-            true => E::invalid_value(found, &"lesson.few_beats"),
+            true => E::invalid_value(found, &ExpectedValue::LessonStepNumber),
             false => E::invalid_value(found, &self),
         })
     }

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use quorate_core::expected::ExpectedValue;
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -78,7 +79,7 @@ impl<'de> Visitor<'de> for EitherKind {
     type Value = ParamValue;
 
     fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str("file.setting")
+        to.write_str(ExpectedValue::Parameter.description())
     }
 
     fn visit_u64<E: Error>(self, number: u64) -> Result<ParamValue, E> {

@@ -2,9 +2,8 @@
 
 use std::fmt;
 
-use quorate_core::ids::{CLIENTS_MAX, ClientId, NODES_MAX};
+use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::Say;
-use quorate_core::op::Key;
 use quorate_core::say;
 use serde::de::{self, Expected, Unexpected};
 
@@ -77,12 +76,12 @@ impl de::Error for Refusal {
         Refusal::new(say!("file.odd_value", found = shown(&what).as_str()))
     }
 
-    fn invalid_type(_: Unexpected<'_>, wanted: &dyn Expected) -> Refusal {
-        Refusal::new(wants(&wanted.to_string()))
+    fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> Refusal {
+        Refusal::new(expected_message(expected))
     }
 
-    fn invalid_value(_: Unexpected<'_>, wanted: &dyn Expected) -> Refusal {
-        Refusal::new(wants(&wanted.to_string()))
+    fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> Refusal {
+        Refusal::new(expected_message(expected))
     }
 
     fn unknown_variant(found: &str, known: &'static [&'static str]) -> Refusal {
@@ -104,21 +103,10 @@ impl de::Error for Refusal {
     }
 }
 
-/// What our own types say they want is the key of a text; whatever else somebody wants has none.
-fn wants(wanted: &str) -> Say {
-    match wanted {
-        "file.node" => say!("file.node", most = NODES_MAX),
-        "file.client" => say!("file.client", last = ClientId(CLIENTS_MAX - 1)),
-        "file.key" => {
-            let known: Vec<String> = (0..Key::COUNT)
-                .map(|key| Key(key).letter().to_string())
-                .collect();
-            say!("file.key", known = known.join(", ").as_str())
-        }
-        "file.time" => say!("file.time"),
-        "lesson.no_beat" => say!("lesson.no_beat"),
-        "lesson.few_beats" => say!("lesson.few_beats"),
-        "file.setting" => say!("file.setting", most = u32::MAX),
-        _ => say!("file.odd_value", found = shown(wanted).as_str()),
+fn expected_message(expected: &dyn Expected) -> Say {
+    let description = expected.to_string();
+    match ExpectedValue::from_description(&description) {
+        Some(expected) => expected.message(),
+        None => say!("file.odd_value", found = shown(&description)),
     }
 }

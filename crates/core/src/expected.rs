@@ -1,0 +1,81 @@
+//! Expected values for the errors of hand-written `Deserialize` implementations.
+//!
+//! Serde passes what a visitor expected to the deserializer only as text. Each [`ExpectedValue`]
+//! has a fixed English description, from which the file parser recovers it to localize the error.
+
+use std::fmt;
+
+use crate::ids::{CLIENTS_MAX, ClientId, NODES_MAX};
+use crate::localized::Say;
+use crate::op::Key;
+use crate::say;
+
+/// The kind of value that a deserializer expected.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ExpectedValue {
+    Node,
+    Client,
+    Key,
+    Time,
+    Parameter,
+    /// A reference to a step of a built-in lesson, or an inline step.
+    LessonStep,
+    /// A step number within the length of the lesson.
+    LessonStepNumber,
+}
+
+impl ExpectedValue {
+    const ALL: [Self; 7] = [
+        Self::Node,
+        Self::Client,
+        Self::Key,
+        Self::Time,
+        Self::Parameter,
+        Self::LessonStep,
+        Self::LessonStepNumber,
+    ];
+
+    /// Returns the text that serde's errors show after "expected".
+    pub fn description(self) -> &'static str {
+        match self {
+            Self::Node => "a node number",
+            Self::Client => "a client letter",
+            Self::Key => "a key letter",
+            Self::Time => "a time",
+            Self::Parameter => "a parameter value",
+            Self::LessonStep => "a lesson step",
+            Self::LessonStepNumber => "a step number within the lesson",
+        }
+    }
+
+    /// The inverse of [`description`](Self::description).
+    pub fn from_description(description: &str) -> Option<Self> {
+        Self::ALL
+            .into_iter()
+            .find(|expected| expected.description() == description)
+    }
+
+    /// Returns the localized error message.
+    pub fn message(self) -> Say {
+        match self {
+            Self::Node => say!("file.node", most = NODES_MAX),
+            Self::Client => say!("file.client", last = ClientId(CLIENTS_MAX - 1)),
+            Self::Key => {
+                let letters: Vec<String> = (0..Key::COUNT)
+                    .map(|key| Key(key).letter().to_string())
+                    .collect();
+                say!("file.key", known = letters.join(", "))
+            }
+            Self::Time => say!("file.time"),
+            Self::Parameter => say!("file.setting", most = u32::MAX),
+            Self::LessonStep => say!("lesson.no_beat"),
+            Self::LessonStepNumber => say!("lesson.few_beats"),
+        }
+    }
+}
+
+impl serde::de::Expected for ExpectedValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.description())
+    }
+}
