@@ -1,165 +1,152 @@
-//! Everything that happened, as JSON. Written by hand: the page carries no reader or writer of JSON.
-
-use std::fmt::Write;
+//! Exports a run as JSON.
 
 use quorate_core::i18n::{Lang, command, render};
 use quorate_run::Run;
-use quorate_run::view_model::{EventLine, Fate, MessageDetail};
+use quorate_run::view_model::{EventLine, Fate, MessageDetail, PromiseState, Seen};
 use quorate_sim::scenario::permalink;
+use serde::Serialize;
 
 use super::Span;
 
-/// Writes values, and the commas between them.
-#[derive(Default)]
-struct Json {
-    out: String,
-    /// Something stands before the next value at this level.
-    follows: bool,
+const FORMAT_VERSION: u32 = 1;
+
+#[derive(Serialize)]
+struct RunRecord {
+    version: u32,
+    scenario_link: String,
+    hash: String,
+    from_us: u64,
+    to_us: u64,
+    events: Vec<EventRecord>,
+    messages: Vec<MessageRecord>,
+    history: Vec<OperationRecord>,
+    #[serde(rename = "promises")]
+    properties: Vec<PropertyRecord>,
 }
 
-impl Json {
-    fn key(&mut self, name: &str) {
-        self.comma();
-        let _ = write!(self.out, "\"{name}\":");
-        self.follows = false;
-    }
+#[derive(Serialize)]
+struct EventRecord {
+    step: u64,
+    at_us: u64,
+    what: String,
+}
 
-    fn comma(&mut self) {
-        if self.follows {
-            self.out.push(',');
-        }
-        self.follows = true;
-    }
+#[derive(Serialize)]
+struct MessageRecord {
+    no: u32,
+    from: String,
+    to: String,
+    label: String,
+    sent_us: u64,
+    due_us: u64,
+    fate: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ended_us: Option<u64>,
+    sent_in_event: u64,
+}
 
-    fn open(&mut self, bracket: char) {
-        self.comma();
-        self.out.push(bracket);
-        self.follows = false;
-    }
+#[derive(Serialize)]
+struct OperationRecord {
+    client: char,
+    number: u32,
+    command: String,
+    call_us: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    return_us: Option<u64>,
+    outcome: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value: Option<u32>,
+}
 
-    fn close(&mut self, bracket: char) {
-        self.out.push(bracket);
-        self.follows = true;
-    }
+#[derive(Serialize)]
+struct PropertyRecord {
+    #[serde(rename = "promise")]
+    id: &'static str,
+    #[serde(rename = "standing")]
+    status: &'static str,
+    why: String,
+}
 
-    fn text(&mut self, name: &str, value: &str) {
-        self.key(name);
-        self.comma();
-        self.out.push('"');
-        for letter in value.chars() {
-            match letter {
-                '"' | '\\' => {
-                    self.out.push('\\');
-                    self.out.push(letter);
-                }
-                control if control < ' ' => {
-                    let _ = write!(self.out, "\\u{:04x}", u32::from(control));
-                }
-                _ => self.out.push(letter),
-            }
-        }
-        self.out.push('"');
-    }
+/// Serializes the events and messages within `span`, along with the scenario link, the client
+/// history and the status of each property.
+pub fn run(run: &Run, span: Span, lang: Lang) -> String {
+    let events = (run.first_step()..)
+        .map_while(|step| run.event(step))
+        .skip_while(|event| event.at < span.from)
+        .take_while(|event| event.at <= span.to)
+        .map(|event| event_record(&event, lang));
+    let messages = run
+        .arrows(span.from, span.to)
+        .into_iter()
+        .filter_map(|arrow| run.message(arrow.message))
+        .map(|message| message_record(&message, lang));
+    let history = run
+        .history(usize::MAX)
+        .into_iter()
+        .map(|operation| operation_record(&operation, lang));
+    let properties = run
+        .promises()
+        .into_iter()
+        .map(|state| property_record(&state, lang));
+    let record = RunRecord {
+        version: FORMAT_VERSION,
+        scenario_link: permalink::encode(&run.scenario()),
+        hash: format!("{:016x}", run.hash()),
+        from_us: span.from.0,
+        to_us: span.to.0,
+        events: events.collect(),
+        messages: messages.collect(),
+        history: history.collect(),
+        properties: properties.collect(),
+    };
+    serde_json::to_string(&record).expect("the record contains only strings and integers") + "\n"
+}
 
-    fn number(&mut self, name: &str, value: u64) {
-        self.key(name);
-        self.comma();
-        let _ = write!(self.out, "{value}");
+fn event_record(event: &EventLine, lang: Lang) -> EventRecord {
+    EventRecord {
+        step: event.step,
+        at_us: event.at.0,
+        what: render(&event.what, lang),
     }
 }
 
-/// The run between two times: its scenario as a link, events, messages, client history, promises.
-pub fn run(player: &Run, span: Span, lang: Lang) -> String {
-    let mut json = Json::default();
-    json.open('{');
-    json.number("version", 1);
-    json.text("scenario_link", &permalink::encode(&player.scenario()));
-    json.text("hash", &format!("{:016x}", player.hash()));
-    json.number("from_us", span.from.0);
-    json.number("to_us", span.to.0);
-    list(&mut json, "events", events(player, span), |json, event| {
-        json.number("step", event.step);
-        json.number("at_us", event.at.0);
-        json.text("what", &render(&event.what, lang));
-    });
-    let messages = player.arrows(span.from, span.to).into_iter();
-    let messages = messages.filter_map(|arrow| player.message(arrow.message));
-    list(&mut json, "messages", messages, |json, detail| {
-        message(json, &detail, lang);
-    });
-    list(
-        &mut json,
-        "history",
-        player.history(usize::MAX).into_iter(),
-        |json, seen| {
-            json.text("client", &seen.client.letter().to_string());
-            json.number("number", seen.number.into());
-            json.text("command", &command(seen.command, lang));
-            json.number("call_us", seen.asked.0);
-            if let Some((at, _)) = seen.answered {
-                json.number("return_us", at.0);
-            }
-            let (outcome, value) = seen.outcome();
-            json.text("outcome", outcome);
-            if let Some(value) = value {
-                json.number("value", value.into());
-            }
-        },
-    );
-    list(
-        &mut json,
-        "promises",
-        player.promises().into_iter(),
-        |json, state| {
-            json.text("promise", state.promise.id);
-            json.text("standing", state.standing.word());
-            json.text("why", &render(&state.why, lang));
-        },
-    );
-    json.close('}');
-    json.out.push('\n');
-    json.out
-}
-
-fn list<T>(
-    json: &mut Json,
-    name: &str,
-    items: impl Iterator<Item = T>,
-    write: impl Fn(&mut Json, T),
-) {
-    json.key(name);
-    json.open('[');
-    for item in items {
-        json.open('{');
-        write(json, item);
-        json.close('}');
-    }
-    json.close(']');
-}
-
-fn events(player: &Run, span: Span) -> impl Iterator<Item = EventLine> + '_ {
-    let first = player.first_step();
-    let all = (first..).map_while(|step| player.event(step));
-    all.skip_while(move |event| event.at < span.from)
-        .take_while(move |event| event.at <= span.to)
-}
-
-fn message(json: &mut Json, detail: &MessageDetail, lang: Lang) {
-    json.number("no", detail.no.0.into());
-    json.text("from", &detail.key.from.short());
-    json.text("to", &detail.key.to.short());
-    json.text("label", &render(&detail.face.label, lang));
-    json.number("sent_us", detail.sent.0);
-    json.number("due_us", detail.due.0);
-    let (fate, at) = match detail.fate {
+fn message_record(message: &MessageDetail, lang: Lang) -> MessageRecord {
+    let (fate, ended_us) = match message.fate {
         Fate::UnderWay => ("under_way", None),
         Fate::AtTheDoor => ("at_the_door", None),
-        Fate::Delivered(at) => ("delivered", Some(at)),
-        Fate::Lost(at, _) => ("lost", Some(at)),
+        Fate::Delivered(at) => ("delivered", Some(at.0)),
+        Fate::Lost(at, _) => ("lost", Some(at.0)),
     };
-    json.text("fate", fate);
-    if let Some(at) = at {
-        json.number("ended_us", at.0);
+    MessageRecord {
+        no: message.no.0,
+        from: message.key.from.short(),
+        to: message.key.to.short(),
+        label: render(&message.face.label, lang),
+        sent_us: message.sent.0,
+        due_us: message.due.0,
+        fate,
+        ended_us,
+        sent_in_event: message.cause.step,
     }
-    json.number("sent_in_event", detail.cause.step);
+}
+
+fn operation_record(operation: &Seen, lang: Lang) -> OperationRecord {
+    let (outcome, value) = operation.outcome();
+    OperationRecord {
+        client: operation.client.letter(),
+        number: operation.number,
+        command: command(operation.command, lang),
+        call_us: operation.asked.0,
+        return_us: operation.answered.map(|(at, _)| at.0),
+        outcome,
+        value,
+    }
+}
+
+fn property_record(state: &PromiseState, lang: Lang) -> PropertyRecord {
+    PropertyRecord {
+        id: state.promise.id,
+        status: state.standing.word(),
+        why: render(&state.why, lang),
+    }
 }
