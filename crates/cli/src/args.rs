@@ -1,60 +1,86 @@
-//! The command line of one command: a file, switches, and options with a value.
+//! Options and value parsers shared by several commands.
 
-/// What is still unread.
-pub struct Args(Vec<String>);
+use std::num::NonZeroUsize;
 
-impl Args {
-    pub fn new(words: &[String]) -> Args {
-        Args(words.to_vec())
+use anyhow::{Context, Error, Result, anyhow};
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use quorate_core::i18n::Lang;
+use quorate_core::ids::Micros;
+use rayon::{ThreadPool, ThreadPoolBuilder};
+
+/// One hour of simulated time.
+const MAX_MILLIS: u64 = 3_600_000;
+
+/// The Jaro similarity above which a name is suggested. clap uses the same threshold.
+const MIN_SIMILARITY: f64 = 0.7;
+
+#[derive(clap::Args)]
+pub struct LangOption {
+    /// Language of the texts that are shared with the web app
+    #[arg(long, default_value = "en", value_parser = one_of([("en", Lang::En), ("zh", Lang::Zh)]))]
+    pub lang: Lang,
+}
+
+#[derive(clap::Args)]
+pub struct UntilOption {
+    /// Simulated time to stop at, in milliseconds [default: the file's `expect.until`, or 10 s
+    /// after its last action]
+    #[arg(long, value_name = "MS", value_parser = millis())]
+    pub until: Option<Micros>,
+}
+
+#[derive(clap::Args)]
+pub struct JobsOption {
+    /// Number of worker threads [default: one per CPU]
+    #[arg(short, long, value_name = "N")]
+    jobs: Option<NonZeroUsize>,
+}
+
+impl JobsOption {
+    pub fn thread_pool(&self) -> Result<ThreadPool> {
+        ThreadPoolBuilder::new()
+            .num_threads(self.jobs.map_or(0, NonZeroUsize::get))
+            .build()
+            .context("cannot start the worker threads")
     }
+}
 
-    /// Whether `name` was given; takes it out.
-    pub fn switch(&mut self, name: &str) -> bool {
-        let before = self.0.len();
-        self.0.retain(|word| word != name);
-        self.0.len() != before
-    }
+/// Parses a simulated time given in milliseconds.
+pub fn millis() -> impl TypedValueParser<Value = Micros> {
+    clap::value_parser!(u64)
+        .range(..=MAX_MILLIS)
+        .map(Micros::from_millis)
+}
 
-    /// What follows `name`, read by `reads`; takes both out. Complains with `wants` when that is
-    /// missing or cannot be read.
-    pub fn option<T>(
-        &mut self,
-        name: &str,
-        wants: &str,
-        reads: impl FnOnce(&str) -> Option<T>,
-    ) -> Result<Option<T>, String> {
-        let Some(at) = self.0.iter().position(|word| word == name) else {
-            return Ok(None);
-        };
-        let value = self.0.get(at + 1).and_then(|word| reads(word));
-        let value = value.ok_or_else(|| format!("{name} wants {wants}"))?;
-        self.0.drain(at..at + 2);
-        Ok(Some(value))
-    }
+/// Parses one of a fixed set of names, for library types that cannot derive `ValueEnum`.
+pub fn one_of<T, const N: usize>(
+    choices: [(&'static str, T); N],
+) -> impl TypedValueParser<Value = T>
+where
+    T: Copy + Send + Sync + 'static,
+{
+    PossibleValuesParser::new(choices.map(|(name, _)| PossibleValue::new(name))).map(move |given| {
+        let choice = choices.iter().find(|(name, _)| *name == given);
+        choice.expect("clap accepts only the listed names").1
+    })
+}
 
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
+/// Parses `KEY=VALUE`.
+pub fn key_value(text: &str) -> Result<(String, String)> {
+    let (key, value) = text.split_once('=').context("expected KEY=VALUE")?;
+    Ok((key.to_owned(), value.to_owned()))
+}
 
-    /// The one file that is left, `what` it is, and nothing else.
-    pub fn file(self, what: &str) -> Result<String, String> {
-        match self.0.as_slice() {
-            [file] if !file.starts_with('-') => Ok(file.clone()),
-            [] => Err(format!("which {what}?")),
-            words => {
-                let odd = words.iter().find(|word| word.starts_with('-'));
-                let odd = odd.or(words.get(1)).expect("one is odd, or there are two");
-                Err(format!("what is {odd}?"))
-            }
-        }
-    }
-
-    /// The files that are left, one at least and nothing else.
-    pub fn files(self, what: &str) -> Result<Vec<String>, String> {
-        match self.0.iter().find(|word| word.starts_with('-')) {
-            Some(odd) => Err(format!("what is {odd}?")),
-            None if self.0.is_empty() => Err(format!("which {what}?")),
-            None => Ok(self.0),
-        }
-    }
+/// Returns the error for a name that is not in `known`, suggesting the most similar one.
+pub fn unknown_name<'a>(kind: &str, name: &str, known: impl IntoIterator<Item = &'a str>) -> Error {
+    let known: Vec<&str> = known.into_iter().collect();
+    let suggestion = known
+        .iter()
+        .map(|candidate| (strsim::jaro(name, candidate), candidate))
+        .filter(|(similarity, _)| *similarity > MIN_SIMILARITY)
+        .max_by(|a, b| a.0.total_cmp(&b.0))
+        .map(|(_, candidate)| format!("; did you mean '{candidate}'?"))
+        .unwrap_or_default();
+    let known = known.join(", ");
+    anyhow!("unknown {kind} '{name}'{suggestion}\n  [possible values: {known}]")
 }

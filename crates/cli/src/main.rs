@@ -1,103 +1,102 @@
-//! `quorate`: the same core without a browser, for course authors and for tests.
+//! The `quorate` command: runs, checks and exports scenarios without a browser.
+//!
+//! Each subcommand is a module with an `Args` struct and a `run` function. `docs/cli.md` is the
+//! user reference.
+
+#![forbid(unsafe_code)]
 
 mod args;
-mod check;
-mod cost;
-mod explore;
-mod export;
-mod formula;
-mod grade;
-mod linearize;
-mod link;
-mod load;
-mod out;
-mod run;
-mod sweep;
+mod commands;
+mod input;
+mod interrupt;
+mod output;
+mod progress;
 
+use std::io::Write;
 use std::process::ExitCode;
 
-use args::Args;
-use out::tell;
+use anyhow::Result;
+use clap::{CommandFactory, Parser};
 
-/// A command of `quorate`.
-struct Command {
-    name: &'static str,
-    usage: &'static str,
-    run: fn(Args) -> Result<ExitCode, String>,
+use crate::commands::Command;
+use crate::output::Stdout;
+
+/// Simulate, model check and export quorum protocols
+#[derive(Parser)]
+#[command(
+    name = "quorate",
+    version,
+    args_override_self = true,
+    max_term_width = 100,
+    after_help = "Wherever a file is read, `-` means standard input. \
+                  Run `quorate help <COMMAND>` for details and exit codes."
+)]
+struct Cli {
+    #[command(subcommand)]
+    command: Option<Command>,
 }
 
-const COMMANDS: [Command; 9] = [
-    Command {
-        name: "run",
-        usage: run::USAGE,
-        run: run::command,
-    },
-    Command {
-        name: "sweep",
-        usage: sweep::USAGE,
-        run: sweep::command,
-    },
-    Command {
-        name: "check",
-        usage: check::USAGE,
-        run: check::command,
-    },
-    Command {
-        name: "grade",
-        usage: grade::USAGE,
-        run: grade::command,
-    },
-    Command {
-        name: "link",
-        usage: link::USAGE,
-        run: link::command,
-    },
-    Command {
-        name: "explore",
-        usage: explore::USAGE,
-        run: explore::command,
-    },
-    Command {
-        name: "linearize",
-        usage: linearize::USAGE,
-        run: linearize::command,
-    },
-    Command {
-        name: "formula",
-        usage: formula::USAGE,
-        run: formula::command,
-    },
-    Command {
-        name: "export",
-        usage: export::USAGE,
-        run: export::command,
-    },
-];
+/// The exit status of a command.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Status {
+    Success = 0,
+    /// The command found a violation, an unmet expectation or a failing program.
+    Failure = 1,
+    /// The arguments or the input are invalid, or the output could not be written.
+    Error = 2,
+    /// The linearizability checker ran out of steps or memory.
+    Inconclusive = 3,
+    /// 128 + SIGINT, by shell convention.
+    Interrupted = 130,
+}
 
-/// How a command ends that was refused.
-const REFUSED: u8 = 2;
+impl Status {
+    fn from_passed(passed: bool) -> Status {
+        if passed {
+            Status::Success
+        } else {
+            Status::Failure
+        }
+    }
+}
 
 fn main() -> ExitCode {
-    let words: Vec<String> = std::env::args().skip(1).collect();
-    let name = words.first().map_or("--help", String::as_str);
-    let command = COMMANDS.iter().find(|command| command.name == name);
-    if words.is_empty() || words.iter().any(|word| word == "--help" || word == "-h") {
-        match command {
-            Some(command) => tell!("{}", command.usage),
-            None => tell!("{}", usage()),
+    let status = match run() {
+        Ok(_) if interrupt::is_requested() => Status::Interrupted,
+        Ok(status) => status,
+        Err(error) => {
+            output::note(format_args!("error: {error:#}"));
+            Status::Error
         }
-        return ExitCode::SUCCESS;
-    }
-    let outcome = match command {
-        Some(command) => (command.run)(Args::new(&words[1..])),
-        None => Err(format!("there is no command {name}\n\n{}", usage())),
     };
-    outcome.unwrap_or_else(|why| {
-        eprintln!("quorate: {why}");
-        ExitCode::from(REFUSED)
-    })
+    ExitCode::from(status as u8)
 }
 
-fn usage() -> String {
-    COMMANDS.map(|command| command.usage).join("\n\n")
+fn run() -> Result<Status> {
+    let mut out = Stdout::lock();
+    let status = match Cli::try_parse().map(|cli| cli.command) {
+        Ok(Some(command)) => command.run(&mut out)?,
+        Ok(None) => {
+            write!(out, "{}", Cli::command().render_help())?;
+            Status::Success
+        }
+        Err(usage_error) if usage_error.use_stderr() => usage_error.exit(),
+        // `--help` and `--version`. `clap::Error::exit` would ignore write errors.
+        Err(help) => {
+            output::check_stdout_write(help.print())?;
+            Status::Success
+        }
+    };
+    out.flush()?;
+    Ok(status)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn argument_definitions_are_consistent() {
+        Cli::command().debug_assert();
+    }
 }

@@ -104,6 +104,17 @@ impl Checker {
         &self.history
     }
 
+    /// Returns the number of keys that were found linearizable or given up on.
+    pub fn keys_checked(&self) -> usize {
+        self.orders.len()
+    }
+
+    /// Discards the remaining step budget, so that [`Checker::run`] concludes without further search.
+    pub fn cancel(&mut self) {
+        self.left = 0;
+        self.explain_left = 0;
+    }
+
     /// Goes on for about this many steps; the result once there is one.
     pub fn run(&mut self, mut steps: u64) -> Option<&CheckResult> {
         while self.verdict.is_none() && steps > 0 {

@@ -36,16 +36,54 @@ pub const LINE_BYTES_MAX: usize = 1 << 20;
 /// More operations are refused.
 pub const OPERATIONS_MAX: usize = 1_000_000;
 
-/// What is wrong, and where. Lines count from 1.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Refusal {
+/// An invalid history file.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("line {line}: {kind}")]
+pub struct ParseError {
+    /// One-based line number.
     pub line: usize,
-    pub why: String,
+    pub kind: ParseErrorKind,
 }
 
-/// A history with what is needed to speak of it.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum ParseErrorKind {
+    #[error("the file is larger than {} MiB", FILE_BYTES_MAX >> 20)]
+    FileTooLarge,
+    #[error("the line is longer than {} KiB", LINE_BYTES_MAX >> 10)]
+    LineTooLong,
+    #[error("the history has more than {OPERATIONS_MAX} operations")]
+    TooManyOperations,
+    #[error("expected a JSON object")]
+    NotAnObject,
+    /// Malformed JSON, or a missing, duplicate or unknown field.
+    #[error("{0}")]
+    Json(String),
+    #[error("`{field}` ({value}) must be an integer of up to 38 digits")]
+    InvalidTimestamp { field: &'static str, value: Json },
+    #[error("`return` ({returned}) is before `call` ({call})")]
+    ReturnBeforeCall { call: i128, returned: i128 },
+    #[error("{field} must be {expected}")]
+    InvalidField {
+        field: &'static str,
+        expected: &'static str,
+    },
+    #[error("op {0:?} needs an `arg`")]
+    MissingArgument(String),
+    #[error("a read takes no `arg`")]
+    UnexpectedArgument,
+    #[error("unknown op {op:?}; this model supports {supported}")]
+    UnknownOperation { op: String, supported: &'static str },
+    #[error("the number {0} is too large to be represented exactly")]
+    InexactNumber(serde_json::Number),
+}
+
+fn invalid(field: &'static str, expected: &'static str) -> ParseErrorKind {
+    ParseErrorKind::InvalidField { field, expected }
+}
+
+/// A parsed history, with the source details needed to report on it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Read {
+pub struct HistoryFile {
     pub history: History,
     /// The line of each operation.
     pub lines: Vec<usize>,
@@ -86,9 +124,9 @@ fn said<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<i128>, D::E
 }
 
 /// Reads a whole file.
-pub fn read(bytes: &[u8], model: Model) -> Result<Read, Refusal> {
+pub fn read(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
     let mut reader = Reader {
-        read: Read {
+        read: HistoryFile {
             history: History::new(model),
             lines: Vec::new(),
             times: Vec::new(),
@@ -99,14 +137,17 @@ pub fn read(bytes: &[u8], model: Model) -> Result<Read, Refusal> {
         key_numbers: BTreeMap::new(),
     };
     if bytes.len() > FILE_BYTES_MAX {
-        let why = format!("the file is larger than {} MiB", FILE_BYTES_MAX >> 20);
-        return Err(Refusal { line: 1, why });
+        return Err(ParseError {
+            line: 1,
+            kind: ParseErrorKind::FileTooLarge,
+        });
     }
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     for (at, line) in bytes.split(|&byte| byte == b'\n').enumerate() {
         if !line.trim_ascii().is_empty() {
-            let refusal = |why| Refusal { line: at + 1, why };
-            reader.line(line, at + 1).map_err(refusal)?;
+            reader
+                .line(line, at + 1)
+                .map_err(|kind| ParseError { line: at + 1, kind })?;
         }
     }
     reader.tell_times();
@@ -114,38 +155,36 @@ pub fn read(bytes: &[u8], model: Model) -> Result<Read, Refusal> {
 }
 
 struct Reader {
-    read: Read,
+    read: HistoryFile,
     client_numbers: BTreeMap<String, u32>,
     key_numbers: BTreeMap<String, u32>,
 }
 
 impl Reader {
-    fn line(&mut self, bytes: &[u8], number: usize) -> Result<(), String> {
+    fn line(&mut self, bytes: &[u8], number: usize) -> Result<(), ParseErrorKind> {
         if bytes.len() > LINE_BYTES_MAX {
-            return Err(format!("it is longer than {} KiB", LINE_BYTES_MAX >> 10));
+            return Err(ParseErrorKind::LineTooLong);
         }
         if self.read.lines.len() >= OPERATIONS_MAX {
-            return Err(format!("there are more than {OPERATIONS_MAX} operations"));
+            return Err(ParseErrorKind::TooManyOperations);
         }
         // An array of the same fields would do for the reader, and not for people.
         if !bytes.trim_ascii_start().starts_with(b"{") {
-            return Err("it is not a JSON object".to_owned());
+            return Err(ParseErrorKind::NotAnObject);
         }
-        let line: Line = serde_json::from_slice(bytes)
-            .map_err(|error| odd_time(bytes).unwrap_or_else(|| plain(&error)))?;
-        if line.returned.is_some_and(|returned| returned < line.call) {
-            return Err(format!(
-                "`return` ({}) is before `call` ({})",
-                line.returned.unwrap_or_default(),
-                line.call
-            ));
+        let line: Line = serde_json::from_slice(bytes).map_err(|error| {
+            odd_time(bytes).unwrap_or_else(|| ParseErrorKind::Json(plain(&error)))
+        })?;
+        if let Some(returned) = line.returned.filter(|returned| *returned < line.call) {
+            let call = line.call;
+            return Err(ParseErrorKind::ReturnBeforeCall { call, returned });
         }
         let action = self.action(&line)?;
         if !matches!(line.client, Json::Number(_) | Json::String(_)) {
-            return Err("`client` must be a number or a name".to_owned());
+            return Err(invalid("`client`", "a number or a string"));
         }
         if !matches!(line.key, Json::Null | Json::Number(_) | Json::String(_)) {
-            return Err("`key` must be a name or a number, or null".to_owned());
+            return Err(invalid("`key`", "a number, a string or null"));
         }
         let client = number_of(
             line.client,
@@ -186,81 +225,79 @@ impl Reader {
         }
     }
 
-    fn action(&mut self, line: &Line) -> Result<Action, String> {
+    fn action(&mut self, line: &Line) -> Result<Action, ParseErrorKind> {
         let model = self.read.history.model;
         let result = line.result.as_ref().filter(|_| line.returned.is_some());
         let arg = || {
             line.arg
                 .as_ref()
-                .ok_or(format!("a {} needs an `arg`", line.op))
+                .ok_or_else(|| ParseErrorKind::MissingArgument(line.op.clone()))
         };
         match (line.op.as_str(), model) {
             ("read", _) => {
                 if line.arg.as_ref().is_some_and(|arg| *arg != Json::Null) {
-                    return Err("a read takes no `arg`".to_owned());
+                    return Err(ParseErrorKind::UnexpectedArgument);
                 }
                 let saw = result.map(|saw| self.read_value(saw)).transpose()?;
                 Ok(Action::Read(saw))
             }
             ("write", _) => {
-                done(result, "write")?;
+                check_write_result(result)?;
                 Ok(Action::Write(self.value(arg()?, "`arg`")?))
             }
             ("append", Model::Kv) => {
-                done(result, "append")?;
+                check_write_result(result)?;
                 Ok(Action::Append(self.value(arg()?, "`arg`")?))
             }
             ("cas", Model::Cas | Model::Kv) => {
-                let Json::Array(pair) = arg()? else {
-                    return Err("the `arg` of a cas must be [from, to]".to_owned());
-                };
-                let [from, to] = pair.as_slice() else {
-                    return Err("the `arg` of a cas must be [from, to]".to_owned());
+                let Some([from, to]) = arg()?.as_array().map(Vec::as_slice) else {
+                    return Err(invalid("the `arg` of a cas", "[from, to]"));
                 };
                 let worked = match result {
                     None | Some(Json::Null) => None,
                     Some(Json::Bool(worked)) => Some(*worked),
-                    Some(_) => return Err("the `result` of a cas is true or false".to_owned()),
+                    Some(_) => return Err(invalid("the `result` of a cas", "true or false")),
                 };
                 let (from, to) = (self.value(from, "from")?, self.value(to, "to")?);
                 Ok(Action::Cas { from, to, worked })
             }
             (other, _) => {
-                let known = match model {
+                let supported = match model {
                     Model::Register => "read and write",
                     Model::Cas => "read, write and cas",
                     Model::Kv => "read, write, append and cas",
                 };
-                let short: String = other.chars().take(40).collect();
-                Err(format!("there is no op {short:?} here: there are {known}"))
+                let op = other.chars().take(40).collect();
+                Err(ParseErrorKind::UnknownOperation { op, supported })
             }
         }
     }
 
-    fn read_value(&mut self, saw: &Json) -> Result<Value, String> {
+    fn read_value(&mut self, saw: &Json) -> Result<Value, ParseErrorKind> {
         match (self.read.history.model, saw) {
             (Model::Kv, Json::Null) => Ok(crate::history::INITIAL),
             _ => self.value(saw, "`result`"),
         }
     }
 
-    fn value(&mut self, json: &Json, what: &str) -> Result<Value, String> {
+    fn value(&mut self, json: &Json, field: &'static str) -> Result<Value, ParseErrorKind> {
         let values = &mut self.read.history.values;
         match (self.read.history.model, json) {
             (Model::Kv, Json::String(text)) => Ok(values.intern(text)),
-            (Model::Kv, _) => Err(format!("values of kv are strings, and {what} is none")),
+            (Model::Kv, _) => Err(invalid(field, "a string: kv values are strings")),
             (Model::Register | Model::Cas, _) => Ok(values.intern(&canonical(json)?.to_string())),
         }
     }
 }
 
-/// Writes and appends have nothing to tell but that they are done.
-fn done(result: Option<&Json>, op: &str) -> Result<(), String> {
+/// A write or append that returned has succeeded, so its result may only confirm that.
+fn check_write_result(result: Option<&Json>) -> Result<(), ParseErrorKind> {
     match result {
         None | Some(Json::Null | Json::Bool(true)) => Ok(()),
         Some(Json::String(text)) if text == "ok" => Ok(()),
-        Some(_) => Err(format!(
-            "a {op} that returned was done, and has no other `result`"
+        Some(_) => Err(invalid(
+            "the `result` of a write or append",
+            "true, \"ok\" or null",
         )),
     }
 }
@@ -270,7 +307,7 @@ fn number_of(
     name: Json,
     numbers: &mut BTreeMap<String, u32>,
     names: &mut Vec<Json>,
-) -> Result<u32, String> {
+) -> Result<u32, ParseErrorKind> {
     let next = u32::try_from(names.len()).expect("there are not that many lines");
     let number = *numbers.entry(canonical(&name)?.to_string()).or_insert(next);
     if number == next {
@@ -280,16 +317,14 @@ fn number_of(
 }
 
 /// The same value for whatever is equal: whole numbers have no point, objects are in order.
-fn canonical(json: &Json) -> Result<Json, String> {
+fn canonical(json: &Json) -> Result<Json, ParseErrorKind> {
     // Beyond these, a number as written and as kept may differ, and two be taken for one.
     const EXACT: f64 = 9_007_199_254_740_992.0;
     Ok(match json {
         Json::Number(number) => match number.as_f64().filter(|_| number.is_f64()) {
             None => json.clone(),
             Some(float) if float.abs() > EXACT => {
-                return Err(format!(
-                    "the number {number} is too large to be kept exactly"
-                ));
+                return Err(ParseErrorKind::InexactNumber(number.clone()));
             }
             Some(float) if float.fract() == 0.0 => Json::from(float as i64),
             Some(_) => json.clone(),
@@ -297,21 +332,24 @@ fn canonical(json: &Json) -> Result<Json, String> {
         Json::Array(items) => Json::Array(items.iter().map(canonical).collect::<Result<_, _>>()?),
         Json::Object(fields) => {
             let field = |(name, value): (&String, &Json)| Ok((name.clone(), canonical(value)?));
-            Json::Object(fields.iter().map(field).collect::<Result<_, String>>()?)
+            Json::Object(
+                fields
+                    .iter()
+                    .map(field)
+                    .collect::<Result<_, ParseErrorKind>>()?,
+            )
         }
         Json::Null | Json::Bool(_) | Json::String(_) => json.clone(),
     })
 }
 
 /// What is wrong with a line's times, if they are numbers of another kind.
-fn odd_time(bytes: &[u8]) -> Option<String> {
+fn odd_time(bytes: &[u8]) -> Option<ParseErrorKind> {
     let line: Json = serde_json::from_slice(bytes).ok()?;
     let times = ["call", "return"].map(|name| (name, &line[name]));
-    let odd = times.into_iter().find(|(_, time)| time.is_f64())?;
-    Some(format!(
-        "`{}` ({}) is not a whole number of up to 38 digits",
-        odd.0, odd.1
-    ))
+    let (field, value) = times.into_iter().find(|(_, time)| time.is_f64())?;
+    let value = value.clone();
+    Some(ParseErrorKind::InvalidTimestamp { field, value })
 }
 
 /// The reader's words, without its own idea of lines: it saw one at a time.

@@ -1,3 +1,15 @@
-//! Integration tests of `quorate-cli`.
+//! Tests of the `quorate` binary.
 
-mod commands;
+mod check;
+mod compat;
+mod explore;
+mod export;
+mod formula;
+mod grade;
+mod linearize;
+#[cfg(target_os = "linux")]
+mod long_running;
+mod run;
+mod support;
+mod sweep;
+mod usage;

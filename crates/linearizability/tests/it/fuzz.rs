@@ -10,9 +10,9 @@ fn what_is_wrong_is_said_with_its_line() {
     let good = r#"{"client":1,"op":"read","result":null,"call":1,"return":2}"#;
     let check = |model, bad: &str, named: &str| {
         let text = format!("{good}\n\n{bad}\n{good}\n");
-        let refusal = jsonl::read(text.as_bytes(), model).expect_err(bad);
-        assert_eq!(refusal.line, 3, "{bad}: {}", refusal.why);
-        assert!(refusal.why.contains(named), "{bad}: {}", refusal.why);
+        let error = jsonl::read(text.as_bytes(), model).expect_err(bad);
+        assert_eq!(error.line, 3, "{bad}: {}", error.kind);
+        assert!(error.to_string().contains(named), "{bad}: {}", error.kind);
     };
     let register = |bad: &str, named: &str| check(Model::Register, bad, named);
     register("{", "EOF");
@@ -114,8 +114,8 @@ fn what_is_wrong_is_said_with_its_line() {
 
 #[test]
 fn bytes_that_are_no_text_are_refused() {
-    let refusal = jsonl::read(b"\n{\"client\":\"\xff\"}", Model::Kv).expect_err("it is not UTF-8");
-    assert_eq!(refusal.line, 2);
+    let error = jsonl::read(b"\n{\"client\":\"\xff\"}", Model::Kv).expect_err("it is not UTF-8");
+    assert_eq!(error.line, 2);
 }
 
 /// Pieces of lines, put together at random: most are refused, some are read and then checked.

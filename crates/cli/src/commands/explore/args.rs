@@ -1,0 +1,169 @@
+//! The arguments of `explore`.
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result};
+use bytesize::ByteSize;
+use clap::value_parser;
+use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::model_checker::search::{Limits, Order};
+use quorate_core::ids::Micros;
+
+use crate::args::{key_value, millis, unknown_name};
+use crate::input::Input;
+
+const MAX_STATES: i64 = 1_000_000_000;
+
+const WALK_COUNT: u32 = 10_000;
+const DEFAULT_WALK_LENGTH: u32 = 200;
+
+/// Model check a scenario or a built-in model
+///
+/// Searches every interleaving of messages, timers and faults for property violations, and prints
+/// a counterexample for each. In a scenario, the clients issue the planned requests, and the model
+/// checker chooses the faults within the budgets.
+#[derive(clap::Args)]
+#[command(after_long_help = "\
+Built-in models, with their default parameters:
+  2pc             Two-phase commit: rms=3, symmetry=0 (1 enables symmetry reduction)
+  single-copy     Unreplicated register: servers=1, clients=2
+  abd             ABD register: servers=2, clients=2
+  paxos-register  Single-decree Paxos: servers=3, clients=2
+  broadcast       Bracha's broadcast with one Byzantine node: nodes=4, liar=1 (the sender)
+
+Budgets:
+  timeouts, retries         Timers that fire, and client retries
+  kills, restarts, pauses   Node crashes, restarts and pauses
+  disks                     Lost disks
+  drops, duplicates         Lost and duplicated messages
+  cuts                      One-way link failures
+  liars                     Byzantine nodes
+  orders                    Admin commands from the scenario's plan
+  ticks, skews              Clock ticks and clock skew, for protocols with leases
+
+Exit status: 0 if no violation is found within the bounds, 1 if one is, 2 on error, 130 if \
+interrupted.")]
+pub struct Args {
+    /// Scenario file, `-` for standard input, or the name of a built-in model
+    #[arg(value_name = "SCENARIO|MODEL")]
+    pub target: Input,
+    /// Set a parameter of the protocol or model (repeatable)
+    #[arg(long, value_name = "KEY=VALUE", value_parser = key_value)]
+    pub set: Vec<(String, String)>,
+    /// Limit how often a kind of fault occurs, such as kills=2 (repeatable)
+    #[arg(long = "budget", value_name = "NAME=N", value_parser = parse_budget)]
+    budgets: Vec<(Cost, u8)>,
+    /// Print the report as JSON
+    #[arg(long)]
+    pub json: bool,
+
+    /// Maximum number of distinct states [default: 1000000 for a scenario, 20000000 for a model]
+    #[arg(long, value_name = "N", help_heading = "Limits")]
+    #[arg(value_parser = value_parser!(u32).range(1..=MAX_STATES))]
+    states: Option<u32>,
+    /// Maximum depth; an initial state has depth 1
+    #[arg(long, value_name = "N", help_heading = "Limits")]
+    #[arg(value_parser = value_parser!(u32).range(1..))]
+    depth: Option<u32>,
+    /// Stop and report the coverage before using this much memory, such as 500MB or 8GiB [default:
+    /// 75% of the available memory]
+    #[arg(long, value_name = "SIZE", help_heading = "Limits")]
+    pub max_memory: Option<ByteSize>,
+    /// Stop at the first violation
+    #[arg(long, help_heading = "Limits")]
+    first: bool,
+
+    /// Search strategy
+    #[arg(long, default_value = "breadth", help_heading = "Search")]
+    order: Strategy,
+    /// States kept per level by the beam search
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 20_000,
+        help_heading = "Search"
+    )]
+    #[arg(value_parser = value_parser!(u32).range(1..=MAX_STATES))]
+    width: u32,
+    /// Seed for random walks and the beam search
+    #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Search")]
+    seed: u64,
+
+    /// Check only this property, which needs fewer states (repeatable)
+    #[arg(
+        long = "about",
+        value_name = "PROPERTY",
+        help_heading = "Scenarios only"
+    )]
+    pub properties: Vec<String>,
+    /// Start from the state of the simulation after this many milliseconds
+    #[arg(long, value_name = "MS", value_parser = millis(), help_heading = "Scenarios only")]
+    pub from: Option<Micros>,
+    /// Check liveness from every state, not only from terminal ones
+    ///
+    /// Finds livelocks and, with `--about steady` or `--about undisturbed`, endless or unnecessary
+    /// elections.
+    #[arg(long, help_heading = "Scenarios only")]
+    pub ahead: bool,
+    /// Save the first safety counterexample as a scenario for `quorate run`
+    #[arg(long, value_name = "FILE", help_heading = "Scenarios only")]
+    pub save: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Strategy {
+    /// Breadth-first search, which finds the shortest counterexamples
+    Breadth,
+    /// Depth-first search
+    Depth,
+    /// Random walks; not exhaustive
+    Walks,
+    /// Beam search; not exhaustive
+    Beam,
+}
+
+impl Args {
+    pub fn order(&self) -> Order {
+        match self.order {
+            Strategy::Breadth => Order::Breadth,
+            Strategy::Depth => Order::Depth,
+            Strategy::Walks => Order::Walks {
+                seed: self.seed,
+                walks: WALK_COUNT,
+                length: self.depth.unwrap_or(DEFAULT_WALK_LENGTH),
+            },
+            Strategy::Beam => Order::Beam {
+                seed: self.seed,
+                width: self.width,
+            },
+        }
+    }
+
+    pub fn limits(&self, default_states: u32) -> Limits {
+        Limits {
+            states: self.states.unwrap_or(default_states),
+            depth: self.depth.unwrap_or(u32::MAX),
+            first: self.first,
+        }
+    }
+
+    pub fn budgets(&self, defaults: Budgets) -> Budgets {
+        self.budgets
+            .iter()
+            .fold(defaults, |budgets, &(cost, limit)| {
+                budgets.with(cost, limit)
+            })
+    }
+
+    pub fn has_scenario_options(&self) -> bool {
+        !self.properties.is_empty() || self.from.is_some() || self.ahead || self.save.is_some()
+    }
+}
+
+fn parse_budget(text: &str) -> Result<(Cost, u8)> {
+    let (name, limit) = text.split_once('=').context("expected NAME=N")?;
+    let cost =
+        Cost::named(name).ok_or_else(|| unknown_name("budget", name, Cost::ALL.map(Cost::name)))?;
+    let limit = limit.parse().context("expected a number from 0 to 255")?;
+    Ok((cost, limit))
+}

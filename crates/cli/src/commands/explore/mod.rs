@@ -1,0 +1,83 @@
+//! `quorate explore`: runs the model checker.
+
+mod args;
+mod memory;
+mod models;
+mod report;
+mod save;
+mod search;
+mod trace;
+
+use std::io::Write;
+use std::path::Path;
+
+use anyhow::{Result, ensure};
+use quorate_check::cluster::scenario;
+use quorate_core::i18n::Lang;
+use quorate_protocols::params::ParamValue;
+use quorate_run::protocol_of;
+
+pub use self::args::Args;
+use self::report::Report;
+use self::trace::DisplayLabels;
+use crate::Status;
+use crate::args::unknown_name;
+
+const DEFAULT_SCENARIO_STATES: u32 = 1_000_000;
+
+pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    match args.target.bare_name() {
+        Some(name) if models::NAMES.contains(&name) || !Path::new(name).exists() => {
+            ensure!(
+                !args.has_scenario_options(),
+                "--about, --from, --ahead and --save need a scenario file, which '{name}' is not"
+            );
+            print(&models::check(name, args)?, args, out)
+        }
+        _ => check_scenario(args, out),
+    }
+}
+
+fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    let mut scenario = args.target.read_scenario(Lang::En)?.scenario();
+    for (key, value) in &args.set {
+        let value = ParamValue::typed(value);
+        scenario.params.insert(key.clone(), value);
+    }
+    let protocol =
+        protocol_of(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;
+
+    let available = scenario::askable(&protocol);
+    let available: Vec<&str> = available.iter().map(|property| property.id).collect();
+    let properties: Vec<&str> = args.properties.iter().map(String::as_str).collect();
+    if let Some(unknown) = properties.iter().find(|id| !available.contains(id)) {
+        return Err(unknown_name("property", unknown, available));
+    }
+    let properties = (!properties.is_empty()).then_some(&properties[..]);
+
+    let budgets = args.budgets(scenario::usual_budgets());
+    let mut model = match (args.from, properties) {
+        (Some(from), _) => scenario::model_from(protocol, &scenario, from, budgets, properties),
+        (None, Some(properties)) => scenario::model_about(protocol, &scenario, budgets, properties),
+        (None, None) => scenario::model(protocol, &scenario, budgets),
+    };
+    if args.ahead {
+        model = model.looking_ahead();
+    }
+    let (report, mut checker) =
+        search::check_cluster(model, args, DEFAULT_SCENARIO_STATES, &DisplayLabels)?;
+    let status = print(&report, args, out)?;
+    if let Some(path) = &args.save {
+        save::save_counterexample(path, &mut checker, &scenario, args.from)?;
+    }
+    Ok(status)
+}
+
+fn print(report: &Report, args: &Args, out: &mut dyn Write) -> Result<Status> {
+    if args.json {
+        writeln!(out, "{}", report.to_json())?;
+    } else {
+        report.write_text(out)?;
+    }
+    Ok(Status::from_passed(report.violations.is_empty()))
+}

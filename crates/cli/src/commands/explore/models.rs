@@ -1,0 +1,90 @@
+//! The built-in models.
+
+use std::ops::RangeInclusive;
+
+use anyhow::{Context, Result};
+use quorate_check::cluster::budgets::Budgets;
+use quorate_check::model_checker::Model;
+use quorate_check::model_checker::symmetry::Folded;
+use quorate_check::models::abd::Abd;
+use quorate_check::models::paxos::Paxos;
+use quorate_check::models::single_copy::SingleCopy;
+use quorate_check::models::two_phase::{RMS_MAX, TwoPhase};
+use quorate_check::models::{broadcast, register};
+use quorate_core::ids::NodeId;
+use quorate_protocols::Protocol;
+use quorate_protocols::bracha::Broken;
+
+use super::report::Report;
+use super::trace::{DebugLabels, DisplayLabels, TraceStep};
+use super::{Args, search};
+use crate::args::unknown_name;
+
+pub const NAMES: [&str; 5] = ["2pc", "single-copy", "abd", "paxos-register", "broadcast"];
+
+const DEFAULT_STATES: u32 = 20_000_000;
+
+/// The name, allowed values and default value of a model parameter.
+type Parameter = (&'static str, RangeInclusive<u8>, u8);
+
+/// Checks the built-in model with this name.
+pub fn check(name: &str, args: &Args) -> Result<Report> {
+    match name {
+        "2pc" => {
+            let [managers, symmetry] =
+                read_parameters(args, [("rms", 1..=RMS_MAX, 3), ("symmetry", 0..=1, 0)])?;
+            if symmetry == 1 {
+                check_plain(Folded(TwoPhase::new(managers)), args)
+            } else {
+                check_plain(TwoPhase::new(managers), args)
+            }
+        }
+        "single-copy" => check_register(|servers| SingleCopy { servers }, 1, args),
+        "abd" => check_register(|servers| Abd { servers }, 2, args),
+        "paxos-register" => check_register(|servers| Paxos { servers }, 3, args),
+        "broadcast" => {
+            let [nodes, byzantine] =
+                read_parameters(args, [("nodes", 3..=4, 4), ("liar", 1..=3, 1)])?;
+            let disabled_rules = Broken {
+                too_few: nodes == 3,
+                ..Broken::default()
+            };
+            let model = broadcast::model(disabled_rules, NodeId(byzantine - 1));
+            Ok(search::check_cluster(model, args, DEFAULT_STATES, &DisplayLabels)?.0)
+        }
+        _ => Err(unknown_name("model", name, NAMES)),
+    }
+}
+
+fn check_plain(model: impl Model, args: &Args) -> Result<Report> {
+    let describe = |_: &_, choice| TraceStep::from_debug(&choice);
+    Ok(search::check(model, args, DEFAULT_STATES, describe)?.0)
+}
+
+fn check_register<P: Protocol>(
+    protocol: impl FnOnce(u8) -> P,
+    default_servers: u8,
+    args: &Args,
+) -> Result<Report> {
+    let parameters = [("servers", 1..=16, default_servers), ("clients", 1..=16, 2)];
+    let [servers, clients] = read_parameters(args, parameters)?;
+    let model = register::model(protocol(servers), clients, args.budgets(Budgets::NONE));
+    Ok(search::check_cluster(model, args, DEFAULT_STATES, &DebugLabels)?.0)
+}
+
+/// Returns the value of each parameter: its last `--set`, or its default.
+fn read_parameters<const N: usize>(args: &Args, parameters: [Parameter; N]) -> Result<[u8; N]> {
+    let names = parameters.each_ref().map(|(name, ..)| *name);
+    let mut values = parameters.each_ref().map(|(.., default)| *default);
+    for (key, text) in &args.set {
+        let index = names.iter().position(|name| name == key);
+        let index = index.ok_or_else(|| unknown_name("parameter", key, names))?;
+        let (_, range, _) = &parameters[index];
+        let value = text.parse().ok().filter(|value| range.contains(value));
+        values[index] = value.with_context(|| {
+            let (min, max) = (range.start(), range.end());
+            format!("{key} must be a number from {min} to {max}")
+        })?;
+    }
+    Ok(values)
+}

@@ -1,0 +1,216 @@
+//! The output of `explore`.
+
+use std::fmt;
+use std::io::{self, Write};
+
+use indicatif::HumanBytes;
+use quorate_check::model_checker::search::Stats;
+use quorate_check::model_checker::{Kind, Promise};
+use serde_json::{Value, json};
+
+use super::trace::TraceStep;
+
+pub struct Report {
+    pub stats: Stats,
+    /// `None` if the whole state space was covered.
+    pub stop_reason: Option<StopReason>,
+    /// States that were discovered but not checked. For random walks, the walks not started.
+    pub frontier: usize,
+    /// The depth up to which an incomplete breadth-first search checked every state.
+    pub exhaustive_depth: Option<u32>,
+    pub violations: Vec<Violation>,
+    /// Reachability properties that no visited state satisfies.
+    pub unreached: Vec<Promise>,
+    pub budgets: Option<BudgetUsage>,
+    pub seconds: f64,
+    pub memory: MemoryUsage,
+}
+
+/// Why a search did not cover the whole state space.
+#[derive(Clone, Copy)]
+pub enum StopReason {
+    FirstViolation,
+    StateLimit,
+    DepthLimit,
+    /// The limit, in bytes.
+    MemoryLimit(u64),
+    Sampling,
+    Interrupted,
+}
+
+pub struct Violation {
+    pub property: Promise,
+    /// The counterexample. `None` for a reachability property that no state satisfies.
+    pub trace: Option<Vec<TraceStep>>,
+}
+
+pub struct BudgetUsage {
+    /// Space-separated `name=limit` pairs.
+    pub limits: String,
+    /// The budgets that prevented a transition.
+    pub exhausted: Vec<&'static str>,
+}
+
+/// The memory that the search used, in bytes.
+#[derive(Clone, Copy)]
+pub enum MemoryUsage {
+    Measured(u64),
+    Estimated(u64),
+}
+
+impl Report {
+    pub fn to_json(&self) -> Value {
+        let mut report = json!({
+            "unique": self.stats.unique,
+            "generated": self.stats.generated,
+            "depth": self.stats.depth,
+            "complete": self.stats.complete,
+            "stopped_by": self.stop_reason.map(StopReason::name),
+            "frontier": self.frontier,
+            "exhaustive_depth": self.exhaustive_depth,
+            "findings": Value::from_iter(self.violations.iter().map(Violation::to_json)),
+            "unreached": self.unreached_ids(),
+            "seconds": self.seconds,
+            "states_per_second": self.states_per_second(),
+            "bytes_per_state": self.bytes_per_state(),
+            "bytes_are": match self.memory {
+                MemoryUsage::Measured(_) => "growth of the peak resident set size",
+                MemoryUsage::Estimated(_) => "estimated size of the state tables",
+            },
+        });
+        if let Some(budgets) = &self.budgets {
+            let limits = budgets.limits.split(' ').filter_map(|pair| {
+                let (name, limit) = pair.split_once('=')?;
+                Some((name, limit.parse::<u8>().ok()?))
+            });
+            report["budgets"] = limits.collect();
+            report["ran_out"] = json!(budgets.exhausted);
+        }
+        report
+    }
+
+    pub fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        for violation in &self.violations {
+            violation.write_text(out)?;
+        }
+        if self.violations.is_empty() {
+            writeln!(out, "no violation found within these bounds\n")?;
+        }
+        self.write_coverage(out)?;
+        if let Some(budgets) = &self.budgets {
+            writeln!(out, "budgets:  {}", budgets.limits)?;
+            if !budgets.exhausted.is_empty() {
+                let names = budgets.exhausted.join(", ");
+                writeln!(out, "          raising these reaches more states: {names}")?;
+            }
+        }
+        writeln!(
+            out,
+            "cost:     {:.3} s, {} states/s, {} bytes/state",
+            self.seconds,
+            self.states_per_second(),
+            self.bytes_per_state()
+        )
+    }
+
+    fn write_coverage(&self, out: &mut dyn Write) -> io::Result<()> {
+        let stats = &self.stats;
+        writeln!(
+            out,
+            "states:   {} distinct, {} generated, depth {}",
+            stats.unique, stats.generated, stats.depth
+        )?;
+        let Some(reason) = self.stop_reason else {
+            return writeln!(out, "coverage: complete within the budgets");
+        };
+        writeln!(out, "coverage: incomplete, {reason}")?;
+        if let Some(depth) = self.exhaustive_depth {
+            write!(out, "          every state up to depth {depth} was checked")?;
+            if self.frontier > 0 {
+                write!(out, "; {} states were still queued", self.frontier)?;
+            }
+            writeln!(out)?;
+        }
+        if !self.unreached.is_empty() {
+            let ids = self.unreached_ids().join(", ");
+            writeln!(out, "          not reached so far: {ids}")?;
+        }
+        Ok(())
+    }
+
+    fn unreached_ids(&self) -> Vec<String> {
+        let ids = self.unreached.iter().map(|property| property.id);
+        ids.map(|id| id.to_string()).collect()
+    }
+
+    fn states_per_second(&self) -> f64 {
+        (f64::from(self.stats.unique) / self.seconds.max(1e-9)).round()
+    }
+
+    fn bytes_per_state(&self) -> f64 {
+        let (MemoryUsage::Measured(bytes) | MemoryUsage::Estimated(bytes)) = self.memory;
+        let per_state = bytes as f64 / f64::from(self.stats.unique.max(1));
+        (per_state * 10.0).round() / 10.0
+    }
+}
+
+impl Violation {
+    fn to_json(&self) -> Value {
+        let trace = self.trace.as_ref();
+        json!({
+            "promise": self.property.id,
+            "kind": match self.property.kind {
+                Kind::Always => "always",
+                Kind::Eventually => "eventually",
+                Kind::Sometimes => "sometimes",
+            },
+            "steps": trace.map(Vec::len),
+            "way": trace.map(|steps| Value::from_iter(steps.iter().map(|step| step.json.clone()))),
+        })
+    }
+
+    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        let id = self.property.id;
+        let Some(trace) = &self.trace else {
+            return writeln!(out, "property {id} is unreachable within these bounds\n");
+        };
+        let length = trace.len();
+        writeln!(
+            out,
+            "property {id} is violated; counterexample of {length} steps:"
+        )?;
+        for (number, step) in (1..).zip(trace) {
+            writeln!(out, "  {number:>3}. {}", step.text)?;
+        }
+        writeln!(out)
+    }
+}
+
+impl StopReason {
+    fn name(self) -> &'static str {
+        match self {
+            StopReason::FirstViolation => "first",
+            StopReason::StateLimit => "states",
+            StopReason::DepthLimit => "depth",
+            StopReason::MemoryLimit(_) => "memory",
+            StopReason::Sampling => "sampling",
+            StopReason::Interrupted => "interrupt",
+        }
+    }
+}
+
+impl fmt::Display for StopReason {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            StopReason::FirstViolation => f.write_str("stopped at the first violation (--first)"),
+            StopReason::StateLimit => f.write_str("reached the state limit (--states)"),
+            StopReason::DepthLimit => f.write_str("reached the depth limit (--depth)"),
+            StopReason::MemoryLimit(bytes) => {
+                let limit = HumanBytes(*bytes);
+                write!(f, "reached the memory limit of {limit} (--max-memory)")
+            }
+            StopReason::Sampling => f.write_str("the search was randomized (--order)"),
+            StopReason::Interrupted => f.write_str("interrupted"),
+        }
+    }
+}

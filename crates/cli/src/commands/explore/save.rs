@@ -1,0 +1,75 @@
+//! Saving a counterexample as a scenario that the simulator can replay.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use anyhow::{Result, bail};
+use quorate_check::cluster::Cluster;
+use quorate_check::cluster::schedule::lay_out_so_that;
+use quorate_check::cluster::scripted_clients::Planned;
+use quorate_check::model_checker::Kind;
+use quorate_check::model_checker::search::Explorer;
+use quorate_core::ids::Micros;
+use quorate_protocols::any::AnyProtocol;
+use quorate_run::open;
+use quorate_run::view_model::Standing;
+use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::{Expect, ScenarioFile};
+
+use crate::output;
+
+/// How long the saved run continues after the last step.
+const TRAILING_TIME: Micros = Micros::from_millis(1);
+
+/// Saves the first safety counterexample that also violates its property in the simulator.
+pub fn save_counterexample(
+    path: &Path,
+    checker: &mut Explorer<Cluster<AnyProtocol, Planned>>,
+    scenario: &Scenario,
+    from: Option<Micros>,
+) -> Result<()> {
+    let name = path.display();
+    let mut findings = checker.findings().to_vec();
+    findings.retain(|finding| finding.promise.kind == Kind::Always);
+    if findings.is_empty() {
+        output::note(format_args!("{name}: not written: no safety violation"));
+        return Ok(());
+    }
+    for finding in findings {
+        let Some(choices) = checker.way_of(finding) else {
+            continue;
+        };
+        let model = checker.model();
+        let steps: Vec<_> = choices.into_iter().map(|it| model.step(it)).collect();
+        let property = finding.promise.id;
+        let (protocol, clients) = (model.protocol(), model.clients());
+        let confirm = |candidate: &Scenario| confirm_violation(candidate, property);
+        if let Some((_, file)) = lay_out_so_that(protocol, clients, scenario, from, &steps, confirm)
+        {
+            output::write_file(path, &(serde_json::to_string_pretty(&file)? + "\n"))?;
+            output::note(format_args!("{name}: saved a counterexample to {property}"));
+            return Ok(());
+        }
+    }
+    bail!("{name}: not written: no counterexample could be replayed in the simulator")
+}
+
+/// Simulates a scenario. If it violates `property`, returns it as a file that expects the violation.
+fn confirm_violation(scenario: &Scenario, property: &str) -> Option<ScenarioFile> {
+    let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
+    let until = last_action.plus(TRAILING_TIME);
+    let mut run = open(scenario).ok()?;
+    run.advance_to(until);
+    let is_violated = run
+        .promises()
+        .iter()
+        .any(|state| state.promise.id == property && state.standing == Standing::Broken);
+    is_violated.then(|| ScenarioFile {
+        expect: Some(Expect {
+            until,
+            promises: BTreeMap::from([(property.to_owned(), "broken".to_owned())]),
+            ..Expect::default()
+        }),
+        ..ScenarioFile::of(scenario.clone())
+    })
+}

@@ -1,0 +1,168 @@
+//! Describing the steps of a counterexample.
+
+use std::fmt::Debug;
+
+use quorate_check::cluster::{Envelope, Step};
+use quorate_core::i18n::{self, Lang, render};
+use quorate_core::ids::{ClientId, NodeId, Peer};
+use quorate_core::op::Response;
+use quorate_protocols::inspect::Teach;
+use quorate_protocols::{Body, Protocol};
+use serde_json::{Value, json};
+
+/// Names the messages and timers of a protocol.
+pub trait Labels<P: Protocol> {
+    fn message(&self, protocol: &P, message: &P::Message) -> String;
+    fn timer(&self, protocol: &P, timer: P::Timer) -> String;
+}
+
+/// The labels that the web app displays.
+pub struct DisplayLabels;
+
+impl<P: Teach> Labels<P> for DisplayLabels {
+    fn message(&self, protocol: &P, message: &P::Message) -> String {
+        render(&protocol.message(message).text, Lang::En)
+    }
+
+    fn timer(&self, protocol: &P, timer: P::Timer) -> String {
+        render(&protocol.timer(timer), Lang::En)
+    }
+}
+
+/// `Debug` output, for models that the web app does not display.
+pub struct DebugLabels;
+
+impl<P: Protocol> Labels<P> for DebugLabels {
+    fn message(&self, _: &P, message: &P::Message) -> String {
+        format!("{message:?}")
+    }
+
+    fn timer(&self, _: &P, timer: P::Timer) -> String {
+        format!("{timer:?}")
+    }
+}
+
+/// One step of a counterexample, in both output formats.
+///
+/// The field names and `do` values in `json` are a stable interface. `text` is not.
+pub struct TraceStep {
+    pub json: Value,
+    pub text: String,
+}
+
+impl TraceStep {
+    pub fn from_debug(transition: &impl Debug) -> TraceStep {
+        let text = format!("{transition:?}");
+        TraceStep {
+            json: json!({ "do": text }),
+            text,
+        }
+    }
+
+    pub fn from_cluster<P: Protocol>(
+        protocol: &P,
+        step: &Step<P>,
+        labels: &impl Labels<P>,
+    ) -> TraceStep {
+        let message_step = |action: &str, envelope: &Envelope<P>| {
+            let (from, to) = (envelope.from, envelope.to);
+            let message = describe_body(protocol, &envelope.body, labels);
+            TraceStep {
+                text: format!("{action} {} → {}: {message}", name(from), name(to)),
+                json: json!({ "do": action, "from": id(from), "to": id(to), "message": message }),
+            }
+        };
+        match step {
+            Step::Deliver(envelope) => message_step("deliver", envelope),
+            Step::Drop(envelope) => message_step("drop", envelope),
+            Step::Duplicate(envelope) => message_step("duplicate", envelope),
+            Step::Kill(node) => node_step("kill", *node, "crashes"),
+            Step::Restart(node) => node_step("restart", *node, "restarts"),
+            Step::LoseDisk(node) => node_step("lose the disk of", *node, "loses its disk"),
+            Step::Pause(node) => node_step("pause", *node, "pauses"),
+            Step::Resume(node) => node_step("resume", *node, "resumes"),
+            Step::Begin(client) => client_step("ask", *client, "sends a request"),
+            Step::Retry(client) => client_step("ask again", *client, "retries"),
+            Step::Ring(node, timer, _) => {
+                let timer = labels.timer(protocol, *timer);
+                node_step("ring", *node, &format!("fires a timer: {timer}")).with("timer", timer)
+            }
+            Step::Order(node, command) => {
+                let command = json!(command).to_string();
+                let event = format!("receives the admin command {command}");
+                node_step("order", *node, &event).with("timer", command)
+            }
+            Step::Lie(node, peers) => {
+                let names: Vec<String> = peers.iter().map(name).collect();
+                let event = format!("equivocates toward {}", names.join(", "));
+                node_step("lie", *node, &event).with("to", Value::from_iter(peers.iter().map(id)))
+            }
+            Step::Cut(from, to) => TraceStep {
+                text: format!("link node {} → node {} fails", from.label(), to.label()),
+                json: json!({
+                    "do": "cut",
+                    "from": from.label(),
+                    "to": to.label(),
+                    "message": "everything from now on",
+                }),
+            },
+            Step::Tick(lagging) => TraceStep {
+                text: match lagging {
+                    Some(node) => format!("clocks advance, except on node {}", node.label()),
+                    None => "clocks advance".to_owned(),
+                },
+                json: json!({ "do": "let time pass", "late": lagging.map(NodeId::label) }),
+            },
+        }
+    }
+
+    fn with(mut self, field: &str, value: impl Into<Value>) -> TraceStep {
+        self.json[field] = value.into();
+        self
+    }
+}
+
+fn node_step(action: &str, node: NodeId, event: &str) -> TraceStep {
+    TraceStep {
+        json: json!({ "do": action, "node": node.label() }),
+        text: format!("node {} {event}", node.label()),
+    }
+}
+
+fn client_step(action: &str, client: ClientId, event: &str) -> TraceStep {
+    TraceStep {
+        json: json!({ "do": action, "client": client.letter() }),
+        text: format!("client {} {event}", client.letter()),
+    }
+}
+
+fn id(peer: Peer) -> Value {
+    match peer {
+        Peer::Node(node) => json!(node.label()),
+        Peer::Client(client) => json!(client.letter()),
+    }
+}
+
+fn name(peer: Peer) -> String {
+    match peer {
+        Peer::Node(node) => format!("node {}", node.label()),
+        Peer::Client(client) => format!("client {}", client.letter()),
+    }
+}
+
+fn describe_body<P: Protocol>(protocol: &P, body: &Body<P>, labels: &impl Labels<P>) -> String {
+    match body {
+        Body::Between(message) => labels.message(protocol, message),
+        Body::Request { command, .. } => i18n::command(*command, Lang::En),
+        Body::Response { response, .. } => match response {
+            Response::Done { value: Some(value) } => format!("done: {value}"),
+            Response::Done { value: None } => "done".to_owned(),
+            Response::Redirect(node) => format!("redirect to node {}", node.label()),
+            Response::Busy => "busy".to_owned(),
+            Response::Swapped { worked: true } => "swapped".to_owned(),
+            Response::Swapped { worked: false } => "not swapped".to_owned(),
+            Response::Failed => "failed".to_owned(),
+            Response::Unsure => "outcome unknown".to_owned(),
+        },
+    }
+}

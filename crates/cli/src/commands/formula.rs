@@ -1,0 +1,132 @@
+//! `quorate formula`: evaluates closed-form results about quorums and blockchains.
+
+use std::io::{self, Write};
+
+use anyhow::{Error, Result, anyhow};
+use quorate_core::i18n::{Lang, t};
+use quorate_course::formulas::{FORMULAS, Formula, Setting, Wrong};
+use serde_json::{Value, json};
+
+use crate::Status;
+use crate::args::{key_value, unknown_name};
+
+/// Evaluate a formula about quorums or blockchains
+///
+/// Without a name, lists all formulas with their parameters, assumptions and sources.
+#[derive(clap::Args)]
+#[command(after_long_help = "\
+Example: the probability that a payment with six confirmations is reversed
+  quorate formula double-spend --set share=0.1 --set depth=6")]
+pub struct Args {
+    /// Formula to evaluate
+    name: Option<String>,
+    /// Set a parameter (repeatable)
+    #[arg(long, value_name = "KEY=VALUE", value_parser = key_value)]
+    set: Vec<(String, String)>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+}
+
+pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    match &args.name {
+        Some(name) => {
+            let value = evaluate(name, &args.set)?;
+            if args.json {
+                writeln!(out, "{}", json!({ "formula": name, "value": value }))?;
+            } else {
+                writeln!(out, "{value}")?;
+            }
+        }
+        None if args.json => writeln!(out, "{}", Value::from_iter(FORMULAS.iter().map(to_json)))?,
+        None => write_list(out)?,
+    }
+    Ok(Status::Success)
+}
+
+fn evaluate(name: &str, assignments: &[(String, String)]) -> Result<f64> {
+    let formula = Formula::find(name)
+        .ok_or_else(|| unknown_name("formula", name, FORMULAS.iter().map(|it| it.id)))?;
+    assignments
+        .iter()
+        .map(|(id, text)| Ok((id.clone(), parse_value(formula, id, text)?)))
+        .collect::<Result<Vec<_>, Wrong>>()
+        .and_then(|values| formula.value(&values))
+        .map_err(|error| explain(formula, error))
+}
+
+fn find_parameter<'a>(formula: &'a Formula, id: &str) -> Option<&'a Setting> {
+    formula.settings.iter().find(|parameter| parameter.id == id)
+}
+
+/// Parses a number, or the name of a choice as its index.
+fn parse_value(formula: &Formula, id: &str, text: &str) -> Result<f64, Wrong> {
+    let parameter = find_parameter(formula, id).ok_or_else(|| Wrong::Unknown(id.to_owned()))?;
+    match parameter.choices.iter().position(|choice| *choice == text) {
+        Some(index) => Ok(index as f64),
+        None => text.parse().map_err(|_| Wrong::Range(parameter.id)),
+    }
+}
+
+fn explain(formula: &Formula, error: Wrong) -> Error {
+    match error {
+        Wrong::Unknown(id) => {
+            unknown_name("parameter", &id, formula.settings.iter().map(|it| it.id))
+        }
+        Wrong::Range(id) => {
+            let allowed = find_parameter(formula, id).map(allowed_values);
+            anyhow!("{id} must be {}", allowed.unwrap_or_default())
+        }
+        Wrong::TooMany(id) => anyhow!("{id} cannot exceed the number of nodes"),
+    }
+}
+
+fn allowed_values(parameter: &Setting) -> String {
+    if !parameter.choices.is_empty() {
+        return parameter.choices.join(" or ");
+    }
+    let kind = if parameter.whole {
+        "an integer"
+    } else {
+        "a number"
+    };
+    format!("{kind} from {} to {}", parameter.from, parameter.to)
+}
+
+fn to_json(formula: &Formula) -> Value {
+    let parameters = formula.settings.iter().map(|parameter| {
+        json!({
+            "name": parameter.id,
+            "from": parameter.from,
+            "to": parameter.to,
+            "default": parameter.usual,
+            "whole": parameter.whole,
+            "choices": parameter.choices,
+        })
+    });
+    json!({
+        "formula": formula.id,
+        "says": t(Lang::En, formula.says),
+        "assumes": t(Lang::En, formula.assumes),
+        "source": formula.source,
+        "settings": Value::from_iter(parameters),
+    })
+}
+
+fn write_list(out: &mut dyn Write) -> io::Result<()> {
+    for formula in &FORMULAS {
+        writeln!(out, "{}: {}", formula.id, t(Lang::En, formula.says))?;
+        writeln!(out, "  {}", t(Lang::En, formula.assumes))?;
+        writeln!(out, "  Source: {}", formula.source)?;
+        for parameter in formula.settings {
+            let default = match parameter.choices.first() {
+                Some(choice) => (*choice).to_owned(),
+                None => parameter.usual.to_string(),
+            };
+            let allowed = allowed_values(parameter);
+            writeln!(out, "  --set {}={default}: {allowed}", parameter.id)?;
+        }
+        writeln!(out)?;
+    }
+    Ok(())
+}

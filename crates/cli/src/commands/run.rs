@@ -1,0 +1,215 @@
+//! `quorate run`: simulates one scenario.
+
+use std::io::{self, Write};
+
+use anyhow::{Context, Result};
+use quorate_core::i18n::{Lang, either, render};
+use quorate_core::localized::Say;
+use quorate_render::status_line::summary;
+use quorate_run::Run;
+use quorate_run::expect::unmet;
+use quorate_run::probe::advice_on;
+use quorate_run::view_model::Standing;
+use quorate_sim::scenario::file::Caption;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::Status;
+use crate::args::{LangOption, UntilOption};
+use crate::input::Input;
+
+/// The most client operations that a report lists.
+const MAX_OPERATIONS: usize = 1_000;
+
+/// Simulate a scenario and report its outcome
+///
+/// Prints the state of the cluster, the status of each property, the client history, and a hash
+/// that is the same for identical runs on any machine.
+#[derive(clap::Args)]
+#[command(after_long_help = "\
+Exit status: 0 if no property is violated, 1 if one is, 2 on error. With --check: 0 if the run meets \
+the file's expectations, 1 if it does not.")]
+pub struct Args {
+    /// Scenario file, or `-` for standard input
+    scenario: Input,
+    #[command(flatten)]
+    until: UntilOption,
+    /// Compare the run with the file's `expect` section
+    #[arg(long)]
+    check: bool,
+    #[command(flatten)]
+    lang: LangOption,
+    /// Print the report as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    let lang = args.lang.lang;
+    let (file, mut run) = args.scenario.simulate(args.until.until, lang)?;
+    let mut report = Report::new(&run, &file.captions, lang);
+    let passed = if args.check {
+        let expect = file
+            .expect
+            .as_ref()
+            .with_context(|| format!("{}: --check needs an `expect` section", args.scenario))?;
+        let unmet = unmet(&mut run, expect);
+        report.unmet = Some(unmet.iter().map(|message| render(message, lang)).collect());
+        unmet.is_empty()
+    } else {
+        let properties = run.promises();
+        properties.iter().all(|it| it.standing != Standing::Broken)
+    };
+    if args.json {
+        writeln!(out, "{}", json!(report))?;
+    } else {
+        report.write_text(out)?;
+    }
+    Ok(Status::from_passed(passed))
+}
+
+#[derive(Serialize)]
+struct Report {
+    at_us: u64,
+    events: u64,
+    verdict: Verdict,
+    advice: Value,
+    #[serde(rename = "promises")]
+    properties: Vec<Property>,
+    history: Vec<Operation>,
+    hash: String,
+    /// The captions up to the end of the run, if the file has any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    captions: Option<Vec<TimedText>>,
+    /// The unmet expectations, with `--check`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unmet: Option<Vec<String>>,
+}
+
+#[derive(Serialize)]
+struct Verdict {
+    kind: String,
+    text: String,
+    #[serde(rename = "more")]
+    detail: Option<String>,
+}
+
+#[derive(Serialize)]
+struct Property {
+    #[serde(rename = "promise")]
+    id: String,
+    #[serde(rename = "standing")]
+    status: &'static str,
+    #[serde(rename = "why")]
+    explanation: String,
+    #[serde(rename = "broken_at_us")]
+    violated_at_us: Option<u64>,
+}
+
+#[derive(Serialize)]
+struct Operation {
+    client: char,
+    number: u32,
+    command: Value,
+    #[serde(rename = "call")]
+    called_at_us: u64,
+    #[serde(rename = "return")]
+    returned_at_us: Option<u64>,
+    outcome: &'static str,
+    value: Option<u32>,
+}
+
+#[derive(Serialize)]
+struct TimedText {
+    at_us: u64,
+    text: String,
+}
+
+impl Report {
+    fn new(run: &Run, captions: &[Caption], lang: Lang) -> Report {
+        let localize = |message: &Say| render(message, lang);
+        let end = run.moment();
+        let advice = advice_on(run);
+        let properties = run.promises();
+        let verdict = summary(&run.stage().scene, Some(&advice), &properties).verdict;
+        let properties = properties.iter().map(|state| Property {
+            id: state.promise.id.to_string(),
+            status: state.standing.word(),
+            explanation: localize(&state.why),
+            violated_at_us: state.broken_at.map(|moment| moment.at.0),
+        });
+        let history = run.history(MAX_OPERATIONS).into_iter().map(|operation| {
+            let (outcome, value) = operation.outcome();
+            Operation {
+                client: operation.client.letter(),
+                number: operation.number,
+                command: json!(operation.command),
+                called_at_us: operation.asked.0,
+                returned_at_us: operation.answered.map(|(at, _)| at.0),
+                outcome,
+                value,
+            }
+        });
+        let shown_captions = captions
+            .iter()
+            .take_while(|caption| caption.at <= end.at)
+            .map(|caption| TimedText {
+                at_us: caption.at.0,
+                text: either(lang, &caption.en, &caption.zh).0.to_owned(),
+            });
+        Report {
+            at_us: end.at.0,
+            events: end.step,
+            verdict: Verdict {
+                kind: format!("{:?}", verdict.kind).to_lowercase(),
+                text: format!("{} {}", localize(&verdict.head), localize(&verdict.body)),
+                detail: verdict.more.as_ref().map(localize),
+            },
+            advice: json!(advice),
+            properties: properties.collect(),
+            history: history.collect(),
+            hash: format!("{:016x}", run.hash()),
+            captions: (!captions.is_empty()).then(|| shown_captions.collect()),
+            unmet: None,
+        }
+    }
+
+    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        for caption in self.captions.iter().flatten() {
+            writeln!(out, "{:>9} µs  {}", caption.at_us, caption.text)?;
+        }
+        writeln!(out, "{}", self.verdict.text)?;
+        if let Some(detail) = &self.verdict.detail {
+            writeln!(out, "{detail}")?;
+        }
+        writeln!(out)?;
+        for property in &self.properties {
+            let (id, status) = (&property.id, property.status);
+            writeln!(out, "{id:<12} {status:<8} {}", property.explanation)?;
+        }
+        writeln!(out)?;
+        for operation in &self.history {
+            operation.write_text(out)?;
+        }
+        for expectation in self.unmet.iter().flatten() {
+            writeln!(out, "\nunmet expectation: {expectation}")?;
+        }
+        let (events, at_us, hash) = (self.events, self.at_us, &self.hash);
+        writeln!(out, "\n{events} events, {at_us} µs, hash {hash}")
+    }
+}
+
+impl Operation {
+    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        let (client, command) = (self.client, &self.command);
+        write!(out, "{client} {command} called at {} µs", self.called_at_us)?;
+        if let Some(returned) = self.returned_at_us {
+            write!(out, ", returned at {returned} µs")?;
+        }
+        write!(out, ": {}", self.outcome)?;
+        if let Some(value) = self.value {
+            write!(out, " {value}")?;
+        }
+        writeln!(out)
+    }
+}

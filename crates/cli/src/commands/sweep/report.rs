@@ -1,0 +1,107 @@
+//! The output of `sweep` and `merge`.
+
+use std::fmt;
+use std::io::{self, Write};
+
+use quorate_core::ids::Micros;
+use quorate_run::sweep::{Sent, Totals};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::seeds::SeedRange;
+
+/// One value of the parameter named by `--vary`.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Assignment {
+    pub parameter: String,
+    pub value: u32,
+}
+
+impl fmt::Display for Assignment {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} = {}", self.parameter, self.value)
+    }
+}
+
+/// The results for a range of seeds, with everything needed to merge them with other ranges.
+#[derive(Serialize, Deserialize)]
+pub struct Shard {
+    /// The scenario and options, without `assignment`. Only shards that agree on this can be merged.
+    pub sweep: Sent,
+    pub assignment: Option<Assignment>,
+    pub seeds: SeedRange,
+    pub totals: Totals,
+}
+
+/// The part of a line of JSON output that `merge` reads.
+#[derive(Deserialize)]
+pub struct JsonLine {
+    pub shard: Shard,
+}
+
+impl Shard {
+    pub fn write(&self, out: &mut dyn Write, as_json: bool) -> io::Result<()> {
+        if as_json {
+            self.write_json(out)
+        } else {
+            self.write_text(out)
+        }
+    }
+
+    fn write_json(&self, out: &mut dyn Write) -> io::Result<()> {
+        let mut line = json!(self.totals.summary());
+        if let Some(Assignment { parameter, value }) = &self.assignment {
+            line["set"] = json!({ parameter: value });
+        }
+        line["shard"] = json!(self);
+        out.write_all(format!("{line}\n").as_bytes())
+    }
+
+    fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
+        let summary = self.totals.summary();
+        if let Some(assignment) = &self.assignment {
+            writeln!(out, "\n{assignment}")?;
+        }
+        writeln!(out, "runs:        {} (seeds {})", summary.runs, self.seeds)?;
+        writeln!(
+            out,
+            "requests:    {:.2}% of {} succeeded; all succeeded in {:.2}% of runs",
+            percent(summary.answered, summary.requests),
+            summary.requests,
+            percent(summary.served, summary.runs),
+        )?;
+        if summary.answered > 0 {
+            writeln!(
+                out,
+                "latency:     mean {:.1} ms, median {:.1} ms, p99 {:.1} ms",
+                millis(summary.mean),
+                millis(summary.median),
+                millis(summary.slowest_hundredth),
+            )?;
+        }
+        if summary.reads > 0 {
+            let stale = percent(summary.stale, summary.reads);
+            writeln!(out, "stale reads: {stale:.2}% of {}", summary.reads)?;
+        }
+        writeln!(out, "messages:    {:.1} per run", summary.messages)?;
+        writeln!(out, "violations:  {} runs", summary.broken)?;
+        for (seed, description) in [
+            (summary.slowest_seed, "highest latency"),
+            (summary.broken_seed, "first safety violation"),
+            (summary.restless_seed, "most leader changes"),
+        ] {
+            if let Some(seed) = seed {
+                writeln!(out, "seed {seed}: {description}")?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn percent(part: u64, total: u64) -> f64 {
+    100.0 * part as f64 / total.max(1) as f64
+}
+
+fn millis(time: Micros) -> f64 {
+    time.0 as f64 / 1_000.0
+}

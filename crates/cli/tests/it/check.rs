@@ -1,0 +1,97 @@
+use assert_cmd::assert::Assert;
+use predicates::prelude::PredicateBooleanExt;
+use predicates::str::contains;
+
+use crate::support::{AssertExt, directory_with, quorate, read, repo_path, scenario};
+
+const LESSON: &str = "static/lessons/03-split.json";
+
+fn lesson() -> String {
+    read(repo_path(LESSON))
+}
+
+fn check_directory(files: &[(&str, &str)]) -> Assert {
+    let directory = directory_with(files);
+    quorate(&["check", "."]).current_dir(&directory).assert()
+}
+
+#[test]
+fn valid_scenario_and_lesson_pass() {
+    quorate(&["check", &scenario("even-split")])
+        .arg(repo_path(LESSON))
+        .assert()
+        .success()
+        .stdout(contains(": ok\n").count(2));
+}
+
+#[test]
+fn lesson_with_wrong_answer_exits_with_1() {
+    let wrong = lesson().replacen(
+        r#""answered": {"A": 2, "B": 0}"#,
+        r#""answered": {"A": 1}"#,
+        1,
+    );
+    quorate(&["check", "-"])
+        .write_stdin(wrong)
+        .assert()
+        .code(1)
+        .stdout(contains("<stdin>: FAILED"))
+        .stdout(contains(
+            "Beat 1: Answer 1 is marked as right, but is wrong",
+        ));
+}
+
+#[test]
+fn directory_without_documents_exits_with_2_and_lists_skipped_files() {
+    check_directory(&[
+        ("lesson.txt", &lesson()),
+        ("notes.txt", "Week 6"),
+        (
+            "package.json",
+            r#"{ "name": "course", "version": "1.0.0" }"#,
+        ),
+    ])
+    .code(2)
+    .stdout(contains("lesson.txt: skipped"))
+    .stdout(contains("package.json: skipped"))
+    .stdout(contains("notes.txt").not());
+}
+
+#[test]
+fn extension_is_case_insensitive() {
+    check_directory(&[("LESSON.JSON", &lesson())])
+        .success()
+        .stdout(contains("LESSON.JSON: ok"));
+}
+
+#[test]
+fn invalid_file_exits_with_2_and_others_are_still_checked() {
+    let without_version = lesson().replacen("\"version\": 2,", "", 1);
+    check_directory(&[("bad.json", &without_version), ("good.json", &lesson())])
+        .code(2)
+        .stdout(contains("/version: This is missing"))
+        .stdout(contains("good.json: ok"));
+}
+
+#[test]
+fn duplicate_ids_and_likely_mistakes_are_reported() {
+    let lesson = lesson();
+    let (before, after) = lesson.split_once("\"ask_at\": ").unwrap();
+    let (_, after) = after.split_once(',').unwrap();
+    let modified = format!("{before}\"ask_at\": 420,{after}")
+        .replacen("Node 1 got", "[Node 1](https://a.example) got", 1)
+        .replacen("\"number\"", "\"next\": \"c.json\", \"number\"", 1);
+    check_directory(&[("a.json", &modified), ("b.json", &lesson)])
+        .stdout(contains("/beats/0/ask_at: a bare number is microseconds"))
+        .stdout(contains("'split' is also used by built-in content"))
+        .stdout(contains("'split' is also used by ./a.json"))
+        .stdout(contains("links and HTML are not supported"))
+        .stdout(contains("/next: There is no file c.json here"));
+}
+
+#[test]
+fn output_does_not_depend_on_jobs() {
+    let directory = repo_path("tests/fixtures/compat/scenarios/regression");
+    let check = |jobs| quorate(&["check", "--jobs", jobs]).arg(&directory).assert();
+    check("4").success().stdout(check("1").text());
+}

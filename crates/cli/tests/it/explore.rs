@@ -1,0 +1,125 @@
+use assert_cmd::assert::Assert;
+use predicates::str::contains;
+use serde_json::json;
+
+use crate::support::{AssertExt, directory_with, quorate, read, scenario};
+
+fn explore(args: &[&str]) -> Assert {
+    quorate(&["explore", "--json"]).args(args).assert()
+}
+
+#[test]
+fn model_is_explored_completely() {
+    let search = explore(&["paxos-register", "--set", "servers=3", "--set", "clients=2"]);
+    let report = search.success().json();
+    let counts = ["unique", "generated", "depth"].map(|key| report[key].as_u64());
+    assert_eq!(counts, [Some(16_668), Some(32_971), Some(21)]);
+    assert_eq!(report["complete"], true);
+    assert_eq!(report["stopped_by"], json!(null));
+    assert_eq!(report["findings"], json!([]));
+    for figure in ["seconds", "states_per_second", "bytes_per_state"] {
+        assert!(report[figure].as_f64().is_some_and(|n| n > 0.0), "{report}");
+    }
+}
+
+#[test]
+fn state_limit_makes_search_incomplete() {
+    let report = explore(&["2pc", "--states", "100"]).success().json();
+    assert_eq!(report["complete"], false);
+    assert_eq!(report["stopped_by"], "states");
+    assert_eq!(report["unique"], 100);
+}
+
+#[test]
+fn memory_limit_stops_search_and_reports_coverage() {
+    let model = ["2pc", "--set", "rms=12"];
+    let limited = [&model[..], &["--max-memory", "24MiB"]].concat();
+    let report = explore(&limited).success().json();
+    assert_eq!(report["complete"], false);
+    assert_eq!(report["stopped_by"], "memory");
+    let number = |key: &str| report[key].as_f64().unwrap();
+    assert!(number("unique") * number("bytes_per_state") < f64::from(24 << 20));
+
+    // The claimed depth is covered: a search limited to it has no more states than were checked.
+    let depth = report["exhaustive_depth"].to_string();
+    let to_depth = explore(&[&model[..], &["--depth", &depth]].concat()).json();
+    let checked = number("unique") - number("frontier");
+    assert!(to_depth["unique"].as_f64().unwrap() <= checked, "{report}");
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn default_memory_limit_respects_ulimit() {
+    let script = r#"ulimit -v 100000; exec "$0" explore 2pc --set rms=12"#;
+    assert_cmd::Command::new("sh")
+        .args(["-c", script, crate::support::BINARY])
+        .assert()
+        .success()
+        .stdout(contains("incomplete, reached the memory limit"));
+}
+
+#[test]
+fn violation_in_model_comes_with_counterexample_and_exits_with_1() {
+    let search = explore(&["single-copy", "--set", "servers=2"]);
+    let report = search.code(1).json();
+    let finding = &report["findings"][0];
+    assert_eq!(finding["promise"], "linearizable");
+    assert_eq!(finding["steps"], 4);
+    assert_eq!(finding["way"][0]["do"], "deliver");
+}
+
+#[test]
+fn counterexample_in_scenario_includes_faults() {
+    let file = scenario("forget-on-restart");
+    let options = ["--first", "--budget", "timeouts=0"];
+    let report = explore(&[&[&*file], &options[..]].concat()).code(1).json();
+    let step = &report["findings"][0]["way"][4];
+    assert_eq!(*step, json!({ "do": "restart", "node": 1 }));
+
+    quorate(&["explore", "-"])
+        .args(options)
+        .write_stdin(read(&file))
+        .assert()
+        .code(1)
+        .stdout(contains("property survival is violated"))
+        .stdout(contains("5. node 1 restarts"));
+}
+
+#[test]
+fn saved_counterexample_replays_the_violation() {
+    let directory = directory_with(&[]);
+    let saved = directory.path().join("bug.json").display().to_string();
+    let file = scenario("forget-on-restart");
+    explore(&[&file, "--first", "--budget", "timeouts=0", "--save", &saved]).code(1);
+    quorate(&["run", &saved]).assert().code(1);
+    quorate(&["run", &saved, "--check"]).assert().success();
+}
+
+/// The scenario sends a request to node 4.
+#[test]
+fn requests_to_missing_nodes_are_ignored() {
+    let file = scenario("majority-survives");
+    explore(&[&file, "--set", "nodes=1", "--states", "500"]).success();
+}
+
+#[test]
+fn invalid_arguments_exit_with_2_and_a_reason() {
+    let file = scenario("majority-survives");
+    let cases: [(&[&str], &str); 12] = [
+        (&["3pc"], "unknown model '3pc'"),
+        (&[&file, "--about", "luck"], "unknown property 'luck'"),
+        (&["abd", "--about", "agreement"], "need a scenario file"),
+        (&[&file, "--from", "99999999999"], "for '--from"),
+        (&["2pc", "--set", "rms=0"], "rms must be a number"),
+        (&["2pc", "--set", "servers=2"], "parameter 'servers'"),
+        (&["2pc", "--set", "rms"], "expected KEY=VALUE"),
+        (&["abd", "--budget", "luck=1"], "unknown budget 'luck'"),
+        (&["abd", "--states", "0"], "for '--states"),
+        (&["abd", "--max-memory", "lots"], "for '--max-memory"),
+        (&["2pc", "abd"], "unexpected argument 'abd'"),
+        (&[&file, "--set", "nodes=0"], "nodes"),
+    ];
+    for (args, reason) in cases {
+        explore(args).code(2).stderr(contains(reason));
+    }
+}

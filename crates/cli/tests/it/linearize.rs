@@ -1,0 +1,100 @@
+use assert_cmd::assert::Assert;
+use predicates::str::contains;
+use serde_json::{Value, json};
+
+use crate::support::{AssertExt, STALE_READ_HISTORY, directory_with, quorate};
+
+fn linearize(history: &str, options: &[&str]) -> Assert {
+    let mut command = quorate(&["linearize", "-", "--json"]);
+    command.args(options).write_stdin(history).assert()
+}
+
+#[test]
+fn stale_read_is_explained_and_exits_with_1() {
+    let check = linearize(STALE_READ_HISTORY, &["--model", "register"]);
+    let report = check.code(1).json();
+    assert_eq!(report["linearizable"], false);
+    assert_eq!(report["operations"], 4);
+    assert!(report["seconds"].is_f64());
+    let longest = report["longest"].as_array().unwrap();
+    let lines: Vec<&Value> = longest.iter().map(|operation| &operation["line"]).collect();
+    assert_eq!(lines, [1, 2, 3], "{report}");
+    assert_eq!(longest[1]["arg"], 7);
+    assert_eq!(
+        report["blocked"],
+        json!({
+            "line": 5, "client": "C", "op": "read", "key": "x", "result": 4, "call": 16, "return": 20,
+        })
+    );
+    let explanation = report["why"].as_str().unwrap();
+    assert!(explanation.contains("line 5 saw 4"), "{explanation}");
+    assert!(explanation.contains("line 3"), "{explanation}");
+}
+
+#[test]
+fn text_report_names_the_offending_operation() {
+    let directory = directory_with(&[("history.jsonl", STALE_READ_HISTORY)]);
+    quorate(&["linearize", "history.jsonl", "--model", "register"])
+        .current_dir(directory.path())
+        .assert()
+        .code(1)
+        .stdout(contains(
+            "cannot be linearized:\n  line 5: client \"C\", 16..20, read 4\n",
+        ));
+}
+
+#[test]
+fn linearizable_history_reports_its_order() {
+    let lines: Vec<&str> = STALE_READ_HISTORY.lines().take(3).collect();
+    let check = linearize(&lines.join("\n"), &["--model", "cas"]);
+    let report = check.success().json();
+    assert_eq!(report["linearizable"], true);
+    assert_eq!(report["order"], json!([1, 2, 3]));
+}
+
+#[test]
+fn empty_history_is_linearizable() {
+    let report = linearize("", &["--model", "kv"]).success().json();
+    assert_eq!(report["linearizable"], true);
+}
+
+#[test]
+fn timestamps_may_exceed_64_bits() {
+    let register = |history: &str| linearize(history, &["--model", "register"]);
+    let late = "18446744073709551616000";
+    let history = STALE_READ_HISTORY
+        .replace("-5", &i128::MIN.to_string())
+        .replace(":16", &format!(":{late}"))
+        .replace(":20", ":99999999999999999999999");
+    let report = register(&history).code(1).json();
+    assert_eq!(report["longest"].as_array().unwrap().len(), 3, "{report}");
+    assert_eq!(report["longest"][1]["call"], 1);
+    assert_eq!(report["longest"][1]["return"], 30);
+    assert_eq!(report["blocked"]["call"], late);
+
+    // The last read now begins before 7 is written.
+    register(&history.replace(late, "0")).success();
+    register(&history.replace(late, "0.5"))
+        .code(2)
+        .stderr(contains("line 5"));
+}
+
+#[test]
+fn invalid_history_or_arguments_exit_with_2() {
+    linearize(STALE_READ_HISTORY, &["--model", "kv"])
+        .code(2)
+        .stderr(contains("<stdin>: line 1: `arg` must be a string"));
+    linearize(STALE_READ_HISTORY, &["--model", "stack"]).code(2);
+    linearize(STALE_READ_HISTORY, &[]).code(2);
+    linearize(STALE_READ_HISTORY, &["--model", "cas", "--fast"]).code(2);
+    quorate(&["linearize", "/", "--model", "kv"])
+        .assert()
+        .code(2);
+}
+
+#[test]
+fn exhausted_steps_exit_with_3() {
+    let history = STALE_READ_HISTORY.repeat(2);
+    let check = linearize(&history, &["--model", "cas", "--steps", "0"]);
+    assert_eq!(check.code(3).json().get("linearizable"), Some(&Value::Null));
+}

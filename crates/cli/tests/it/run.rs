@@ -1,0 +1,106 @@
+use predicates::str::contains;
+use serde_json::json;
+
+use crate::support::{AssertExt, parse_json, quorate, read, scenario};
+
+#[test]
+fn violation_is_reported_and_exits_with_1() {
+    let run = quorate(&["run", &scenario("believe-leaders"), "--json"]).assert();
+    let report = run.code(1).json();
+    assert_eq!(report["promises"][0]["promise"], "agreement");
+    assert_eq!(report["promises"][0]["standing"], "broken");
+    assert_eq!(report["hash"].as_str().map(str::len), Some(16));
+}
+
+#[test]
+fn availability_diagnosis_is_reported_as_text_and_data() {
+    let run = quorate(&["run", &scenario("paxos-flexible"), "--json"]).assert();
+    let report = run.json();
+    assert_eq!(report["advice"]["blocked"], false);
+    assert_eq!(report["advice"]["vital"], json!([3]));
+    let text = report["verdict"]["more"].as_str().unwrap();
+    assert!(text.contains("If node 3 fails"), "{text}");
+}
+
+#[test]
+fn check_flag_compares_run_with_expectations() {
+    let check = |text: String| {
+        let mut command = quorate(&["run", "-", "--check"]);
+        command.write_stdin(text).assert()
+    };
+    let text = read(scenario("believe-leaders"));
+    check(text.clone()).success();
+    check(text.replace("\"broken\"", "\"holds\""))
+        .code(1)
+        .stdout(contains("agreement: expected holds, found broken"));
+
+    let mut without_expect = parse_json(&text);
+    without_expect.as_object_mut().unwrap().remove("expect");
+    check(without_expect.to_string()).code(2);
+}
+
+#[test]
+fn output_is_deterministic() {
+    let file = scenario("majority-survives");
+    let run = || quorate(&["run", &file, "--until", "3000", "--json"]).assert();
+    run().success().stdout(run().text());
+}
+
+#[test]
+fn lang_option_selects_chinese() {
+    quorate(&["run", &scenario("majority-survives"), "--lang", "zh"])
+        .assert()
+        .stdout(contains("已提交"));
+}
+
+#[test]
+fn captions_are_listed_up_to_the_end_of_the_run() {
+    let file = scenario("raft-figure-8");
+    let captions = |until: &str, lang: &str| -> Vec<String> {
+        let run = quorate(&["run", &file, "--until", until, "--lang", lang, "--json"]).assert();
+        let report = run.json();
+        let captions = report["captions"].as_array().unwrap();
+        captions.iter().map(|it| it["text"].to_string()).collect()
+    };
+    let early = captions("500", "en");
+    assert_eq!(early.len(), 2, "{early:?}");
+    assert!(early[1].contains("Node 2 leads term 2"), "{early:?}");
+    let all = captions("12000", "zh");
+    assert_eq!(all.len(), 4);
+    assert!(all[0].contains("节点 1"));
+}
+
+#[test]
+fn invalid_scenario_exits_with_2_and_names_the_problem() {
+    let vote = |fields: &str| format!(r#"{{"version":1,"protocol":"vote",{fields}}}"#);
+    let cases = [
+        ("{".to_owned(), "too early"),
+        (vote(r#""params":{"nodes":0}"#), "nodes"),
+        (vote(r#""params":{"nodes":4294967296}"#), "/params/nodes"),
+        (vote(r#""broken_rules":["none"]"#), "none"),
+        (vote(r#""sed":1"#), "sed"),
+        (
+            vote(r#""plan":[{"at":-1,"action":"heal_all"}]"#),
+            "/plan/0/at",
+        ),
+        (
+            vote(r#""plan":[{"at":0,"action":{"kill":0}}]"#),
+            "/plan/0/action/kill",
+        ),
+        (
+            r#"{"version":1,"protocol":"paxos-with-bells"}"#.to_owned(),
+            "protocol",
+        ),
+    ];
+    for (text, problem) in cases {
+        let run = quorate(&["run", "-"]).write_stdin(text).assert();
+        run.code(2).stderr(contains(problem));
+    }
+}
+
+#[test]
+fn missing_scenario_exits_with_2() {
+    quorate(&["run"]).assert().code(2);
+    let run = quorate(&["run", "missing.json"]).assert();
+    run.code(2).stderr(contains("missing.json"));
+}

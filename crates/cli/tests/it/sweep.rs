@@ -1,0 +1,142 @@
+use assert_cmd::assert::Assert;
+use predicates::prelude::PredicateBooleanExt;
+use predicates::str::contains;
+
+use crate::support::{AssertExt, directory_with, quorate, scenario};
+
+/// Random delays, lost messages and busy clients make the statistics depend on the seed.
+const SCENARIO: &str = r#"{
+    "version": 2,
+    "protocol": "raft",
+    "params": { "nodes": 3, "patience_ms": 100, "reads": "stale" },
+    "network": { "loss_permille": 60 },
+    "clients": { "count": 2, "patience": "300ms", "busy_every": "50ms", "read_percent": 50 }
+}"#;
+
+fn sweep(seeds: &str, options: &[&str]) -> String {
+    quorate(&[
+        "sweep", "-", "--until", "3000", "--up", "90", "--seeds", seeds,
+    ])
+    .args(options)
+    .write_stdin(SCENARIO)
+    .assert()
+    .success()
+    .text()
+}
+
+fn shard(seeds: &str) -> String {
+    sweep(seeds, &["--json"])
+}
+
+fn merge(shards: &[String], options: &[&str]) -> Assert {
+    let mut command = quorate(&["merge", "-"]);
+    command.args(options).write_stdin(shards.concat()).assert()
+}
+
+/// The expected values are from the implementation that sorted all latencies in one process.
+#[test]
+fn statistics_match_reference_values() {
+    let mut report = crate::support::parse_json(&shard("40"));
+    report.as_object_mut().unwrap().remove("shard");
+    let expected = serde_json::json!({
+        "runs": 40, "requests": 820, "answered": 755, "served": 2, "reads": 398, "stale": 0,
+        "mean": 252_234, "median": 148_366, "slowest_hundredth": 1_671_483, "deviation": 313_825,
+        "broken": 0, "lost": 0, "split": 5, "blocks": 0, "mined": 0, "messages": 304.675,
+        "slowest_seed": 10, "broken_seed": null, "odd_seed": 1, "restless_seed": null,
+    });
+    assert_eq!(report, expected);
+}
+
+#[test]
+fn merged_shards_equal_unsharded_sweep() {
+    let shards = ["18..40", "1..16", "17..17"].map(shard);
+    merge(&shards, &["--json"]).success().stdout(shard("40"));
+    merge(&shards, &[]).success().stdout(sweep("40", &[]));
+}
+
+#[test]
+fn merging_preserves_violations_stale_reads_and_blocks() {
+    for (name, statistic) in [
+        ("raft-figure-8", "restless_seed"),
+        ("believe-leaders", "broken_seed"),
+        ("register-stale-read", "stale"),
+        ("chain-double-spend", "lost"),
+        ("chain-selfish", "mined"),
+    ] {
+        let file = scenario(name);
+        let shard = |seeds| quorate(&["sweep", &file, "--json", "--seeds", seeds]).assert();
+        let shards = ["6..12", "1..5"].map(|seeds| shard(seeds).text());
+        let merged = merge(&shards, &["--json"])
+            .stdout(shard("12").text())
+            .json();
+        assert!(merged[statistic].as_u64() > Some(0), "{name}: {statistic}");
+    }
+}
+
+#[test]
+fn merged_output_can_be_merged_again() {
+    let first_half = merge(&["1..4", "5..8"].map(shard), &["--json"]).text();
+    let directory = directory_with(&[("a.json", &first_half), ("b.json", &shard("9..16"))]);
+    quorate(&["merge", "a.json", "b.json", "--json"])
+        .current_dir(directory.path())
+        .assert()
+        .success()
+        .stdout(shard("16"));
+}
+
+#[test]
+fn varied_sweeps_merge_per_value() {
+    let varied = |seeds| sweep(seeds, &["--vary", "nodes=2..4", "--json"]);
+    let merged = merge(&["4..8", "1..3"].map(varied), &["--json"]);
+    let lines = merged.success().stdout(varied("8")).json_lines();
+    let values: Vec<_> = lines.iter().map(|line| &line["set"]["nodes"]).collect();
+    assert_eq!(values, [2, 3, 4]);
+    assert_ne!(lines[0]["messages"], lines[2]["messages"]);
+}
+
+#[test]
+fn merge_rejects_gaps_overlaps_and_foreign_input() {
+    let other_sweep = sweep("3..4", &["--json", "--up", "50"]);
+    let cases = [
+        (shard("5..6"), "seeds 3..4 are missing"),
+        (shard("2..3"), "seeds 2..2 are in more than one shard"),
+        (other_sweep, "differs from that of the first shard"),
+        (sweep("3..4", &[]), "not the output of `sweep --json`"),
+    ];
+    for (second, reason) in cases {
+        let merged = merge(&[shard("1..2"), second], &[]);
+        merged.code(2).stdout("").stderr(contains(reason));
+    }
+    merge(&[], &[]).code(2).stderr(contains("no shards"));
+}
+
+#[test]
+fn output_does_not_depend_on_jobs() {
+    let with_jobs = |jobs| sweep("20", &["--json", "--jobs", jobs]);
+    assert_eq!(with_jobs("1"), with_jobs("5"));
+}
+
+#[test]
+fn latency_is_omitted_if_no_request_succeeds() {
+    let file = scenario("majority-survives");
+    let sweep = |up| quorate(&["sweep", &file, "--seeds", "3", "--up", up]).assert();
+    sweep("100").stdout(contains("latency:").and(contains("highest latency")));
+    sweep("0").success().stdout(contains("latency").not());
+}
+
+#[test]
+fn invalid_arguments_exit_with_2_and_a_reason() {
+    let file = scenario("even-split");
+    for (option, reason) in [
+        ("--vary=nodes=9..1", "FIRST must not exceed LAST"),
+        ("--vary=nodes=0..1", "nodes"),
+        ("--seeds=0", "the range is empty"),
+        ("--seeds=9..1", "the range is empty"),
+        ("--seeds=1..", "expected N or FIRST..LAST"),
+        ("--up=101", "from 0 to 100"),
+        ("--jobs=0", "for '--jobs"),
+    ] {
+        let sweep = quorate(&["sweep", &file, option]).assert();
+        sweep.code(2).stderr(contains(reason));
+    }
+}

@@ -1,0 +1,268 @@
+//! Statistics over many runs.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use quorate_core::ids::Micros;
+use serde::{Deserialize, Serialize};
+
+use super::Outcome;
+
+/// Running totals over a set of seeds.
+///
+/// Everything is an integer and latencies are kept as an exact histogram, so the totals do not
+/// depend on the order in which seeds are recorded or on how they are grouped before merging.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Totals {
+    runs: u64,
+    /// The number of successful requests for each latency, in microseconds.
+    latencies: BTreeMap<u64, u64>,
+    unsuccessful_requests: u64,
+    reads: u64,
+    stale_reads: u64,
+    fully_served_runs: u64,
+    violating_runs: u64,
+    reverting_runs: u64,
+    split_vote_runs: u64,
+    blocks: u64,
+    attacker_blocks: u64,
+    messages: u64,
+    highest_latency: Option<Maximum>,
+    most_leaders: Option<Maximum>,
+    first_violating_seed: Option<u64>,
+    first_anomalous_seed: Option<u64>,
+}
+
+/// The largest value of a metric and its seed. Of equal values, the lowest seed compares greatest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+struct Maximum {
+    value: u64,
+    seed: Reverse<u64>,
+}
+
+impl Totals {
+    pub fn runs(&self) -> u64 {
+        self.runs
+    }
+
+    /// Adds the result of one seed.
+    pub fn record(&mut self, outcome: &Outcome) {
+        let mut latencies = BTreeMap::new();
+        for latency in &outcome.latencies {
+            *latencies.entry(latency.0).or_default() += 1;
+        }
+        let maximum = |value| Maximum {
+            value,
+            seed: Reverse(outcome.seed),
+        };
+        self.merge(Totals {
+            runs: 1,
+            highest_latency: latencies.keys().next_back().copied().map(maximum),
+            latencies,
+            unsuccessful_requests: outcome.unsuccessful_requests.into(),
+            reads: outcome.reads.into(),
+            stale_reads: outcome.stale_reads.into(),
+            fully_served_runs: (outcome.unsuccessful_requests == 0).into(),
+            violating_runs: outcome.safety_violated.into(),
+            reverting_runs: outcome.commit_reverted.into(),
+            split_vote_runs: outcome.split_vote.into(),
+            blocks: outcome.blocks.into(),
+            attacker_blocks: outcome.attacker_blocks.into(),
+            messages: outcome.messages.into(),
+            most_leaders: Some(maximum(outcome.leaders)),
+            first_violating_seed: outcome.safety_violated.then_some(outcome.seed),
+            first_anomalous_seed: outcome.is_anomalous().then_some(outcome.seed),
+        });
+    }
+
+    /// Adds the totals of a disjoint set of seeds.
+    pub fn merge(&mut self, other: Totals) {
+        // Destructured, so that a new field cannot be forgotten here.
+        let Totals {
+            runs,
+            latencies,
+            unsuccessful_requests,
+            reads,
+            stale_reads,
+            fully_served_runs,
+            violating_runs,
+            reverting_runs,
+            split_vote_runs,
+            blocks,
+            attacker_blocks,
+            messages,
+            highest_latency,
+            most_leaders,
+            first_violating_seed,
+            first_anomalous_seed,
+        } = other;
+        self.runs += runs;
+        for (latency, count) in latencies {
+            *self.latencies.entry(latency).or_default() += count;
+        }
+        self.unsuccessful_requests += unsuccessful_requests;
+        self.reads += reads;
+        self.stale_reads += stale_reads;
+        self.fully_served_runs += fully_served_runs;
+        self.violating_runs += violating_runs;
+        self.reverting_runs += reverting_runs;
+        self.split_vote_runs += split_vote_runs;
+        self.blocks += blocks;
+        self.attacker_blocks += attacker_blocks;
+        self.messages += messages;
+        self.highest_latency = self.highest_latency.max(highest_latency);
+        self.most_leaders = self.most_leaders.max(most_leaders);
+        self.first_violating_seed = lowest(self.first_violating_seed, first_violating_seed);
+        self.first_anomalous_seed = lowest(self.first_anomalous_seed, first_anomalous_seed);
+    }
+
+    pub fn summary(&self) -> Summary {
+        let answered: u64 = self.latencies.values().sum();
+        let histogram = || self.latencies.iter().map(|(&us, &count)| (us, count));
+        let sum: u128 = histogram()
+            .map(|(us, count)| u128::from(us) * u128::from(count))
+            .sum();
+        let mean = (sum / u128::from(answered.max(1))) as u64;
+        let squared_error: f64 = histogram()
+            .map(|(us, count)| {
+                let error = us.abs_diff(mean) as f64;
+                error * error * count as f64
+            })
+            .sum();
+        let variance = squared_error / answered.max(1) as f64;
+        let most_leaders = self.most_leaders.filter(|leaders| leaders.value > 1);
+        Summary {
+            runs: self.runs,
+            requests: answered + self.unsuccessful_requests,
+            answered,
+            served: self.fully_served_runs,
+            mean: Micros(mean),
+            median: self.latency_at_rank(answered / 2),
+            slowest_hundredth: self.latency_at_rank(answered * 99 / 100),
+            deviation: Micros(libm::sqrt(variance) as u64),
+            reads: self.reads,
+            stale: self.stale_reads,
+            broken: self.violating_runs,
+            lost: self.reverting_runs,
+            split: self.split_vote_runs,
+            blocks: self.blocks,
+            mined: self.attacker_blocks,
+            messages: self.messages as f64 / self.runs.max(1) as f64,
+            slowest_seed: self.highest_latency.map(|maximum| maximum.seed.0),
+            broken_seed: self.first_violating_seed,
+            odd_seed: self.first_anomalous_seed,
+            restless_seed: most_leaders.map(|maximum| maximum.seed.0),
+        }
+    }
+
+    /// Returns the latency at a zero-based position in sorted order, or zero if there is none.
+    fn latency_at_rank(&self, rank: u64) -> Micros {
+        let mut cumulative = 0;
+        for (&latency, count) in &self.latencies {
+            cumulative += count;
+            if cumulative > rank {
+                return Micros(latency);
+            }
+        }
+        Micros::ZERO
+    }
+}
+
+fn lowest(a: Option<u64>, b: Option<u64>) -> Option<u64> {
+    a.into_iter().chain(b).min()
+}
+
+/// The statistics of a sweep. The field names are part of the output of `quorate sweep --json`.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Summary {
+    pub runs: u64,
+    pub requests: u64,
+    /// Requests that succeeded.
+    pub answered: u64,
+    /// Runs in which every request succeeded.
+    pub served: u64,
+    /// Mean latency of successful requests.
+    pub mean: Micros,
+    pub median: Micros,
+    /// 99th percentile of the latency.
+    pub slowest_hundredth: Micros,
+    /// Standard deviation of the latency.
+    pub deviation: Micros,
+    pub reads: u64,
+    /// Reads that missed a write which completed before they began.
+    pub stale: u64,
+    /// Runs that violated a safety property.
+    pub broken: u64,
+    /// Runs in which a committed value was reverted.
+    pub lost: u64,
+    /// Runs in which the first election had no winner.
+    pub split: u64,
+    /// Settled blocks, summed over all runs.
+    pub blocks: u64,
+    /// Settled blocks mined by the last node, which is the attacker if there is one.
+    pub mined: u64,
+    /// Mean number of messages per run.
+    pub messages: f64,
+    /// The seed with the highest latency.
+    pub slowest_seed: Option<u64>,
+    /// The lowest seed that violates a safety property.
+    pub broken_seed: Option<u64>,
+    /// The lowest seed with a violation, a reverted commit, a split vote, a stale read or an
+    /// unsuccessful request.
+    pub odd_seed: Option<u64>,
+    /// The seed with the most leaders, if that is more than one.
+    pub restless_seed: Option<u64>,
+}
+
+impl Summary {
+    pub fn of<'a>(outcomes: impl IntoIterator<Item = &'a Outcome>) -> Summary {
+        let mut totals = Totals::default();
+        for outcome in outcomes {
+            totals.record(outcome);
+        }
+        totals.summary()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn outcome(seed: u64, latencies: &[u64]) -> Outcome {
+        Outcome {
+            seed,
+            latencies: latencies.iter().copied().map(Micros).collect(),
+            ..Outcome::default()
+        }
+    }
+
+    #[test]
+    fn latency_statistics_count_repeated_values() {
+        let outcomes = [outcome(1, &[40, 20, 40, 90]), outcome(2, &[50, 40, 70, 50])];
+        let summary = Summary::of(&outcomes);
+        assert_eq!(summary.answered, 8);
+        assert_eq!(summary.mean, Micros(50));
+        assert_eq!(summary.deviation, Micros(20));
+        assert_eq!(summary.median, Micros(50));
+        assert_eq!(summary.slowest_hundredth, Micros(90));
+    }
+
+    #[test]
+    fn ties_go_to_the_lowest_seed_in_any_order() {
+        let outcomes = [3, 5, 8].map(|seed| Outcome {
+            safety_violated: true,
+            leaders: 2,
+            ..outcome(seed, &[10])
+        });
+        let summary = Summary::of(outcomes.iter().rev());
+        assert_eq!(summary, Summary::of(&outcomes));
+        let seeds = [
+            summary.slowest_seed,
+            summary.broken_seed,
+            summary.odd_seed,
+            summary.restless_seed,
+        ];
+        assert_eq!(seeds, [Some(3); 4]);
+    }
+}
