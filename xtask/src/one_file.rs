@@ -44,7 +44,8 @@ pub fn bundle(sh: &Shell, dist: &Path) -> Result<String> {
         } else if tag.contains("boot-script") {
             ("boot", "text/javascript")
         } else if tag.contains("rel=stylesheet") {
-            write!(html, "<style>{}</style>", sh.read_file(file)?)?;
+            let css = inline_fonts(sh, dist, sh.read_file(file)?)?;
+            write!(html, "<style>{css}</style>")?;
             continue;
         } else {
             // The icon and the web app manifest are left out.
@@ -57,6 +58,18 @@ pub fn bundle(sh: &Shell, dist: &Path) -> Result<String> {
         )?;
     }
     Ok(format!("{html}\n{embedded}<script>\n{LOADER}</script>\n"))
+}
+
+/// Replaces references to the fonts in `dist` with data URLs.
+fn inline_fonts(sh: &Shell, dist: &Path, mut css: String) -> Result<String> {
+    for path in sh.read_dir(dist)? {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if name.ends_with(".woff2") && css.contains(&*name) {
+            let data = BASE64.encode(sh.read_binary_file(&path)?);
+            css = css.replace(&*name, &format!("data:font/woff2;base64,{data}"));
+        }
+    }
+    Ok(css)
 }
 
 /// Returns the URL that a `<link>` or `<script>` tag loads.
@@ -106,5 +119,19 @@ mod tests {
         let html = bundle(&sh, dist.path()).unwrap();
         assert!(html.starts_with("<style>p{}</style><p>Hello</p>\n"));
         assert!(html.contains(r#"id="packed-program" data-kind="application/wasm">Zm9vYg==<"#));
+    }
+
+    #[test]
+    fn bundle_inlines_fonts_referenced_by_styles() {
+        let dist = tempfile::tempdir().unwrap();
+        let sh = Shell::new().unwrap();
+        sh.change_dir(dist.path());
+        sh.write_file("a.css", "src:url(a.woff2)").unwrap();
+        sh.write_file("a.woff2", "foob").unwrap();
+        sh.write_file("index.html", "<link href=./a.css rel=stylesheet>")
+            .unwrap();
+
+        let html = bundle(&sh, dist.path()).unwrap();
+        assert!(html.starts_with("<style>src:url(data:font/woff2;base64,Zm9vYg==)</style>"));
     }
 }
