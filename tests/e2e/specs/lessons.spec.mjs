@@ -7,10 +7,11 @@ import { findLessonOverflow } from "../support/layout.mjs";
 
 const LESSONS = readLessons();
 
-// The lessons in `sample` run by default and cover each kind of exercise. The others are soak tests.
+// The lessons in `sample` run by default; the others are soak tests. The sample covers each kind of
+// exercise, and "majority" has the card that overflows first with a wider font.
 const SETUPS = [
-  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["copies", "price", "yours"] },
-  { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["majority"] },
+  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["copies", "majority", "yours"] },
+  { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["even"] },
 ];
 
 const click = (page, testId) => page.getByTestId(testId).click();
