@@ -46,8 +46,9 @@ impl ClientId {
     }
 }
 
-/// Whoever can send or receive a message.
+/// The sender or recipient of a message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Peer {
     Node(NodeId),

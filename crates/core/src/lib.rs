@@ -5,4 +5,6 @@ pub mod i18n;
 pub mod ids;
 pub mod localized;
 pub mod op;
+#[cfg(feature = "schema")]
+mod schema;
 pub mod serde_ids;

@@ -21,12 +21,16 @@ impl Key {
 
 /// One operation of a client on the replicated data.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
+#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Command {
     /// Fills a gap in a log; no client asks for it.
+    #[cfg_attr(feature = "schema", schemars(skip))]
     Nothing,
     Write {
         key: Key,
+        #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         value: u32,
     },
     Read {
@@ -35,17 +39,24 @@ pub enum Command {
     /// Writes `to` if the key holds `from`, in one step.
     Swap {
         key: Key,
+        #[cfg_attr(
+            feature = "schema",
+            schemars(schema_with = "crate::schema::nullable_value")
+        )]
         from: Option<u32>,
+        #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         to: u32,
     },
     /// Says who takes part from now on; no client asks for it. The log holds the nodes beside it,
     /// and different sets of nodes have different marks: see [`Command::new_voters`].
+    #[cfg_attr(feature = "schema", schemars(skip))]
     Members {
         mark: u32,
     },
     /// Puts a digit from 1 to 9 after what the key holds, as a string of digits.
     Append {
         key: Key,
+        #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 9)))]
         digit: u32,
     },
 }
@@ -86,19 +97,20 @@ impl Command {
     }
 }
 
-/// What an administrator tells one node. A node that cannot carry it out passes it over.
+/// An administrative command. A node that cannot carry it out ignores it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Order {
-    /// Let that node lead from now on.
+    /// Transfers leadership to the node.
     HandOver(NodeId),
-    /// Let that node learn everything, without a vote.
+    /// Adds the node as a non-voting member.
     AddLearner(NodeId),
-    /// Let that node vote, too.
+    /// Adds the node as a voting member.
     AddVoter(NodeId),
-    /// Let that node neither vote nor learn.
+    /// Removes the node from the cluster.
     Remove(NodeId),
-    /// Let exactly these nodes vote, whatever it was before.
+    /// Replaces the set of voting members.
     Voters(NodeSet),
 }
 

@@ -66,6 +66,23 @@ impl Serialize for ParamValue {
     }
 }
 
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for ParamValue {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "ParamValue".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "description": "A number, a word, a switch, or a program as a list of lines.",
+            "type": ["integer", "string", "boolean", "array"],
+            "minimum": 0,
+            "maximum": u32::MAX,
+            "items": { "type": "string" },
+        })
+    }
+}
+
 impl<'de> Deserialize<'de> for ParamValue {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         from.deserialize_any(EitherKind)

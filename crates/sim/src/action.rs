@@ -5,30 +5,44 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::{Command, Order};
 use serde::{Deserialize, Serialize};
 
-/// Identifies a message for good, by its number on its link. A global number would not do,
-/// since killing a node somewhere would shift the numbers of unrelated messages.
+#[cfg(feature = "schema")]
+use crate::{
+    apply::{SKEW_MAX, SKEW_MIN},
+    delay::DELAY_MAX,
+};
+
+/// Identifies a message by its number on its link, from 0. Unlike a global number, this does not
+/// change when unrelated messages are added or removed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub struct MessageKey {
     pub from: Peer,
     pub to: Peer,
+    #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
     pub number: u32,
     /// The original is 0; copies, made by the network or a person, count from 1.
     #[serde(default)]
     pub copy: u8,
 }
 
-/// What may be set for one direction of one link, instead of the network's settings.
+/// Overrides the network settings for one link.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkTrouble {
     /// Delays are multiplied by this many percent.
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 10_000)))]
     pub slow_percent: Option<u32>,
     /// How many messages in a thousand are lost.
+    #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub loss_permille: Option<u16>,
 }
 
 /// Something done to the cluster by a person or a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Action {
     /// A node stops at once and loses what is not on its disk.
     Kill(NodeId),
@@ -40,6 +54,7 @@ pub enum Action {
     /// A node's timers run this much slower (+) or faster (−), in thousandths.
     Skew {
         node: NodeId,
+        #[cfg_attr(feature = "schema", schemars(range(min = SKEW_MIN, max = SKEW_MAX)))]
         permille: i16,
     },
     /// No message gets through from one peer to another, or both ways.
@@ -57,7 +72,7 @@ pub enum Action {
     Split(NodeSet),
     /// Cuts every link of one node to the other nodes.
     Isolate(NodeId),
-    /// Mends every link, and lets every link be as quick and safe as the network's settings say.
+    /// Restores every link and removes all per-link overrides.
     HealAll,
     /// One link is slow or lossy, both ways.
     Trouble {
@@ -70,6 +85,7 @@ pub enum Action {
     /// A message arrives this much later.
     Delay {
         message: MessageKey,
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         by: Micros,
     },
     DeliverNow(MessageKey),
@@ -84,14 +100,14 @@ pub enum Action {
         node: NodeId,
         timer: u8,
     },
-    /// An administrator tells a node something.
+    /// Sends an administrative command to a node.
     Order {
         node: NodeId,
         order: Order,
     },
     /// A node's disk is lost for good, and the node stops if it runs. A restart brings nothing back.
     LoseDisk(NodeId),
-    /// A node lies: from now on these peers speak with another copy of it (see [`crate::byzantine`]).
+    /// The node becomes Byzantine: from now on these peers talk to a separate copy of it.
     Lie {
         node: NodeId,
         to: Peers,
@@ -145,8 +161,10 @@ impl Action {
     }
 }
 
-/// An action and when it is done: after everything else that happens at that time.
+/// A scheduled action. It runs after all other events at the same time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub struct Intervention {
     pub at: Micros,
     pub action: Action,

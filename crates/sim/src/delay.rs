@@ -5,23 +5,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::rng::Draw;
 
-/// The shape of the delays of a link.
+/// The distribution of message delays.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Delay {
-    Fixed(Micros),
+    Fixed(#[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))] Micros),
     Uniform {
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         min: Micros,
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         max: Micros,
     },
     /// `min` plus an exponential wait of this mean.
     Exponential {
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         min: Micros,
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         mean: Micros,
     },
     /// The logarithm is normal; `spread_permille` is its standard deviation in thousandths.
     LogNormal {
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         median: Micros,
+        #[cfg_attr(feature = "schema", schemars(range(max = 3_000)))]
         spread_permille: u32,
     },
 }

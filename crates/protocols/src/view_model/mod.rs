@@ -104,8 +104,9 @@ pub struct MessageFace {
     pub background: bool,
 }
 
-/// The kind of a verdict, for its colour, its icon and for tests.
+/// The state of the cluster, as the status line shows it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum VerdictKind {
     Idle,

@@ -18,6 +18,7 @@ mod probe_accuracy;
 mod register_options;
 mod run_tree;
 mod schema;
+mod schema_generation;
 mod search;
 mod speed;
 mod status_line;

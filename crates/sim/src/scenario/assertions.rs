@@ -11,109 +11,125 @@ use quorate_protocols::view_model::VerdictKind;
 use serde::{Deserialize, Serialize};
 
 use super::parse::shown;
+#[cfg(feature = "schema")]
+use super::schema;
 use super::validate::{field, span};
 
 /// The status of a promise, in the words of `run::describe::Standing`.
 pub const STANDINGS: [&str; 6] = ["holds", "pending", "waits", "reached", "broken", "not_made"];
 /// More facts than anybody wants to state about one run.
-const FACTS_MAX: usize = 100;
+pub(super) const FACTS_MAX: usize = 100;
 
-/// What is said of one moment. What is not said may be as it likes.
+/// What must be true at a moment. Anything left out is not checked.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
 pub struct Facts {
-    /// When; at the end if it is not said.
+    /// The moment to check; by default the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Micros>,
-    /// The kind of the verdict under the stage.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verdict: Option<VerdictKind>,
     /// How many requests of each client have been answered.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answered: BTreeMap<ClientId, u32>,
-    /// The status of promises.
+    /// The status of each property.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "BTreeMap<String, schema::PropertyStatus>")
+    )]
     pub promises: BTreeMap<String, String>,
-    /// What has happened by then, and what has not.
+    /// Events that have occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub happened: Vec<Event>,
+    /// Events that have not occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub never: Vec<Event>,
-    /// What keys hold.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stored: Vec<Stored>,
-    /// How many messages have been sent, heartbeats and the like left out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent: Option<Sent>,
 }
 
-/// What a node would say that a key holds: nothing if no value is said.
+/// The value of a key at a node. Without `value`, the key must be unset.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
 pub struct Stored {
     pub node: NodeId,
     pub key: Key,
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
     pub value: Option<u32>,
 }
 
-/// How many messages have been sent since a time.
+/// The number of messages sent since a time, excluding background messages such as heartbeats.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Sent {
     pub since: Micros,
     pub count: u32,
 }
 
-/// Something that can have happened. A node that is not said may be any.
+/// An event of the run. Without a node, it may have happened at any node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
+#[cfg_attr(feature = "schema", schemars(deny_unknown_fields, transform = schema::deny_null))]
 pub enum Event {
-    /// A client read this value, or nothing if none is said.
+    /// A client read this value, or an unset key if `value` is left out.
     Read {
         client: ClientId,
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         value: Option<u32>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
-    /// A client was told how its request to change something ended.
+    /// A client received the outcome of an update.
     Told {
         client: ClientId,
         outcome: Outcome,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
-    /// A node took this value as decided.
+    /// A node decided this value.
     Decided {
         key: Key,
+        #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         value: u32,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
-    /// A node took the lead, in this term or a later one.
+    /// A node became leader in this term or a later one.
     Leads {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         term: Option<u32>,
     },
-    /// A node had taken this value as decided, and does not have it any more.
+    /// A node lost a value that it had decided.
     TakenBack {
         key: Key,
+        #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         value: u32,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
-    /// A node threw away the end of its log.
+    /// A node truncated its log.
     Overwritten {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
 }
 
-/// What a client can be told.
+/// The outcome of a request, as its client sees it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
     Done,

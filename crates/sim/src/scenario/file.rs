@@ -13,6 +13,8 @@ use serde::{Deserialize, Serialize};
 use super::assertions::{Facts, check_all, check_standings};
 use super::catalog::ENTRIES;
 use super::quiz::Question;
+#[cfg(feature = "schema")]
+use super::schema;
 use super::validate::{TIME_MAX, field, span};
 use super::{Clients, NetworkSettings, Scenario};
 use crate::action::Intervention;
@@ -20,61 +22,75 @@ use crate::action::Intervention;
 /// The most captions of a file.
 pub const CAPTIONS_MAX: usize = 500;
 /// The most characters of a title, and of what is said about a run or in it.
-const TITLE_MAX: usize = 120;
-const WORDS_MAX: usize = 600;
+pub(super) const TITLE_MAX: usize = 120;
+pub(super) const WORDS_MAX: usize = 600;
 /// No protocol has so many parameters, rules or promises.
 const NAMES_MAX: usize = 100;
 
-/// Everything that a file may say. What is not said has the default of [`Scenario`].
+/// A scenario with its description and expected outcome. Omitted fields have their defaults.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", schemars(title = "A scenario for Quorate", transform = schema::deny_null))]
 pub struct ScenarioFile {
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = super::VERSION)))]
     pub version: u16,
-    /// Its name, for menus.
+    /// The name of the run, as menus show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
     pub title: Option<Words>,
-    /// Two sentences on what is to be seen.
+    /// What the run shows, in a sentence or two.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
     pub about: Option<Words>,
-    /// It shows a known failure, caused by a broken rule or by a choice of settings.
+    /// The run shows a known failure. The page lists such runs separately.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub known_failure: bool,
-    /// How the page lays the stage out; a ring if it is not said.
+    /// The initial layout; a ring by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layout: Option<Layout>,
     pub protocol: String,
+    /// The protocol's parameters. Those left out have their defaults.
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(extend("maxProperties" = NAMES_MAX)))]
     pub params: Params,
+    /// Rules of the protocol to break on purpose.
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(length(max = NAMES_MAX)))]
     pub broken_rules: Vec<String>,
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(range(max = u64::MAX)))]
     pub seed: u64,
     #[serde(default)]
     pub network: NetworkSettings,
     #[serde(default)]
     pub clients: Clients,
+    /// What is done to the cluster, and when; sorted by time.
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(length(max = super::validate::PLAN_MAX)))]
     pub plan: Vec<Intervention>,
-    /// A run that comes with the page, by its name: its setup plays the same plan beside this one.
+    /// The name of a built-in scenario whose setup runs the same plan next to this one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub beside: Option<String>,
-    /// What to say when.
+    /// Captions, sorted by time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(length(max = CAPTIONS_MAX)))]
     pub captions: Vec<Caption>,
-    /// Where the run pauses and asks.
+    /// A question for which the run pauses. The file then needs a title.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<Question>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Expect>,
 }
 
-/// How the stage is laid out.
+/// How the page arranges the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Layout {
     #[default]
     Ring,
-    /// As the documents' charts: client over coordinator over nodes over commit.
+    /// Rows for the client, the coordinator, the nodes and the commit.
     Chart,
     /// A row for each node with its log.
     Logs,
@@ -97,35 +113,45 @@ impl Layout {
     }
 }
 
-/// A sentence that is shown from a time on, until the next.
+/// A sentence that is shown from a given time until the next caption.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", schemars(extend("anyOf" = [{ "required": ["en"] }, { "required": ["zh"] }])))]
 pub struct Caption {
     pub at: Micros,
     #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = WORDS_MAX)))]
     pub en: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = WORDS_MAX)))]
     pub zh: String,
 }
 
-/// What a run is expected to come to.
+/// The expected outcome, which `quorate run --check` verifies.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Expect {
     /// How long to run.
     pub until: Micros,
-    /// Promises by name, and the status expected: `holds`, `pending`, `waits`, `reached` or
-    /// `broken`. An always-promise that is not named must not be broken.
+    /// The expected status of each property. Safety properties that are left out must hold.
     #[serde(default)]
+    #[cfg_attr(
+        feature = "schema",
+        schemars(with = "BTreeMap<String, schema::PropertyStatus>")
+    )]
     pub promises: BTreeMap<String, String>,
-    /// What is to be the case at some moments.
+    /// What must be true at certain moments.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(feature = "schema", schemars(length(max = super::assertions::FACTS_MAX)))]
     pub moments: Vec<Facts>,
-    /// How many operations are to be answered by then.
+    /// How many operations must have been answered by the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered: Option<u32>,
     /// The hash of the run, for files that must replay bit for bit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(pattern("^[0-9a-f]{16}$")))]
     pub hash: Option<String>,
 }
 

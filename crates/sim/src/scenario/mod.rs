@@ -6,6 +6,8 @@ pub mod file;
 pub mod parse;
 pub mod permalink;
 pub mod quiz;
+#[cfg(feature = "schema")]
+pub mod schema;
 pub mod tree;
 pub mod validate;
 
@@ -64,43 +66,54 @@ impl Scenario {
     }
 }
 
-/// What holds for every link unless it is in trouble.
+/// The behavior of every link that has no override.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NetworkSettings {
     #[serde(default)]
     pub delay: Delay,
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub loss_permille: u16,
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub duplicate_permille: u16,
     /// Without this a link delivers in the order of sending.
     #[serde(default = "yes")]
     pub reorder: bool,
 }
 
-/// The clients, and what they do by themselves.
+/// The clients and their workload.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Clients {
     #[serde(default = "one")]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = quorate_core::ids::CLIENTS_MAX)))]
     pub count: u8,
-    /// How long a client waits before it asks again, elsewhere.
+    /// How long a client waits before it retries at another node.
     #[serde(default = "patience")]
+    #[cfg_attr(feature = "schema", schemars(extend("minimum" = validate::PATIENCE.0, "maximum" = validate::PATIENCE.1)))]
     pub patience: Micros,
     /// When set, every idle client asks for something this long after its last answer.
     #[serde(default)]
+    #[cfg_attr(feature = "schema", schemars(extend("minimum" = Micros::from_millis(1))))]
     pub busy_every: Option<Micros>,
     /// How many of a hundred requests of a busy client are reads, swaps and appends; the rest are
     /// writes.
     #[serde(default, skip_serializing_if = "is_zero")]
+    #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub read_percent: u8,
     #[serde(default, skip_serializing_if = "is_zero")]
+    #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub swap_percent: u8,
     #[serde(default, skip_serializing_if = "is_zero")]
+    #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub append_percent: u8,
     /// How many keys busy clients use.
     #[serde(default = "one", skip_serializing_if = "is_one")]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = quorate_core::op::Key::COUNT)))]
     pub keys: u8,
 }
 

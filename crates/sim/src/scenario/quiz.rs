@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::Scenario;
 use super::assertions::Facts;
 use super::file::{Caption, ScenarioFile, check_words};
+#[cfg(feature = "schema")]
+use super::schema;
 use super::validate::{TIME_MAX, field, span};
 
 /// A question, an answer and a reason are read at a glance.
@@ -17,29 +19,39 @@ const WORDS_MAX: usize = 400;
 /// They are lettered from A to D.
 pub const OPTIONS_MAX: usize = 4;
 
-/// A question on a run.
+/// A multiple-choice question about a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Question {
-    /// Where the run pauses and asks.
+    /// When the run pauses for the question.
     pub ask_at: Micros,
-    /// It plays on to here after the guess.
+    /// When the answer can be seen.
     pub until: Micros,
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
     pub ask: Words,
+    /// Exactly one of them must be right.
+    #[cfg_attr(feature = "schema", schemars(length(min = 2, max = OPTIONS_MAX)))]
     pub options: Vec<Choice>,
-    /// What came of it, and why.
+    /// The outcome of the run.
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
     pub happened: Words,
+    /// The explanation of the outcome.
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
     pub why: Words,
 }
 
 /// A possible answer.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
 pub struct Choice {
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
     pub text: Words,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub right: bool,
-    /// What the run would have to be like for this answer to be right, where a run can tell.
+    /// What would be true of the run if this answer were right.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holds: Option<Facts>,
 }
