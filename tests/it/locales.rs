@@ -17,7 +17,7 @@ fn read_sources(dir: &Path, code: &mut String) {
             read_sources(&path, code);
         } else if path.extension().is_some_and(|extension| extension == "rs") {
             let file = fs::read_to_string(&path).expect("the source file is readable");
-            let before_tests = file.split("\n#[cfg(test)]\nmod ").next();
+            let before_tests = file.split("\n#[cfg(test)]\nmod tests {").next();
             let lines = before_tests.unwrap_or_default().lines();
             code.extend(lines.filter(|line| !line.trim_start().starts_with("//")));
         }
