@@ -21,7 +21,7 @@ pub enum Piece<'a> {
     },
 }
 
-/// Cuts a text into its pieces, or says what is wrong with it, in words that cost the page nothing.
+/// Splits a message template into literal text and placeholders.
 pub fn pieces(text: &str) -> Result<Vec<Piece<'_>>, &'static str> {
     let mut pieces = Vec::new();
     let mut rest = text;

@@ -50,7 +50,7 @@ fn value_of(bytes: &[u8]) -> Result<Value, Say> {
     json::read(text).map_err(Refusal::say)
 }
 
-/// A file that comes with the page. All files are read in one way, so that a first visit loads no second one.
+/// Parses a bundled file. Panics if it is invalid.
 pub fn built_in<T: DeserializeOwned>(name: &str, text: &str) -> T {
     fields_of(text.as_bytes()).unwrap_or_else(|why| panic!("{name}: {why:?}"))
 }
