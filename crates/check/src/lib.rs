@@ -6,3 +6,4 @@ pub mod consistency;
 pub mod model_checker;
 pub mod models;
 pub mod monitor;
+pub mod predicates;

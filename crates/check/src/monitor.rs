@@ -6,13 +6,13 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Decree, Key};
 use quorate_core::say;
-use quorate_protocols::common::quorum::majority;
 use quorate_protocols::view_model::Condition;
 use quorate_protocols::view_model::input::Last;
 use quorate_protocols::{Held, Note, Protocol, Slot};
 use quorate_sim::world::{NodeSlot, World};
 
 use crate::bounded_map::Latest;
+use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
 
 /// The names of the promises that the monitor can speak about.
 pub const AGREEMENT: &str = "agreement";
@@ -73,8 +73,7 @@ pub struct Monitor {
     pub one_leader: Option<Break>,
     /// How many terms had a leader so far.
     pub led: u64,
-    /// Where members change: from which slot on the latest decided ones are it, and who votes.
-    voters: Option<(Slot, NodeSet, NodeSet)>,
+    membership: Option<Membership>,
     /// Slots decided so far.
     pub commits: u64,
     /// Writes without a slot that enough nodes hold, and the last of them.
@@ -117,7 +116,14 @@ impl Monitor {
                         voters,
                         joining,
                     },
-                ) => self.voters(world, below, voters, joining),
+                ) => self.reconfigure(
+                    world,
+                    Membership {
+                        below,
+                        voters,
+                        joining,
+                    },
+                ),
                 Fact::Noted(node, Note::Leads { term }) => self.leads(world, node, term),
                 Fact::Noted(_, Note::Wrote { command }) => {
                     self.writes += 1;
@@ -252,7 +258,7 @@ impl Monitor {
         self.commits += 1;
         let all = (0..world.protocol.size()).map(NodeId);
         let holders = all
-            .filter(|&n| holds(disk(world, n, slot), decree))
+            .filter(|&n| preserves(disk(world, n, slot), decree))
             .collect();
         self.decided.insert(
             slot,
@@ -271,7 +277,7 @@ impl Monitor {
             return;
         };
         let before = watched.holders;
-        if holds(held, watched.decree) {
+        if preserves(held, watched.decree) {
             watched.holders.insert(node);
         } else {
             watched.holders.remove(node);
@@ -298,47 +304,33 @@ impl Monitor {
         })
     }
 
-    /// Whether these nodes, running and in touch with each other, can answer every request.
+    /// Returns whether `group`, running and fully connected, can answer every request.
     pub fn can_serve<P: Protocol>(&self, protocol: &P, group: NodeSet) -> bool {
-        let enough = |set: NodeSet| group.intersection(set).len() >= majority(set.len());
-        match self.voters {
+        match self.membership {
+            Some(membership) => membership.is_quorum(group),
             None => protocol.can_serve(group),
-            Some((_, voters, joining)) => enough(voters) && (joining.is_empty() || enough(joining)),
         }
     }
 
-    /// Two running, honest nodes that are to hold the same and do not. Where members change, those who vote are.
+    /// Returns a key on which two running, honest voters disagree, and those two nodes.
     pub fn apart<P: Protocol>(&self, world: &World<P>) -> Option<(Key, NodeId, NodeId)> {
-        let nodes = || {
-            let nodes = (0u8..).map(NodeId).zip(&world.nodes);
-            let running = nodes.filter(|(_, slot)| slot.condition == Condition::Up && !slot.lies());
-            running.filter(|(node, _)| {
-                self.voters
-                    .is_none_or(|(_, voters, _)| voters.contains(*node))
+        let is_voter = |node| self.membership.is_none_or(|it| it.voters.contains(node));
+        let nodes = (0u8..)
+            .map(NodeId)
+            .zip(&world.nodes)
+            .filter(|(node, slot)| {
+                slot.condition == Condition::Up && !slot.lies() && is_voter(*node)
             })
-        };
-        (0..Key::COUNT).map(Key).find_map(|key| {
-            let stored =
-                |slot: &NodeSlot<P>| world.protocol.stored(&slot.durable, &slot.volatile, key);
-            let mut replicas = nodes().filter(|(node, _)| world.protocol.is_replica(*node, key));
-            let (one, first) = replicas.next()?;
-            let (other, _) = replicas.find(|(_, slot)| stored(slot) != stored(first))?;
-            Some((key, one, other))
-        })
+            .map(|(node, slot)| (node, &slot.durable, &slot.volatile));
+        divergent_replicas(&*world.protocol, nodes)
     }
 
-    /// Other nodes vote from now on. What was decided must be safe with them.
-    fn voters<P: Protocol>(
-        &mut self,
-        world: &World<P>,
-        below: Slot,
-        voters: NodeSet,
-        joining: NodeSet,
-    ) {
-        if self.voters.is_some_and(|(known, ..)| known >= below) {
-            return; // somebody learns what others know already
+    /// Adopts a newer configuration and checks that all decided values survive under it.
+    fn reconfigure<P: Protocol>(&mut self, world: &World<P>, membership: Membership) {
+        if !membership.supersedes(self.membership) {
+            return;
         }
-        self.voters = Some((below, voters, joining));
+        self.membership = Some(membership);
         for slot in self.decided.numbers(0) {
             self.check_copies(world, slot);
         }
@@ -353,26 +345,10 @@ impl Monitor {
         let Some(watched) = self.decided.get(slot) else {
             return;
         };
-        // Promises speak of honest nodes: a liar is neither missed nor counted on.
         let holders = watched.holders;
-        let keepers = holders.union(world.liars());
-        let group = match self.voters {
-            None => world.protocol.could_go_on_without(keepers),
-            Some((_, voters, joining)) => {
-                let rest = |set: NodeSet| {
-                    let rest = set.difference(keepers);
-                    (rest.len() >= majority(set.len())).then_some(rest)
-                };
-                // While there are two sets, a group that goes on has a majority of both.
-                let one = rest(voters);
-                if joining.is_empty() {
-                    one
-                } else {
-                    one.and_then(|one| Some(one.union(rest(joining)?)))
-                }
-            }
-        };
-        let Some(group) = group else {
+        let Some(group) =
+            survival_violation(&*world.protocol, self.membership, holders, world.liars())
+        else {
             return;
         };
         let what = watched.decree.command;
@@ -428,12 +404,4 @@ fn disk<P: Protocol>(world: &World<P>, node: NodeId, slot: Slot) -> Held {
     world
         .protocol
         .held(&world.nodes[node.index()].durable, slot)
-}
-
-fn holds(held: Held, decree: Decree) -> bool {
-    match held {
-        Held::Nothing => false,
-        Held::Value(value) => value == decree,
-        Held::Forgotten => true,
-    }
 }

@@ -7,7 +7,7 @@ use std::hash::Hash;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
 
-use super::history_vars::Fact;
+use super::history_vars::HistoryEvent;
 
 /// All clients of a cluster: what they want, and how they go about it.
 pub trait Clientele: Clone + Eq + Hash + Debug + 'static {
@@ -49,13 +49,13 @@ pub struct Answer {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Said {
     pub asks: Vec<(NodeId, RequestId, Command)>,
-    pub facts: Vec<Fact>,
+    pub facts: Vec<HistoryEvent>,
 }
 
 impl Said {
     /// A request goes out for the first time.
     pub fn ask(&mut self, node: NodeId, id: RequestId, command: Command) {
-        self.facts.push(Fact::Asked { id, command });
+        self.facts.push(HistoryEvent::Asked { id, command });
         self.ask_again(node, id, command);
     }
 
@@ -66,6 +66,6 @@ impl Said {
 
     /// It is answered.
     pub fn settle(&mut self, id: RequestId, response: Response) {
-        self.facts.push(Fact::Settled { id, response });
+        self.facts.push(HistoryEvent::Settled { id, response });
     }
 }

@@ -1,16 +1,20 @@
 //! What has to be remembered to tell whether promises hold: no node knows it, and it is part of a
 //! state, since two states with one future may have different pasts.
 
-use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Decree, RequestId, Response};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation};
 use quorate_protocols::{Note, Slot};
 
 use super::Tracked;
+use crate::predicates::Membership;
 
-/// Something that happened and matters to a promise.
+/// An update to the history variables.
+///
+/// Unlike the monitor's [`Fact`](crate::monitor::Fact), it omits everything that properties do not
+/// depend on, such as which node decided, so that equivalent transitions share a cache entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Fact {
+pub enum HistoryEvent {
     Decided {
         slot: Slot,
         decree: Decree,
@@ -21,12 +25,7 @@ pub enum Fact {
         node: NodeId,
         term: u32,
     },
-    /// Other nodes vote from now on.
-    Voters {
-        below: Slot,
-        voters: NodeSet,
-        joining: NodeSet,
-    },
+    Reconfigured(Membership),
     Asked {
         id: RequestId,
         command: Command,
@@ -37,32 +36,34 @@ pub enum Fact {
     },
 }
 
-impl Fact {
+impl HistoryEvent {
     /// What a node's note means here.
-    pub(super) fn noted(node: NodeId, note: Note) -> Option<Fact> {
+    pub(super) fn noted(node: NodeId, note: Note) -> Option<HistoryEvent> {
         match note {
-            Note::Decided { slot, decree } => Some(Fact::Decided { slot, decree }),
-            Note::Wrote { .. } => Some(Fact::Wrote),
-            Note::Leads { term } => Some(Fact::Leads { node, term }),
+            Note::Decided { slot, decree } => Some(HistoryEvent::Decided { slot, decree }),
+            Note::Wrote { .. } => Some(HistoryEvent::Wrote),
+            Note::Leads { term } => Some(HistoryEvent::Leads { node, term }),
             // The first voters are known anyway.
             Note::Voters {
                 below,
                 voters,
                 joining,
-            } if below > 0 => Some(Fact::Voters {
+            } if below > 0 => Some(HistoryEvent::Reconfigured(Membership {
                 below,
                 voters,
                 joining,
-            }),
+            })),
             _ => None,
         }
     }
 
     pub(super) fn is_tracked(&self, tracked: Tracked) -> bool {
         match self {
-            Fact::Decided { .. } | Fact::Wrote | Fact::Voters { .. } => tracked.decisions,
-            Fact::Leads { .. } => tracked.leaders,
-            Fact::Asked { .. } | Fact::Settled { .. } => tracked.history,
+            HistoryEvent::Decided { .. } | HistoryEvent::Wrote | HistoryEvent::Reconfigured(_) => {
+                tracked.decisions
+            }
+            HistoryEvent::Leads { .. } => tracked.leaders,
+            HistoryEvent::Asked { .. } | HistoryEvent::Settled { .. } => tracked.history,
         }
     }
 }
@@ -80,8 +81,7 @@ pub struct Record {
     leaders: Vec<(u32, NodeId)>,
     /// Two nodes led in one term.
     pub two_led: bool,
-    /// Where members change: from which slot on the latest decided ones are it, and who votes.
-    pub voters: Option<(Slot, NodeSet, NodeSet)>,
+    pub membership: Option<Membership>,
     /// Who led when something was decided last, if nobody has taken the lead since; where that
     /// is remembered.
     pub working: Option<NodeId>,
@@ -109,9 +109,9 @@ impl Record {
         }
     }
 
-    pub fn take_in(&mut self, fact: Fact) {
+    pub fn take_in(&mut self, fact: HistoryEvent) {
         match fact {
-            Fact::Decided { slot, decree } => {
+            HistoryEvent::Decided { slot, decree } => {
                 match self.decided.binary_search_by_key(&slot, |first| first.0) {
                     Ok(at) => self.disagreed |= self.decided[at].1 != decree,
                     Err(at) => self.decided.insert(at, (slot, decree)),
@@ -119,24 +119,20 @@ impl Record {
                 let latest = self.leaders.last().map(|(_, node)| *node);
                 self.working = latest.filter(|_| self.remembers_work);
             }
-            Fact::Voters {
-                below,
-                voters,
-                joining,
-            } => {
-                if self.voters.is_none_or(|(known, ..)| known < below) {
-                    self.voters = Some((below, voters, joining));
+            HistoryEvent::Reconfigured(membership) => {
+                if membership.supersedes(self.membership) {
+                    self.membership = Some(membership);
                 }
             }
-            Fact::Wrote => self.wrote = true,
-            Fact::Leads { node, term } => {
+            HistoryEvent::Wrote => self.wrote = true,
+            HistoryEvent::Leads { node, term } => {
                 match self.leaders.binary_search_by_key(&term, |first| first.0) {
                     Ok(at) => self.two_led |= self.leaders[at].1 != node,
                     Err(at) => self.leaders.insert(at, (term, node)),
                 }
                 self.working = None;
             }
-            Fact::Asked { id, command } => {
+            HistoryEvent::Asked { id, command } => {
                 let answered = |past: &Vec<Past>| past.iter().filter(|p| p.is_answered()).count();
                 let before = self.pasts.iter().map(|p| answered(p) as u8).collect();
                 self.pasts[id.client.index()].push(Past {
@@ -145,7 +141,7 @@ impl Record {
                     answer: None,
                 });
             }
-            Fact::Settled { id, response } => {
+            HistoryEvent::Settled { id, response } => {
                 let last = self.pasts[id.client.index()].last_mut();
                 let last = last.expect("what is answered was asked");
                 debug_assert!(last.answer.is_none(), "a request is answered once");

@@ -15,24 +15,24 @@ use smallvec::SmallVec;
 
 use super::budgets::Done;
 use super::clients::{Clientele as _, Said};
-use super::history_vars::{Fact, Record};
+use super::history_vars::{HistoryEvent, Record};
 use super::local::{Armed, Local, NodeLocal, Running};
 use super::scripted_clients::Planned;
 use super::{Cluster, Envelope, Here, add};
 
 /// What promises have to know of what happened until then.
 #[derive(Default)]
-pub(super) struct Past(Vec<Fact>);
+pub(super) struct Past(Vec<HistoryEvent>);
 
 impl<P: Protocol> Sink<P> for Past {
     fn note(&mut self, node: NodeId, note: Note) {
-        self.0.extend(Fact::noted(node, note));
+        self.0.extend(HistoryEvent::noted(node, note));
     }
     fn asked(&mut self, id: RequestId, command: Command) {
-        self.0.push(Fact::Asked { id, command });
+        self.0.push(HistoryEvent::Asked { id, command });
     }
     fn settled(&mut self, id: RequestId, response: Response) {
-        self.0.push(Fact::Settled { id, response });
+        self.0.push(HistoryEvent::Settled { id, response });
     }
 }
 

@@ -12,7 +12,6 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
-use quorate_core::op::Key;
 use quorate_protocols::host::Host;
 use quorate_protocols::{Body, Input, Note, Outbox, Protocol, State, Wait};
 use quorate_sim::rng::{Draw, For, length_of};
@@ -22,6 +21,7 @@ use super::local::{Local, NodeLocal};
 use super::{Cluster, Envelope};
 use crate::model_checker::abstraction;
 use crate::model_checker::fingerprint::Fingerprint;
+use crate::predicates::divergent_replicas;
 
 /// How far it looks ahead: several times as long as any timeout.
 const LENGTH: Micros = Micros::from_millis(60_000);
@@ -254,20 +254,12 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
     }
 
     fn holds_the_same(&self) -> bool {
-        let nodes = || (0..self.protocol.size()).map(NodeId);
-        (0..Key::COUNT).map(Key).all(|key| {
-            let keepers = nodes().filter(|node| self.protocol.is_replica(*node, key));
-            let mut stored = keepers.filter_map(|node| match &self.locals[node.index()] {
-                Local::Node(NodeLocal {
-                    durable,
-                    running: Some(running),
-                    ..
-                }) => Some(self.protocol.stored(durable, &running.volatile, key)),
-                _ => None,
-            });
-            let first = stored.next();
-            stored.all(|other| Some(other) == first)
-        })
+        let locals = (0u8..).map(NodeId).zip(&self.locals);
+        let running = locals.filter_map(|(id, local)| match local {
+            Local::Node(node) => Some((id, &node.durable, &node.running.as_ref()?.volatile)),
+            Local::Client(_) => None,
+        });
+        divergent_replicas(self.protocol, running).is_none()
     }
 
     /// Everything there is, but for numbers that grow and for when it is.

@@ -30,8 +30,7 @@ pub mod transition_cache;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::Order;
-use quorate_protocols::common::quorum::majority;
-use quorate_protocols::{Body, Held, Protocol};
+use quorate_protocols::{Body, Protocol};
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::frontier::read_number;
@@ -41,6 +40,7 @@ use crate::monitor::{
     AGREEMENT, ANSWERED, ASSERTED, COMMITS, CONVERGES, FENCED, LINEARIZABLE, ONCE, ONE_LEADER,
     SPENT_ONCE, SURVIVAL,
 };
+use crate::predicates::{preserves, survival_violation};
 use budgets::{Budgets, Cost, Done};
 use clients::Clientele;
 use history_vars::Record;
@@ -267,30 +267,23 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         judged
     }
 
-    /// Whether those who hold what was decided cannot be left out of what comes next.
+    /// Returns whether every quorum contains a copy of every decided value.
     fn survives(&self) -> bool {
         let protocol = &self.effects.protocol;
         let record = self.records.thing(self.here.record);
         record.decided.iter().all(|&(slot, decree)| {
-            let holds = |node: &NodeId| match &self.local(node.0) {
-                Local::Client(_) => false,
-                // Promises speak of honest nodes: a liar is neither missed nor counted on.
-                Local::Node(node) if node.personas() > 1 => true,
-                Local::Node(node) => match protocol.held(&node.durable, slot) {
-                    Held::Nothing => false,
-                    Held::Value(value) => value == decree,
-                    Held::Forgotten => true,
-                },
-            };
-            let keepers: NodeSet = (0..protocol.size()).map(NodeId).filter(holds).collect();
-            // While there are two sets, a group that goes on has a majority of both.
-            let could = |voters: NodeSet| {
-                voters.difference(keepers).len() >= majority(voters.len()) || voters.is_empty()
-            };
-            match record.voters {
-                None => protocol.could_go_on_without(keepers).is_none(),
-                Some((_, voters, joining)) => !(could(voters) && could(joining)),
+            let (mut holders, mut byzantine) = (NodeSet::EMPTY, NodeSet::EMPTY);
+            for id in (0..protocol.size()).map(NodeId) {
+                let Local::Node(node) = self.local(id.0) else {
+                    continue;
+                };
+                if node.personas() > 1 {
+                    byzantine.insert(id);
+                } else if preserves(protocol.held(&node.durable, slot), decree) {
+                    holders.insert(id);
+                }
             }
+            survival_violation(protocol, record.membership, holders, byzantine).is_none()
         })
     }
 

@@ -8,7 +8,7 @@ use quorate_protocols::{Body, Protocol};
 
 use super::byzantine::halves;
 use super::clients::{Answer, Clientele, Said};
-use super::history_vars::Fact;
+use super::history_vars::HistoryEvent;
 use super::local::{Local, Seat};
 use super::{Envelope, Step, Tracked};
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
@@ -61,7 +61,7 @@ pub(super) struct Effects<P: Protocol, C: Clientele> {
     pub receivers: Vec<u8>,
     pub tells_value: Vec<bool>,
     pub timers: Interner<P::Timer>,
-    pub facts: Interner<Vec<Fact>>,
+    pub facts: Interner<Vec<HistoryEvent>>,
     /// What an administrator may order, and whom.
     pub orders: Vec<(NodeId, Order)>,
     /// For each node whom it may lie to: half of the others, in every way.
@@ -80,7 +80,7 @@ pub(super) struct Effects<P: Protocol, C: Clientele> {
 #[derive(Default)]
 struct Outcome {
     sends: Vec<u32>,
-    facts: Vec<Fact>,
+    facts: Vec<HistoryEvent>,
 }
 
 /// The number of a timer, and the persona that has it, from the number of an event.
@@ -129,7 +129,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
     }
 
     /// Everybody starts: what they hold, what they say, and what promises have to know of.
-    pub fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<Fact>) {
+    pub fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
         let (mut seats, mut outcome) = (Vec::new(), Outcome::default());
         for node in (0..self.protocol.size()).map(NodeId) {
             let durable = self.protocol.blank();

@@ -11,7 +11,7 @@ use super::{
 };
 use crate::cluster::byzantine::Voice;
 use crate::cluster::clients::Clientele;
-use crate::cluster::history_vars::Fact;
+use crate::cluster::history_vars::HistoryEvent;
 use crate::cluster::local::{Armed, NodeLocal, Running};
 
 impl<P: Protocol, C: Clientele> Effects<P, C> {
@@ -212,7 +212,9 @@ impl<P: Protocol, C: Clientele> Host<P> for Stepped<'_, P, C> {
     }
 
     fn note(&mut self, note: Note) {
-        self.outcome.facts.extend(Fact::noted(self.me, note));
+        self.outcome
+            .facts
+            .extend(HistoryEvent::noted(self.me, note));
     }
 
     fn lies(&self) -> bool {

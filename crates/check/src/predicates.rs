@@ -1,0 +1,135 @@
+//! Pure predicates shared by the runtime monitor and the model checker.
+//!
+//! The two keep different state: the monitor follows one run incrementally, while the model checker
+//! evaluates each state from scratch. What it means for a property to hold is defined once, here.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Decree, Key};
+use quorate_protocols::common::quorum::majority;
+use quorate_protocols::{Held, Protocol, Slot};
+
+/// The latest committed cluster configuration, for protocols that support membership changes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Membership {
+    /// The configuration results from the entries below this slot.
+    pub below: Slot,
+    /// Never empty.
+    pub voters: NodeSet,
+    /// The second voter set during joint consensus; empty otherwise.
+    pub joining: NodeSet,
+}
+
+impl Membership {
+    /// Returns whether this configuration is newer than `known`.
+    pub(crate) fn supersedes(self, known: Option<Membership>) -> bool {
+        known.is_none_or(|known| known.below < self.below)
+    }
+
+    /// Returns whether `group` is a quorum. Joint consensus requires a majority of both sets.
+    pub(crate) fn is_quorum(self, group: NodeSet) -> bool {
+        let has_majority = |set: NodeSet| group.intersection(set).len() >= majority(set.len());
+        has_majority(self.voters) && (self.joining.is_empty() || has_majority(self.joining))
+    }
+
+    /// Returns all voters outside `excluded`, if they form a quorum.
+    fn quorum_without(self, excluded: NodeSet) -> Option<NodeSet> {
+        let rest = self.voters.union(self.joining).difference(excluded);
+        self.is_quorum(rest).then_some(rest)
+    }
+}
+
+/// Returns whether a slot's durable content preserves `decided`. A compacted slot does.
+pub(crate) fn preserves(content: Held, decided: Decree) -> bool {
+    match content {
+        Held::Nothing => false,
+        Held::Value(value) => value == decided,
+        Held::Forgotten => true,
+    }
+}
+
+/// Returns a quorum that could overwrite a decided value because none of its members stores it.
+/// The survival property holds for the value if there is no such quorum.
+///
+/// Properties only constrain honest nodes, so Byzantine nodes are never part of the quorum.
+pub(crate) fn survival_violation<P: Protocol>(
+    protocol: &P,
+    membership: Option<Membership>,
+    holders: NodeSet,
+    byzantine: NodeSet,
+) -> Option<NodeSet> {
+    let excluded = holders.union(byzantine);
+    match membership {
+        Some(membership) => membership.quorum_without(excluded),
+        None => protocol.could_go_on_without(excluded),
+    }
+}
+
+/// Returns a key and two of its replicas among `nodes` that store different values for it.
+/// The nodes have converged if there are none.
+pub(crate) fn divergent_replicas<'a, P: Protocol>(
+    protocol: &P,
+    nodes: impl Iterator<Item = (NodeId, &'a P::Durable, &'a P::Volatile)> + Clone,
+) -> Option<(Key, NodeId, NodeId)> {
+    (0..Key::COUNT).map(Key).find_map(|key| {
+        let mut values = nodes
+            .clone()
+            .filter(|(node, ..)| protocol.is_replica(*node, key))
+            .map(|(node, durable, volatile)| (node, protocol.stored(durable, volatile, key)));
+        let (first, expected) = values.next()?;
+        let (other, _) = values.find(|(_, value)| *value != expected)?;
+        Some((key, first, other))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::models::paxos::Paxos;
+
+    fn set(nodes: &[u8]) -> NodeSet {
+        nodes.iter().copied().map(NodeId).collect()
+    }
+
+    fn membership(voters: &[u8], joining: &[u8]) -> Option<Membership> {
+        Some(Membership {
+            below: 1,
+            voters: set(voters),
+            joining: set(joining),
+        })
+    }
+
+    fn violation(
+        membership: Option<Membership>,
+        holders: &[u8],
+        byzantine: &[u8],
+    ) -> Option<NodeSet> {
+        let protocol = Paxos { servers: 5 };
+        survival_violation(&protocol, membership, set(holders), set(byzantine))
+    }
+
+    #[test]
+    fn value_on_minority_violates_survival() {
+        assert_eq!(violation(None, &[0, 1], &[]), Some(set(&[2, 3, 4])));
+        assert_eq!(violation(None, &[0, 1, 2], &[]), None);
+    }
+
+    #[test]
+    fn byzantine_node_does_not_complete_a_quorum() {
+        assert_eq!(violation(None, &[0, 1], &[4]), None);
+    }
+
+    #[test]
+    fn non_voters_are_ignored_after_membership_change() {
+        let three_voters = membership(&[0, 1, 2], &[]);
+        assert_eq!(violation(three_voters, &[0, 1], &[]), None);
+        assert_eq!(violation(three_voters, &[0, 3, 4], &[]), Some(set(&[1, 2])));
+    }
+
+    #[test]
+    fn value_on_majority_of_either_set_survives_joint_consensus() {
+        let joint = membership(&[0, 1, 2], &[2, 3, 4]);
+        assert_eq!(violation(joint, &[0, 1], &[]), None);
+        assert_eq!(violation(joint, &[3, 4], &[]), None);
+        assert_eq!(violation(joint, &[0, 4], &[]), Some(set(&[1, 2, 3])));
+    }
+}
