@@ -6,6 +6,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Decree, Key};
 use quorate_core::say;
+use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::Condition;
 use quorate_protocols::view_model::input::Last;
 use quorate_protocols::{Held, Note, Protocol, Slot};
@@ -87,7 +88,7 @@ pub struct Monitor {
 
 impl Monitor {
     /// Takes in what happened in the event that led to `world`.
-    pub fn take_in<P: Protocol>(&mut self, world: &World<P>, facts: &[Fact]) {
+    pub fn take_in<P: Teach>(&mut self, world: &World<P>, facts: &[Fact]) {
         for fact in facts {
             match *fact {
                 Fact::Noted(node, Note::Decided { slot, decree }) => {
@@ -141,7 +142,7 @@ impl Monitor {
     }
 
     /// What a disk holds has changed without a step of its node.
-    fn look_at_disk<P: Protocol>(&mut self, world: &World<P>, node: NodeId) {
+    fn look_at_disk<P: Teach>(&mut self, world: &World<P>, node: NodeId) {
         for slot in self.decided.numbers(0) {
             self.hold(world, node, slot, disk(world, node, slot));
         }
@@ -165,7 +166,7 @@ impl Monitor {
     }
 
     /// What stands in this slot now may be decided in its place.
-    fn taken_back<P: Protocol>(
+    fn taken_back<P: Teach>(
         &mut self,
         world: &World<P>,
         node: NodeId,
@@ -180,7 +181,7 @@ impl Monitor {
             self.decided.remove(slot);
         }
         if lost && self.taken_back.is_none() {
-            let place = world.protocol.place(slot);
+            let place = world.protocol.labels().slot_label(slot);
             self.taken_back = Some(Break {
                 step: world.steps(),
                 at: world.now(),
@@ -222,7 +223,7 @@ impl Monitor {
         }
     }
 
-    fn decided<P: Protocol>(&mut self, world: &World<P>, node: NodeId, slot: Slot, decree: Decree) {
+    fn decided<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, decree: Decree) {
         if let Some(watched) = self.decided.get(slot) {
             if watched.decree == decree {
                 return;
@@ -231,10 +232,10 @@ impl Monitor {
                 let why = say!(
                     "broken.agreement",
                     one = watched.first,
-                    this = world.protocol.decided(watched.decree),
+                    this = world.protocol.labels().decision_label(watched.decree),
                     other = node,
-                    that = world.protocol.decided(decree),
-                    place = world.protocol.place(slot),
+                    that = world.protocol.labels().decision_label(decree),
+                    place = world.protocol.labels().slot_label(slot),
                 );
                 self.agreement = Some(Break {
                     step: world.steps(),
@@ -272,7 +273,7 @@ impl Monitor {
     }
 
     /// A disk now holds this for a slot.
-    fn hold<P: Protocol>(&mut self, world: &World<P>, node: NodeId, slot: Slot, held: Held) {
+    fn hold<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, held: Held) {
         let Some(watched) = self.decided.get_mut(slot) else {
             return;
         };
@@ -326,7 +327,7 @@ impl Monitor {
     }
 
     /// Adopts a newer configuration and checks that all decided values survive under it.
-    fn reconfigure<P: Protocol>(&mut self, world: &World<P>, membership: Membership) {
+    fn reconfigure<P: Teach>(&mut self, world: &World<P>, membership: Membership) {
         if !membership.supersedes(self.membership) {
             return;
         }
@@ -336,7 +337,7 @@ impl Monitor {
         }
     }
 
-    fn check_copies<P: Protocol>(&mut self, world: &World<P>, slot: Slot) {
+    fn check_copies<P: Teach>(&mut self, world: &World<P>, slot: Slot) {
         // Broken is broken; of what could have been lost the latest is told, as others may have the rest
         // by now.
         if self.survival.is_some() && slot <= self.unsafe_slot {
@@ -356,13 +357,13 @@ impl Monitor {
             say!(
                 "broken.survival.none",
                 what = what,
-                place = world.protocol.place(slot)
+                place = world.protocol.labels().slot_label(slot)
             )
         } else {
             say!(
                 "broken.survival",
                 what = what,
-                place = world.protocol.place(slot),
+                place = world.protocol.labels().slot_label(slot),
                 holders = holders,
                 group = group,
             )

@@ -3,9 +3,10 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key, Order, RequestId};
+use quorate_core::op::{Command, Key, Order, RequestId};
 
 use crate::bracha::Broadcast;
+use crate::extensions::{ChainView, DecisionLabels, NodeRef, SourceView};
 use crate::fenced_lock::Lock;
 use crate::inspect::{Face, Label, ShownLog, Teach};
 use crate::kafka_isr::InSync;
@@ -19,12 +20,11 @@ use crate::raft::Raft;
 use crate::register::Register;
 use crate::scripted::Own;
 use crate::view_model::Spec;
-use crate::view_model::blocktree::{BlockFace, BlockName, Site};
 use crate::view_model::input::Last;
 use crate::vote::ballotless::BallotlessVote;
 use crate::vote::coordinator::PrimaryVote;
 use crate::zab::Zab;
-use crate::{Held, Input, Outbox, Output, Protocol, Slot, State};
+use crate::{Capabilities, Held, Input, Outbox, Output, Protocol, Slot, State};
 
 /// States of one protocol never meet another protocol: a run has one protocol for good.
 const NEVER_MIXED: &str = "a run has one protocol from its beginning to its end";
@@ -63,6 +63,8 @@ macro_rules! all_as_one {
             }
         })*
 
+        // A method that is not forwarded would silently use the trait's default.
+        #[deny(clippy::missing_trait_methods)]
         impl Protocol for AnyProtocol {
             type Durable = AnyDurable;
             type Volatile = AnyVolatile;
@@ -71,6 +73,10 @@ macro_rules! all_as_one {
 
             fn size(&self) -> u8 {
                 match self { $(Self::$name(protocol) => protocol.size()),* }
+            }
+
+            fn capabilities(&self) -> Capabilities {
+                match self { $(Self::$name(protocol) => protocol.capabilities()),* }
             }
 
             fn blank(&self) -> AnyDurable {
@@ -147,36 +153,8 @@ macro_rules! all_as_one {
                 match self { $(Self::$name(protocol) => protocol.takes_requests(node)),* }
             }
 
-            fn slowest_answer(&self) -> Micros {
-                match self { $(Self::$name(protocol) => protocol.slowest_answer()),* }
-            }
-
-            fn refuses_for_all(&self) -> bool {
-                match self { $(Self::$name(protocol) => protocol.refuses_for_all()),* }
-            }
-
-            fn bears_liars(&self) -> u8 {
-                match self { $(Self::$name(protocol) => protocol.bears_liars()),* }
-            }
-
             fn lying(&self) -> Self {
                 match self { $(Self::$name(protocol) => Self::$name(protocol.lying())),* }
-            }
-
-            fn answers_needed(&self) -> u8 {
-                match self { $(Self::$name(protocol) => protocol.answers_needed()),* }
-            }
-
-            fn place(&self, slot: Slot) -> Say {
-                match self { $(Self::$name(protocol) => protocol.place(slot)),* }
-            }
-
-            fn takes_writes(&self) -> bool {
-                match self { $(Self::$name(protocol) => protocol.takes_writes()),* }
-            }
-
-            fn decided(&self, decree: Decree) -> Say {
-                match self { $(Self::$name(protocol) => protocol.decided(decree)),* }
             }
 
             fn may_repeat(&self, command: Command) -> bool {
@@ -214,10 +192,6 @@ macro_rules! all_as_one {
                 }
             }
 
-            fn time_unit(&self) -> Option<Micros> {
-                match self { $(Self::$name(protocol) => protocol.time_unit()),* }
-            }
-
             fn can_serve(&self, group: NodeSet) -> bool {
                 match self { $(Self::$name(protocol) => protocol.can_serve(group)),* }
             }
@@ -227,11 +201,17 @@ macro_rules! all_as_one {
             }
         }
 
+        // A method that is not forwarded would silently use the trait's default.
+        #[deny(clippy::missing_trait_methods)]
         impl Teach for AnyProtocol {
             type Question = AnyQuestion;
 
             fn spec(&self) -> Spec {
                 match self { $(Self::$name(protocol) => protocol.spec()),* }
+            }
+
+            fn labels(&self) -> &dyn DecisionLabels {
+                match self { $(Self::$name(protocol) => protocol.labels()),* }
             }
 
             fn node(
@@ -277,67 +257,12 @@ macro_rules! all_as_one {
                 }
             }
 
-            fn lines(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Vec<(u32, bool)> {
-                match (self, durable, volatile) {
-                    $((
-                        Self::$name(protocol),
-                        AnyDurable::$name(durable),
-                        AnyVolatile::$name(volatile),
-                    ) => protocol.lines(durable, volatile),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
-                }
-            }
-
             fn works_on(&self, volatile: &AnyVolatile, request: RequestId) -> bool {
                 match (self, volatile) {
                     $((Self::$name(protocol), AnyVolatile::$name(volatile)) => {
                         protocol.works_on(volatile, request)
                     })*
                     _ => unreachable!("{NEVER_MIXED}"),
-                }
-            }
-
-            fn line_of_last_word(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<u32> {
-                match (self, durable, volatile) {
-                    $((
-                        Self::$name(protocol),
-                        AnyDurable::$name(durable),
-                        AnyVolatile::$name(volatile),
-                    ) => protocol.line_of_last_word(durable, volatile),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
-                }
-            }
-
-            fn site(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<Site> {
-                match (self, durable, volatile) {
-                    $((
-                        Self::$name(protocol),
-                        AnyDurable::$name(durable),
-                        AnyVolatile::$name(volatile),
-                    ) => protocol.site(durable, volatile),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
-                }
-            }
-
-            fn blocks(
-                &self,
-                durable: &AnyDurable,
-                volatile: &AnyVolatile,
-                is_known: &dyn Fn(BlockName) -> bool,
-            ) -> Vec<BlockFace> {
-                match (self, durable, volatile) {
-                    $((
-                        Self::$name(protocol),
-                        AnyDurable::$name(durable),
-                        AnyVolatile::$name(volatile),
-                    ) => protocol.blocks(durable, volatile, is_known),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
-                }
-            }
-
-            fn share(&self, node: NodeId) -> u32 {
-                match self {
-                    $(Self::$name(protocol) => protocol.share(node),)*
                 }
             }
 
@@ -383,10 +308,6 @@ macro_rules! all_as_one {
                     })*
                     _ => unreachable!("{NEVER_MIXED}"),
                 }
-            }
-
-            fn blocks_needed(&self) -> Option<u8> {
-                match self { $(Self::$name(protocol) => protocol.blocks_needed()),* }
             }
 
             fn timer(&self, timer: AnyTimer) -> Say {
@@ -443,6 +364,48 @@ all_as_one! {
     Lock(Lock),
     Queue(Queue),
     Own(Own),
+}
+
+impl AnyProtocol {
+    /// Returns a node's view of the chain, if this protocol is a blockchain.
+    pub fn chain_view<'a>(
+        &'a self,
+        id: NodeId,
+        durable: &'a AnyDurable,
+        volatile: &'a AnyVolatile,
+    ) -> Option<impl ChainView + 'a> {
+        match (self, durable, volatile) {
+            (Self::Chain(protocol), AnyDurable::Chain(durable), AnyVolatile::Chain(volatile)) => {
+                Some(NodeRef {
+                    protocol,
+                    id,
+                    durable,
+                    volatile,
+                })
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns a node's position in the source code, if this protocol runs a user's program.
+    pub fn source_view<'a>(
+        &'a self,
+        id: NodeId,
+        durable: &'a AnyDurable,
+        volatile: &'a AnyVolatile,
+    ) -> Option<impl SourceView + 'a> {
+        match (self, durable, volatile) {
+            (Self::Own(protocol), AnyDurable::Own(durable), AnyVolatile::Own(volatile)) => {
+                Some(NodeRef {
+                    protocol,
+                    id,
+                    durable,
+                    volatile,
+                })
+            }
+            _ => None,
+        }
+    }
 }
 
 /// Passes on what one protocol's step wants done.

@@ -8,7 +8,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Order, RequestId};
 
-use crate::view_model::blocktree::{BlockFace, BlockName, Site};
+use crate::extensions::{DecisionLabels, LogLabels};
 use crate::view_model::input::Last;
 use crate::view_model::{Field, Promise, PromiseKind, Spec, Tone};
 use crate::{Protocol, Slot};
@@ -20,6 +20,11 @@ pub trait Teach: Protocol {
 
     /// Its phases, promises and essay. Settings and rules are added by whoever has read them.
     fn spec(&self) -> Spec;
+
+    /// Returns the labels for slots and decided values.
+    fn labels(&self) -> &dyn DecisionLabels {
+        &LogLabels
+    }
 
     /// What a node is, by what it knows itself.
     fn node(
@@ -44,37 +49,9 @@ pub trait Teach: Protocol {
         None
     }
 
-    /// Where nodes run a program that people see: at which of its lines this one is, and whether it waits there.
-    fn lines(&self, _durable: &Self::Durable, _volatile: &Self::Volatile) -> Vec<(u32, bool)> {
-        Vec::new()
-    }
-
-    /// The line where this one failed, or else answered a client or gave a guarantee last.
-    fn line_of_last_word(&self, _: &Self::Durable, _: &Self::Volatile) -> Option<u32> {
-        None
-    }
-
     /// Where a node may be at work on a request and count nothing for it: whether it is.
     fn works_on(&self, _volatile: &Self::Volatile, _request: RequestId) -> bool {
         false
-    }
-
-    /// Where nodes build on each other's blocks: which one this node builds on.
-    fn site(&self, _durable: &Self::Durable, _volatile: &Self::Volatile) -> Option<Site> {
-        None
-    }
-    /// That block and those before it, the newest first, down to one that is known already.
-    fn blocks(
-        &self,
-        _durable: &Self::Durable,
-        _volatile: &Self::Volatile,
-        _is_known: &dyn Fn(BlockName) -> bool,
-    ) -> Vec<BlockFace> {
-        Vec::new()
-    }
-    /// How much of all work a node does, in percent.
-    fn share(&self, _node: NodeId) -> u32 {
-        100 / u32::from(self.size().max(1))
     }
 
     /// How a message between nodes is called.
@@ -97,11 +74,6 @@ pub trait Teach: Protocol {
 
     /// Where nobody who has said no says yes the next time: what it means that too many have.
     fn in_vain(&self, _question: &Self::Question) -> Option<Say> {
-        None
-    }
-
-    /// Where nodes count blocks and not votes: so many from its own on make a request count as done.
-    fn blocks_needed(&self) -> Option<u8> {
         None
     }
 

@@ -6,7 +6,9 @@
 
 pub mod any;
 pub mod bracha;
+mod capabilities;
 pub mod common;
+pub mod extensions;
 pub mod fenced_lock;
 pub mod host;
 pub mod inspect;
@@ -31,7 +33,8 @@ use std::hash::Hash;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Decree, Key, Order, RequestId, Response};
-use quorate_core::say;
+
+pub use capabilities::Capabilities;
 
 /// A family of identical nodes running one protocol with one set of parameters (`self`).
 pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
@@ -45,6 +48,11 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
 
     /// How many nodes there are.
     fn size(&self) -> u8;
+
+    /// Returns the constant characteristics of this configuration.
+    fn capabilities(&self) -> Capabilities {
+        Capabilities::default()
+    }
 
     /// What a node has on its disk before it first starts.
     fn blank(&self) -> Self::Durable;
@@ -78,36 +86,10 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         !self.never_fails(node)
     }
 
-    /// How many nodes may lie without a promise being broken.
-    fn bears_liars(&self) -> u8 {
-        0
-    }
-
     /// What a liar runs. By itself it only tells some one thing and others another; here it can say what no
     /// honest node would.
     fn lying(&self) -> Self {
         self.clone()
-    }
-
-    /// So many nodes must give a client the same answer before it believes it.
-    fn answers_needed(&self) -> u8 {
-        1
-    }
-
-    /// A slot as people speak of it, as part of a sentence.
-    fn place(&self, slot: Slot) -> Say {
-        say!("place.slot", slot = slot + 1)
-    }
-
-    /// What was decided, as people speak of it.
-    fn decided(&self, decree: Decree) -> Say {
-        say!("clash.value", what = decree.command)
-    }
-
-    /// Whether a node that refuses a request knows that it will never take effect, though the client may have
-    /// sent it before, to this node or another.
-    fn refuses_for_all(&self) -> bool {
-        true
     }
 
     /// Whether a client sends the same request again, to this node or another, when nobody answers. Where
@@ -143,22 +125,6 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
         let rest = NodeSet::all(self.size()).difference(keepers);
         (rest.len() >= common::quorum::majority(self.size())).then_some(rest)
-    }
-
-    /// Where promises rest on how long things take: a span of time that tells what matters apart.
-    /// `None` where every clock may show anything.
-    fn time_unit(&self) -> Option<Micros> {
-        None
-    }
-
-    /// Where it is a matter of luck when a request is answered: so long it may well take.
-    fn slowest_answer(&self) -> Micros {
-        Micros::ZERO
-    }
-
-    /// Whether clients can write at all: a program need not offer it.
-    fn takes_writes(&self) -> bool {
-        true
     }
 
     /// Whether these nodes, running and in touch with each other, can answer every request.

@@ -47,7 +47,7 @@ impl<P: Protocol> World<P> {
                     unreachable!("nodes send clients nothing but responses")
                 };
                 let asker = &mut self.clients[client.index()].client;
-                let response = match self.protocol.refuses_for_all() {
+                let response = match self.protocol.capabilities().rejection_is_final {
                     true => response,
                     false => asker.doubt(response),
                 };

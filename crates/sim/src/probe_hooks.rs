@@ -35,7 +35,7 @@ impl<P: Protocol> World<P> {
         self.network.add_client();
         self.clients.push(ClientSlot {
             client: Client::new(id, self.protocol.first_contact(id))
-                .needing(self.protocol.answers_needed()),
+                .needing(self.protocol.capabilities().replies_needed),
             asks: NodeSet::all(self.protocol.size()),
             timeout: 0,
             draws: 0,

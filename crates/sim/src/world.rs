@@ -124,7 +124,7 @@ impl<P: Protocol> World<P> {
             clients: (0..habits.count)
                 .map(|c| ClientSlot {
                     client: Client::new(ClientId(c), protocol.first_contact(ClientId(c)))
-                        .needing(protocol.answers_needed()),
+                        .needing(protocol.capabilities().replies_needed),
                     asks: NodeSet::all(n),
                     timeout: 0,
                     draws: 0,

@@ -7,6 +7,7 @@ use quorate_check::consistency::Judge;
 use quorate_check::monitor::{CONVERGES, Fact, Monitor};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::{Condition, PromiseKind, Spec};
 use quorate_protocols::{Body, Note, Protocol, Slot};
 use quorate_sim::action::{Action, Intervention, LinkTrouble};
@@ -143,7 +144,7 @@ pub fn scenario(seed: u64) -> Scenario {
     }
 }
 
-impl<P: Protocol> Chaos<P> {
+impl<P: Teach> Chaos<P> {
     pub fn new(protocol: P, scenario: &Scenario) -> Chaos<P> {
         let once: fn(&P::Message) -> Option<Word> = |_| None;
         let mut heard = Heard::new(once);

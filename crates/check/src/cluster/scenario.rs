@@ -120,8 +120,8 @@ fn model_with<P: Teach>(
         contacts: (0..scenario.clients.count)
             .map(|client| protocol.first_contact(ClientId(client)))
             .collect(),
-        answers_needed: protocol.answers_needed(),
-        refuses_for_all: protocol.refuses_for_all(),
+        answers_needed: protocol.capabilities().replies_needed,
+        refuses_for_all: protocol.capabilities().rejection_is_final,
         may_double: budgets.of(Cost::Duplicate) > 0,
         scripts: scripts(&later, from.is_none()),
         choose_when: promises.iter().any(|promise| promise.id == LINEARIZABLE),

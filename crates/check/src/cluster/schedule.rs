@@ -107,7 +107,7 @@ pub fn lay_out_so_that<P: Protocol, T>(
         let mut layout = Layout {
             world: world_at(protocol, &quiet, from.unwrap_or_default(), &mut Deaf),
             apart,
-            unit: protocol.time_unit(),
+            unit: protocol.capabilities().time_unit,
             clocks_matter: clock.is_some(),
             plan: quiet.plan.clone(),
             begun: Vec::new(),

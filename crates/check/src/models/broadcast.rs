@@ -22,8 +22,8 @@ pub fn model(broken: Broken, liar: NodeId) -> Cluster<Broadcast, Planned> {
     let clients = Planned {
         nodes: protocol.size(),
         contacts: vec![sender],
-        answers_needed: protocol.answers_needed(),
-        refuses_for_all: protocol.refuses_for_all(),
+        answers_needed: protocol.capabilities().replies_needed,
+        refuses_for_all: protocol.capabilities().rejection_is_final,
         may_double: false,
         scripts: vec![vec![(write(1), None)]],
         choose_when: false,

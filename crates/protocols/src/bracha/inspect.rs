@@ -8,6 +8,7 @@ use quorate_core::{key, say};
 use super::{Broadcast, Broken, Durable, Message, Tally, Timer, Word};
 use crate::any::AnyProtocol;
 use crate::common::intersection::Overlap;
+use crate::extensions::DecisionLabels;
 use crate::inspect::{AGREEMENT, COMMITS, CONVERGES, Count, Face, Label, SURVIVAL, Teach};
 use crate::param_reader::Form;
 use crate::params::BadParam;
@@ -61,6 +62,10 @@ impl Teach for Broadcast {
             keeps: self.quorum(),
             ..spec!(broadcast)
         }
+    }
+
+    fn labels(&self) -> &dyn DecisionLabels {
+        self
     }
 
     fn node(&self, me: NodeId, durable: &Durable, _: &NodeId) -> Face<Self::Question> {
@@ -122,6 +127,13 @@ impl Teach for Broadcast {
 
     fn timer(&self, Timer::Ask: Timer) -> Say {
         say!("timer.fetch")
+    }
+}
+
+impl DecisionLabels for Broadcast {
+    fn slot_label(&self, slot: Slot) -> Say {
+        let number = slot / u32::from(self.size()) + 1;
+        say!("broadcast.place", who = self.sender(slot), number = number)
     }
 }
 

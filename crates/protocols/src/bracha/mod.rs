@@ -19,11 +19,9 @@ pub mod inspect;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
 use quorate_core::op::{Command, Decree, Key, RequestId, Response};
-use quorate_core::say;
 
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -143,6 +141,13 @@ impl Protocol for Broadcast {
         3 * self.f + u8::from(!self.broken.too_few)
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            max_byzantine: self.f,
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Durable {
         Durable::default()
     }
@@ -182,20 +187,11 @@ impl Protocol for Broadcast {
         durable.values.get(&key).map(|(_, value)| *value)
     }
 
-    fn bears_liars(&self) -> u8 {
-        self.f
-    }
-
     fn lying(&self) -> Self {
         Broadcast {
             lies: true,
             ..*self
         }
-    }
-
-    fn place(&self, slot: Slot) -> Say {
-        let number = slot / u32::from(self.size()) + 1;
-        say!("broadcast.place", who = self.sender(slot), number = number)
     }
 
     /// Another node would say it once more, as its own.

@@ -23,7 +23,7 @@ use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 
 use crate::common::log::{Entry, Log, Snapshot};
 use crate::common::state_machine::Store;
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
 /// A cluster that keeps its log like Kafka.
@@ -186,6 +186,13 @@ impl Protocol for InSync {
         self.nodes + 1
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            rejection_is_final: false,
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Durable {
         let plan = Plan {
             version: 0,
@@ -257,10 +264,6 @@ impl Protocol for InSync {
 
     fn never_fails(&self, node: NodeId) -> bool {
         node == self.controller()
-    }
-
-    fn refuses_for_all(&self) -> bool {
-        false
     }
 
     fn held(&self, durable: &Durable, slot: Slot) -> Held {

@@ -11,6 +11,7 @@ use super::finality::EPOCH;
 use super::{Attack, Block, Chain, Durable, Message, Payment, Timer, Volatile};
 use crate::any::AnyProtocol;
 use crate::common::intersection::Overlap;
+use crate::extensions::{ChainView, DecisionLabels, NodeRef};
 use crate::inspect::{
     AGREEMENT, COMMITS, CONVERGES, Count, FINAL, Face, Label, SPENT_ONCE, SURVIVAL, ShownLog,
     Teach, number,
@@ -20,7 +21,7 @@ use crate::params::BadParam;
 use crate::view_model::blocktree::{BlockFace, BlockName, Site};
 use crate::view_model::tally::blocks;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{Protocol as _, param, phase, rule, spec, words};
+use crate::{Protocol as _, Slot, param, phase, rule, spec, words};
 
 /// Builds a network from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
@@ -90,12 +91,16 @@ impl Teach for Chain {
             ],
             phases: vec![Phase::REQUEST, phase!(chain, find), bury, Phase::ANSWER],
             promises,
-            answer_within: Micros::from_millis(60_000).max(self.slowest_answer()),
+            answer_within: Micros::from_millis(60_000).max(self.capabilities().slowest_answer),
             led: false,
             overlaps: self.finality.then(votes).into_iter().collect(),
             keeps: self.quorum(),
             ..spec!(chain)
         }
+    }
+
+    fn labels(&self) -> &dyn DecisionLabels {
+        self
     }
 
     fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Rc<Block>> {
@@ -129,7 +134,7 @@ impl Teach for Chain {
             tone,
             caption: secret.or_else(|| self.finality.then(voted)),
             counts,
-            fields: vec![number(say!("chain.field.share"), self.share(me))],
+            fields: vec![number(say!("chain.field.share"), self.mining_share(me))],
         }
     }
 
@@ -147,36 +152,6 @@ impl Teach for Chain {
             attempt: |miner| say!("chain.mined_by", who = NodeId(miner as u8 - 1)),
             commit: durable.done.min(durable.tip.shared_with(tip)),
         })
-    }
-
-    fn site(&self, durable: &Durable, volatile: &Volatile) -> Option<Site> {
-        Some(match &volatile.secret {
-            Some(secret) => Site {
-                end: secret.tip.name(),
-                is_secret: !secret.shown,
-            },
-            None => Site {
-                end: durable.tip.name(),
-                is_secret: false,
-            },
-        })
-    }
-
-    fn blocks(
-        &self,
-        durable: &Durable,
-        volatile: &Volatile,
-        is_known: &dyn Fn(BlockName) -> bool,
-    ) -> Vec<BlockFace> {
-        let secret = volatile.secret.as_ref().map(|secret| &secret.tip);
-        let blocks = secret.unwrap_or(&durable.tip).all();
-        let new = blocks.take_while(|block| !is_known(block.name()));
-        new.map(Block::face).collect()
-    }
-
-    fn share(&self, node: NodeId) -> u32 {
-        let (part, all) = self.work(node);
-        part * 100 / all
     }
 
     fn message(&self, message: &Message) -> Label {
@@ -210,16 +185,50 @@ impl Teach for Chain {
         matches!(message, Message::Vote(target) if target == question).then_some(true)
     }
 
-    fn blocks_needed(&self) -> Option<u8> {
-        (!self.finality).then_some(self.depth)
-    }
-
     fn timer(&self, _: Timer) -> Say {
         say!("chain.timer.block")
     }
 }
 
+impl DecisionLabels for Chain {
+    fn slot_label(&self, slot: Slot) -> Say {
+        say!("place.block", height = slot + 1)
+    }
+}
+
+impl ChainView for NodeRef<'_, Chain> {
+    fn tip(&self) -> Site {
+        match &self.volatile.secret {
+            Some(secret) => Site {
+                end: secret.tip.name(),
+                is_secret: !secret.shown,
+            },
+            None => Site {
+                end: self.durable.tip.name(),
+                is_secret: false,
+            },
+        }
+    }
+
+    fn new_blocks(&self, is_known: impl Fn(BlockName) -> bool) -> Vec<BlockFace> {
+        let secret = self.volatile.secret.as_ref().map(|secret| &secret.tip);
+        let blocks = secret.unwrap_or(&self.durable.tip).all();
+        let new = blocks.take_while(|block| !is_known(block.name()));
+        new.map(Block::face).collect()
+    }
+
+    fn mining_share(&self) -> u32 {
+        self.protocol.mining_share(self.id)
+    }
+}
+
 impl Chain {
+    /// Returns a node's share of the total mining power, in percent.
+    fn mining_share(&self, node: NodeId) -> u32 {
+        let (part, all) = self.work(node);
+        part * 100 / all
+    }
+
     /// What has to come for a payment that a client waits for.
     fn count_for(&self, payment: &Payment, tip: &Rc<Block>, heard: &Volatile) -> Count<Rc<Block>> {
         let place = tip.place_of(payment.id);

@@ -21,7 +21,7 @@ use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_core::say;
 
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use attack::{Attack, Secret};
 pub use block::{Block, Payment};
 pub use inspect::build;
@@ -123,6 +123,16 @@ impl Protocol for Chain {
         self.nodes
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            max_byzantine: u8::from(self.finality) * ((self.nodes - 1) / 3),
+            // Long enough for the inactivity leak to finish with a single miner left.
+            slowest_answer: Micros(self.every.0 * 60 * u64::from(self.nodes)),
+            confirmation_depth: (!self.finality).then_some(self.depth),
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Durable {
         let tip = Block::first();
         let (done, voted) = (0, 0);
@@ -154,10 +164,6 @@ impl Protocol for Chain {
         NodeId(0)
     }
 
-    fn place(&self, slot: Slot) -> Say {
-        say!("place.block", height = slot + 1)
-    }
-
     fn held(&self, durable: &Durable, slot: Slot) -> Held {
         let block = durable.tip.at(slot + 1);
         block.map_or(Held::Nothing, |block| Held::Value(block.decree()))
@@ -170,15 +176,6 @@ impl Protocol for Chain {
     fn unsound(&self, durable: &Durable) -> Option<Say> {
         let what = durable.tip.spent_twice()?.command();
         Some(say!("broken.spent_once", what = what))
-    }
-
-    /// Enough blocks for the leak to come to its end, though only one node is left to find them.
-    fn slowest_answer(&self) -> Micros {
-        Micros(self.every.0 * 60 * u64::from(self.nodes))
-    }
-
-    fn bears_liars(&self) -> u8 {
-        u8::from(self.finality) * ((self.nodes - 1) / 3)
     }
 
     /// Where nobody votes, or those who do not lose their stake, everybody can go on alone, and decide anew.

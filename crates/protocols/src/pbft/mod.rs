@@ -23,7 +23,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 
 use crate::common::slots::{Entry, Slots, Snapshot};
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
 /// A cluster that bears liars.
@@ -186,6 +186,18 @@ impl Protocol for Pbft {
         3 * self.f + u8::from(!self.broken.too_few)
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            max_byzantine: self.f,
+            replies_needed: if self.broken.first_answer {
+                1
+            } else {
+                self.f + 1
+            },
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Durable {
         let view = 1;
         Durable {
@@ -239,22 +251,10 @@ impl Protocol for Pbft {
         durable.log.store().value(key)
     }
 
-    fn bears_liars(&self) -> u8 {
-        self.f
-    }
-
     fn lying(&self) -> Self {
         Pbft {
             hasty: true,
             ..*self
-        }
-    }
-
-    fn answers_needed(&self) -> u8 {
-        if self.broken.first_answer {
-            1
-        } else {
-            self.f + 1
         }
     }
 

@@ -25,7 +25,7 @@ use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 use crate::common::log;
 use crate::common::quorum::majority;
 use crate::common::state_machine::Store;
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
 /// A primary and its replicas.
@@ -240,6 +240,13 @@ impl Protocol for Primary {
         }
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            rejection_is_final: false,
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Durable {
         Durable {
             term: 0,
@@ -305,10 +312,6 @@ impl Protocol for Primary {
 
     fn takes_requests(&self, node: NodeId) -> bool {
         self.stores(node)
-    }
-
-    fn refuses_for_all(&self) -> bool {
-        false
     }
 
     fn held(&self, durable: &Durable, slot: Slot) -> Held {

@@ -36,10 +36,10 @@ pub mod reads;
 pub mod replication;
 pub mod state;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Order, RequestId};
 
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
+use crate::{Capabilities, Held, Input, Outbox, Protocol, Slot, State, Turn};
 pub use config::{Broken, Change, Config, Reads, Timers, build};
 use config::{ELECTION_MIN, HEARTBEAT};
 use log::{Entry, Log, Snapshot};
@@ -133,6 +133,14 @@ impl Protocol for Raft {
         self.0.nodes
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            // Only lease reads depend on clocks.
+            time_unit: (self.0.reads == Reads::Lease).then(|| self.0.lease_unit()),
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Durable {
         Durable {
             term: 0,
@@ -202,11 +210,6 @@ impl Protocol for Raft {
 
     fn can_serve(&self, group: NodeSet) -> bool {
         Members::initial(&self.0).quorum(group)
-    }
-
-    /// A lease is the only thing that rests on clocks.
-    fn time_unit(&self) -> Option<Micros> {
-        (self.0.reads == Reads::Lease).then(|| self.0.lease_unit())
     }
 
     fn stored(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {

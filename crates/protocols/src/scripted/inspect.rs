@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NODES_MAX, NodeId, NodeSet};
 use quorate_core::localized::Say;
-use quorate_core::op::{Key, RequestId};
+use quorate_core::op::{Command, Decree, Key, RequestId};
 use quorate_core::say;
 use quorate_python::bytecode::{Program, place};
 use quorate_python::compiler::compile;
@@ -12,13 +12,14 @@ use quorate_python::vm::{Disk, Timer, Wait};
 
 use super::{Message, Own, Source, Volatile};
 use crate::any::AnyProtocol;
+use crate::extensions::{DecisionLabels, NodeRef, SourceView};
 use crate::inspect::{
     AGREEMENT, ANSWERED, ASSERTED, Count, Face, LINEARIZABLE, Label, ONE_LEADER, Teach,
 };
 use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::view_model::{Field, Phase, Spec, Tone};
-use crate::{Protocol, param, phase, spec};
+use crate::{Protocol, Slot, param, phase, spec};
 
 /// What there is before somebody writes something else. Links that name no program have this one for good.
 const USUAL: &str = include_str!("default.py");
@@ -119,6 +120,10 @@ impl Teach for Own {
         }
     }
 
+    fn labels(&self) -> &dyn DecisionLabels {
+        self
+    }
+
     fn node(&self, me: NodeId, durable: &Disk, volatile: &Volatile) -> Face<(u32, Counts)> {
         let memory = &volatile.memory;
         let program = &self.program;
@@ -166,22 +171,8 @@ impl Teach for Own {
         }
     }
 
-    fn lines(&self, durable: &Disk, volatile: &Volatile) -> Vec<(u32, bool)> {
-        let under_way = volatile.memory.under_way(&self.program, durable);
-        let lines = under_way.iter();
-        lines
-            .map(|task| (task.line as u32, task.wait == Wait::Answers))
-            .collect()
-    }
-
     fn works_on(&self, volatile: &Volatile, request: RequestId) -> bool {
         volatile.requests.iter().any(|(id, _)| *id == request)
-    }
-
-    fn line_of_last_word(&self, durable: &Disk, volatile: &Volatile) -> Option<u32> {
-        let fault = durable.fault.as_ref().map(|fault| fault.at);
-        let (line, _) = self.program.place(fault.or(volatile.memory.spoke)?.0);
-        Some(line as u32)
     }
 
     fn message(&self, message: &Message) -> Label {
@@ -230,6 +221,44 @@ impl Teach for Own {
             Timer::Sleep(_) => say!("own.timer.sleep"),
             Timer::Call(_) => say!("own.timer.call"),
         }
+    }
+}
+
+impl DecisionLabels for Own {
+    fn slot_label(&self, slot: Slot) -> Say {
+        match &*self.program.word(slot) {
+            "" => say!("own.about_all"),
+            about => say!("own.about", what = about),
+        }
+    }
+
+    fn decision_label(&self, decree: Decree) -> Say {
+        match decree.command {
+            Command::Write { value, .. } => {
+                say!("own.is", what = self.program.word(value).as_str())
+            }
+            other => say!("clash.value", what = other),
+        }
+    }
+}
+
+impl SourceView for NodeRef<'_, Own> {
+    fn current_lines(&self) -> Vec<(u32, bool)> {
+        let tasks = self
+            .volatile
+            .memory
+            .under_way(&self.protocol.program, self.durable);
+        tasks
+            .iter()
+            .map(|task| (task.line as u32, task.wait == Wait::Answers))
+            .collect()
+    }
+
+    fn last_source_line(&self) -> Option<u32> {
+        let fault = self.durable.fault.as_ref().map(|fault| fault.at);
+        let offset = fault.or(self.volatile.memory.spoke)?;
+        let (line, _) = self.protocol.program.place(offset.0);
+        Some(line as u32)
     }
 }
 

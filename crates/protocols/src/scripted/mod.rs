@@ -14,7 +14,7 @@ use quorate_python::ast::{At, Name};
 use quorate_python::value::{Obj, Packet, Val, shown, text};
 use quorate_python::vm::{Disk, Effect, Fault, From as Asker, Machine, Memory, Timer};
 
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::{build, read};
 pub use source::Source;
 
@@ -102,6 +102,13 @@ impl Protocol for Own {
         self.nodes
     }
 
+    fn capabilities(&self) -> Capabilities {
+        Capabilities {
+            accepts_writes: self.program.method_named("write").is_some(),
+            ..Capabilities::default()
+        }
+    }
+
     fn blank(&self) -> Disk {
         Disk::default()
     }
@@ -134,22 +141,6 @@ impl Protocol for Own {
 
     fn first_contact(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.nodes)
-    }
-
-    fn place(&self, slot: Slot) -> Say {
-        match &*self.program.word(slot) {
-            "" => say!("own.about_all"),
-            about => say!("own.about", what = about),
-        }
-    }
-
-    fn decided(&self, decree: Decree) -> Say {
-        match decree.command {
-            Command::Write { value, .. } => {
-                say!("own.is", what = self.program.word(value).as_str())
-            }
-            other => say!("clash.value", what = other),
-        }
     }
 
     /// There are no slots: what must not differ is noted by the program itself.
@@ -192,10 +183,6 @@ impl Protocol for Own {
             true => say!("own.asserted", line = line, why = why),
             false => say!("own.fault", line = line, why = why),
         })
-    }
-
-    fn takes_writes(&self) -> bool {
-        self.program.method_named("write").is_some()
     }
 
     fn may_repeat(&self, command: Command) -> bool {

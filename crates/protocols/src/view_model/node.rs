@@ -192,7 +192,7 @@ pub(crate) fn tally<P: Teach>(
         _ => None,
     });
     let possible = cluster.in_touch_with(node).union(coming.collect());
-    let possible = match protocol.blocks_needed() {
+    let possible = match protocol.capabilities().confirmation_depth {
         Some(_) => count.members,
         None => possible,
     };
@@ -218,6 +218,6 @@ pub(crate) fn tally<P: Teach>(
         possible: possible.intersection(members),
         need,
         heavy: count.heavy,
-        blocks: protocol.blocks_needed().is_some(),
+        blocks: protocol.capabilities().confirmation_depth.is_some(),
     }
 }

@@ -241,7 +241,7 @@ fn at_rest<P: Teach>(
             (told, verdict, None)
         }
     };
-    let (verdict, tally) = match (protocol.blocks_needed(), &cluster.last) {
+    let (verdict, tally) = match (protocol.capabilities().confirmation_depth, &cluster.last) {
         (Some(need), Some(last)) => match in_a_chain(protocol, last, need, cluster) {
             Some((verdict, tally)) => (verdict, Some(tally)),
             None => (verdict, None),

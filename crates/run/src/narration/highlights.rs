@@ -6,7 +6,6 @@ use quorate_core::localized::Say;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_core::say;
 use quorate_protocols::Note;
-use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::Action;
 
@@ -134,7 +133,10 @@ impl Run {
             // With its first entry a leader only makes sure of those before; and reads are told once answered.
             MarkedWhat::Noted(_, Note::Decided { decree, .. }) => match decree.command {
                 Command::Nothing | Command::Read { .. } => None,
-                _ => first(say!("story.decided", what = self.protocol.decided(decree))),
+                _ => first(say!(
+                    "story.decided",
+                    what = self.protocol.labels().decision_label(decree)
+                )),
             },
             MarkedWhat::Noted(_, Note::Wrote { command }) => {
                 first(say!("story.wrote", what = command))

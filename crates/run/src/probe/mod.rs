@@ -124,7 +124,7 @@ impl Probe {
     }
 
     fn advise(&mut self) -> Result<Advice, Unfinished> {
-        if !self.here.protocol.takes_writes() {
+        if !self.here.protocol.capabilities().accepts_writes {
             return Ok(Advice {
                 unasked: true,
                 ..Advice::default()

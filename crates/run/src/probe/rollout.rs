@@ -94,7 +94,7 @@ impl Future {
         let longest = running.map(|timer| timer.due.minus(world.now()).0).max();
         let longest = longest.unwrap_or_default();
         let ahead = AHEAD.max(Micros(longest * TIMERS));
-        let ahead = ahead.max(here.protocol.slowest_answer());
+        let ahead = ahead.max(here.protocol.capabilities().slowest_answer);
         let mut future = Future {
             until: world.now().plus(ahead),
             client: trial.client.unwrap_or_else(|| world.add_client()),

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::extensions::ChainView;
 use quorate_protocols::view_model::blocktree::{BlockFace, Site};
 use quorate_sim::world::World;
 
@@ -56,17 +56,17 @@ impl Work {
     pub fn follow(&mut self, world: &World<AnyProtocol>) {
         let (steps, at) = (world.steps(), world.now());
         for (node, slot) in world.nodes.iter().enumerate() {
-            let Some(site) = world.protocol.site(&slot.durable, &slot.volatile) else {
+            let id = NodeId(node as u8);
+            let Some(chain) = world.protocol.chain_view(id, &slot.durable, &slot.volatile) else {
                 return;
             };
+            let site = chain.tip();
             if self.sites.get(node) == Some(&site) {
                 continue;
             }
             let found = &self.found;
             let is_known = |name| found.iter().rev().any(|it| it.block.name == name);
-            let blocks = world
-                .protocol
-                .blocks(&slot.durable, &slot.volatile, &is_known);
+            let blocks = chain.new_blocks(is_known);
             let new = blocks.into_iter().rev().map(|block| Found {
                 steps,
                 at,
@@ -80,7 +80,7 @@ impl Work {
                     self.left.push_back(Left {
                         steps,
                         at,
-                        node: NodeId(node as u8),
+                        node: id,
                         site: std::mem::replace(old, site),
                     });
                 }

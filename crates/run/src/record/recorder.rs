@@ -5,6 +5,7 @@ use std::cell::Cell;
 use quorate_check::monitor::Fact;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocols::Protocol;
 use quorate_protocols::any::{AnyDurable, AnyProtocol, AnyVolatile};
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::{Input, Note};
@@ -119,7 +120,7 @@ impl Sink<AnyProtocol> for Tap<'_> {
             return;
         };
         // Blocks on a chain are nobody's votes.
-        if protocol.blocks_needed().is_some() {
+        if protocol.capabilities().confirmation_depth.is_some() {
             return;
         }
         let counts = protocol.node(node, durable, volatile).counts;

@@ -83,7 +83,9 @@ impl Job {
                 job.budgets = job.budgets.with(cost, usual.of(cost));
             }
         }
-        job.budgets = job.budgets.with(Cost::Lie, protocol.bears_liars());
+        job.budgets = job
+            .budgets
+            .with(Cost::Lie, protocol.capabilities().max_byzantine);
         for rule in &scenario.broken_rules {
             for (cost, least) in needs(rule) {
                 let most = job.budgets.of(*cost).max(*least);
@@ -101,7 +103,7 @@ impl Job {
         match cost {
             Cost::Order => later(scenario, self.from)
                 .any(|planned| matches!(planned.action, Action::Order { .. })),
-            Cost::Tick | Cost::Skew => protocol.time_unit().is_some(),
+            Cost::Tick | Cost::Skew => protocol.capabilities().time_unit.is_some(),
             _ => true,
         }
     }

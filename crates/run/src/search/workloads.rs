@@ -58,7 +58,7 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
         let asks = with_reads(&[(0, 0, one), (1, last, other), (0, 0, read)]);
         all.extend(is_there.then(|| job(scenario, &asks, slow)));
     }
-    if !protocol.takes_writes() {
+    if !protocol.capabilities().accepts_writes {
         // Elections take time, and go wrong where somebody forgets.
         all.push(job(scenario, &[], restart.with(Cost::Timeout, 4)));
         all.push(far(scenario, &[], pauses));

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocols::Protocol;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::extensions::ChainView;
 use quorate_protocols::view_model::blocktree::{BlockFace, BlockName, Site};
 
 use crate::tree::Run;
@@ -64,9 +64,11 @@ impl Blocktree {
 impl Run {
     pub(crate) fn blocktree(&self, islands: &[NodeSet]) -> Option<Blocktree> {
         let world = &self.here.world;
-        let nodes = world.nodes.iter();
-        let sites = nodes.map(|slot| self.protocol.site(&slot.durable, &slot.volatile));
-        let sites: Vec<Site> = sites.collect::<Option<_>>()?;
+        let chains: Vec<_> = (0u8..)
+            .map(NodeId)
+            .zip(&world.nodes)
+            .map(|(id, slot)| self.protocol.chain_view(id, &slot.durable, &slot.volatile))
+            .collect::<Option<_>>()?;
         let (steps, now) = (world.steps(), self.here.at);
         let work = &self.branch().record.work;
         let found = work.found.iter().filter(|found| found.steps <= steps);
@@ -84,10 +86,8 @@ impl Run {
                     age: now.minus(found.at).min(SETTLES),
                 })
                 .collect(),
-            shares: (0..self.protocol.size())
-                .map(|node| self.protocol.share(NodeId(node)))
-                .collect(),
-            needed: self.protocol.blocks_needed(),
+            shares: chains.iter().map(ChainView::mining_share).collect(),
+            needed: self.protocol.capabilities().confirmation_depth,
             left: left
                 .map(|left| Left {
                     ago: now.minus(left.at),
@@ -96,7 +96,7 @@ impl Run {
                 })
                 .collect(),
             islands: islands.to_vec(),
-            sites,
+            sites: chains.iter().map(ChainView::tip).collect(),
         })
     }
 }

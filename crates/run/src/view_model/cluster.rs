@@ -3,6 +3,7 @@
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocols::any::AnyProtocol;
+use quorate_protocols::extensions::SourceView;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::input::{Carried, Cluster, Flight, Last, NodeView};
 use quorate_protocols::view_model::{MessageFace, NodeFace, Tone, node, summary};
@@ -128,7 +129,10 @@ impl Run {
                 .into_iter()
                 .map(|order| (timeline::order(order), order))
                 .collect(),
-            lines: self.protocol.lines(&slot.durable, &slot.volatile),
+            lines: self
+                .protocol
+                .source_view(id, &slot.durable, &slot.volatile)
+                .map_or_else(Vec::new, |source| source.current_lines()),
             stories: self.stories(id),
         }
     }

@@ -4,7 +4,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, Peer};
 use quorate_core::localized::Say;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::extensions::SourceView;
 use quorate_sim::action::Action;
 use quorate_sim::observer::{Fate, Happening};
 
@@ -149,18 +149,17 @@ impl Run {
     pub fn line_to_mend(&mut self, broken_at: Moment) -> Option<u32> {
         self.go_to_break(broken_at);
         let (world, record) = (&self.here.world, &self.branch().record);
-        let slot = |node: NodeId| &world.nodes[node.index()];
+        let source = |node: NodeId| {
+            let slot = &world.nodes[node.index()];
+            self.protocol
+                .source_view(node, &slot.durable, &slot.volatile)
+        };
         // With time, and by no event.
         if broken_at.step == 0 {
             let mut clients = world.clients.iter();
-            let asked = slot(clients.find_map(|slot| slot.client.asking)?.node);
-            let stands = self.protocol.lines(&asked.durable, &asked.volatile);
-            if let Some((line, _)) = stands.last() {
-                return Some(*line);
-            }
-            return self
-                .protocol
-                .line_of_last_word(&asked.durable, &asked.volatile);
+            let asked = source(clients.find_map(|slot| slot.client.asking)?.node)?;
+            let current = asked.current_lines().last().map(|(line, _)| *line);
+            return current.or_else(|| asked.last_source_line());
         }
         let event = record.event(world.steps().checked_sub(1)?)?;
         let node = match (line_of(event, record)?, event.what) {
@@ -172,9 +171,7 @@ impl Run {
             },
             _ => return None,
         };
-        let spoke = slot(node);
-        self.protocol
-            .line_of_last_word(&spoke.durable, &spoke.volatile)
+        source(node)?.last_source_line()
     }
 
     pub fn spacetime(&self, from: Micros, to: Micros) -> Spacetime {

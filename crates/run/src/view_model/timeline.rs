@@ -4,8 +4,9 @@ use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
 use quorate_core::op::Order;
 use quorate_core::say;
+use quorate_protocols::Note;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::{Note, Protocol};
+use quorate_protocols::inspect::Teach;
 use quorate_sim::action::{Action, LinkTrouble};
 
 use super::{Band, Mark, MarkKind, Moment, Reign};
@@ -106,8 +107,8 @@ pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
             let what = say!(
                 "mark.decided",
                 who = n,
-                what = protocol.decided(decree),
-                place = protocol.place(slot)
+                what = protocol.labels().decision_label(decree),
+                place = protocol.labels().slot_label(slot)
             );
             (node(n), MarkKind::Decided, what)
         }
@@ -128,7 +129,7 @@ pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
                 "mark.taken_back",
                 who = n,
                 what = decree.command,
-                place = protocol.place(slot)
+                place = protocol.labels().slot_label(slot)
             ),
         ),
         MarkedWhat::Noted(n, Note::Dropped { decree }) => (
@@ -139,7 +140,11 @@ pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
         MarkedWhat::Noted(n, Note::GaveUp { slot }) => (
             node(n),
             MarkKind::GaveUp,
-            say!("mark.gave_up", who = n, place = protocol.place(slot)),
+            say!(
+                "mark.gave_up",
+                who = n,
+                place = protocol.labels().slot_label(slot)
+            ),
         ),
         MarkedWhat::Noted(
             _,

@@ -102,7 +102,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         );
         Effects {
             orders: Vec::new(),
-            unit: protocol.time_unit(),
+            unit: protocol.capabilities().time_unit,
             halves: (0..protocol.size())
                 .map(|node| halves(NodeId(node), protocol.size(), clients.count()))
                 .collect(),

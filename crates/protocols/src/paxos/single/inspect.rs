@@ -6,11 +6,12 @@ use quorate_core::op::Key;
 use quorate_core::{key, say};
 
 use super::{Durable, Message, SinglePaxos, Stage, Timer, Volatile};
+use crate::extensions::DecisionLabels;
 use crate::inspect::{Face, Label, Teach};
 use crate::paxos::Ballot;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, Question, in_ballot};
-use crate::phase;
 use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::{Slot, phase};
 
 impl Teach for SinglePaxos {
     type Question = Question;
@@ -34,6 +35,10 @@ impl Teach for SinglePaxos {
             led: false,
             ..self.0.spec(key!("paxos.essay.single"))
         }
+    }
+
+    fn labels(&self) -> &dyn DecisionLabels {
+        self
     }
 
     fn node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
@@ -155,6 +160,13 @@ impl Teach for SinglePaxos {
 
     fn timer(&self, _: Timer) -> Say {
         say!("paxos.timer.again")
+    }
+}
+
+impl DecisionLabels for SinglePaxos {
+    fn slot_label(&self, slot: Slot) -> Say {
+        let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
+        say!("paxos.place.key", key = key.letter().to_string().as_str())
     }
 }
 

@@ -14,9 +14,7 @@ pub mod phase2;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::localized::Say;
 use quorate_core::op::{Command, Decree, Key, RequestId, Response};
-use quorate_core::say;
 
 use super::{Accepted, Ballot, Config};
 use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn, Wait};
@@ -181,11 +179,6 @@ impl Protocol for SinglePaxos {
             Some(decree) => Held::Value(decree),
             None => Held::Nothing,
         }
-    }
-
-    fn place(&self, slot: Slot) -> Say {
-        let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
-        say!("paxos.place.key", key = key.letter().to_string().as_str())
     }
 
     fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {

@@ -128,7 +128,10 @@ fn storm(scenario: &Scenario, seed: u64, interventions: usize) -> (BTreeSet<&'st
     (chaos.reads, chaos.swaps) = (spec.reads, spec.swaps);
     chaos.once = said_once;
     // As many lie as it bears, and change their stories now and then.
-    let liars = protocol_of(scenario).expect("it is sound").bears_liars();
+    let liars = protocol_of(scenario)
+        .expect("it is sound")
+        .capabilities()
+        .max_byzantine;
     while chaos.done.len() < interventions {
         if liars > 0 && chaos.done.len().is_multiple_of(100) {
             let liar = (seed + chaos.done.len() as u64 / 100) % u64::from(liars);

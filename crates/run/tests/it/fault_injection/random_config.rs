@@ -3,7 +3,7 @@
 //! the count scaled with QUORATE_TIMES.
 
 use quorate_core::ids::{NodeId, Peer, Peers};
-use quorate_protocols::Protocol;
+use quorate_protocols::inspect::Teach;
 use quorate_protocols::view_model::PromiseKind;
 use quorate_run::{PROTOCOLS, protocol_of, spec_of};
 use quorate_sim::action::Action;
@@ -16,8 +16,8 @@ use quorate_test_support::chaos::{self, Chaos, setting};
 const ELSEWHERE: [&str; 3] = ["vote", "register", "own"];
 
 /// As many lie as the protocol bears, each to every other node.
-fn lie<P: Protocol>(chaos: &mut Chaos<P>) {
-    for liar in 0..chaos.world.protocol.bears_liars() {
+fn lie<P: Teach>(chaos: &mut Chaos<P>) {
+    for liar in 0..chaos.world.protocol.capabilities().max_byzantine {
         let others = (0..chaos.world.protocol.size()).filter(|node| node % 2 != liar % 2);
         let to: Peers = others.map(|node| Peer::from(NodeId(node))).collect();
         chaos.act(Action::Lie {

@@ -1,0 +1,38 @@
+//! Constant characteristics of a configured protocol.
+
+use quorate_core::ids::Micros;
+
+/// What the simulator, the checkers and clients may assume about a protocol. The values depend only
+/// on the protocol's parameters. The default describes a crash-tolerant quorum protocol.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Capabilities {
+    /// The number of Byzantine nodes that the protocol tolerates.
+    pub max_byzantine: u8,
+    /// The number of matching replies that a client needs before it accepts a response.
+    pub replies_needed: u8,
+    /// Whether a rejected request is certain never to take effect, even if the client sent it
+    /// earlier to the same or another node.
+    pub rejection_is_final: bool,
+    /// Whether clients can write. A user's program need not support it.
+    pub accepts_writes: bool,
+    /// The time granularity for model checking, if safety depends on clocks.
+    pub time_unit: Option<Micros>,
+    /// A generous bound on response time if progress is probabilistic, otherwise zero.
+    pub slowest_answer: Micros,
+    /// The number of blocks that confirm a request, if the protocol counts blocks instead of votes.
+    pub confirmation_depth: Option<u8>,
+}
+
+impl Default for Capabilities {
+    fn default() -> Self {
+        Capabilities {
+            max_byzantine: 0,
+            replies_needed: 1,
+            rejection_is_final: true,
+            accepts_writes: true,
+            time_unit: None,
+            slowest_answer: Micros::ZERO,
+            confirmation_depth: None,
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! Optional display traits that only some protocols implement.
+
+use quorate_core::ids::NodeId;
+use quorate_core::localized::Say;
+use quorate_core::op::Decree;
+use quorate_core::say;
+
+use crate::view_model::blocktree::{BlockFace, BlockName, Site};
+use crate::{Protocol, Slot};
+
+/// Labels for slots and decided values, for use within a sentence.
+/// See [`Teach::labels`](crate::inspect::Teach::labels).
+pub trait DecisionLabels {
+    fn slot_label(&self, slot: Slot) -> Say {
+        say!("place.slot", slot = slot + 1)
+    }
+
+    fn decision_label(&self, decree: Decree) -> Say {
+        say!("clash.value", what = decree.command)
+    }
+}
+
+/// The labels of a replicated log: numbered slots that contain commands.
+pub(crate) struct LogLabels;
+
+impl DecisionLabels for LogLabels {}
+
+/// One node's view of a blockchain.
+/// See [`AnyProtocol::chain_view`](crate::any::AnyProtocol::chain_view).
+pub trait ChainView {
+    /// Returns the block that the node is extending.
+    fn tip(&self) -> Site;
+
+    /// Returns the tip and its ancestors, newest first, stopping before the first known block.
+    fn new_blocks(&self, is_known: impl Fn(BlockName) -> bool) -> Vec<BlockFace>;
+
+    /// Returns the node's share of the total mining power, in percent.
+    fn mining_share(&self) -> u32;
+}
+
+/// One node's position in a user's program.
+/// See [`AnyProtocol::source_view`](crate::any::AnyProtocol::source_view).
+pub trait SourceView {
+    /// Returns the current line of each running task, and whether the task is awaiting replies.
+    fn current_lines(&self) -> Vec<(u32, bool)>;
+
+    /// Returns the line at which the node failed, or else the line at which it last answered a
+    /// client or reported a decision or leadership.
+    fn last_source_line(&self) -> Option<u32>;
+}
+
+/// A node's borrowed state, on which a protocol implements the per-node views.
+pub(crate) struct NodeRef<'a, P: Protocol> {
+    pub protocol: &'a P,
+    pub id: NodeId,
+    pub durable: &'a P::Durable,
+    pub volatile: &'a P::Volatile,
+}
