@@ -249,7 +249,7 @@ impl App {
         let of_promise = Object::new();
         for state in promises {
             let word = state.standing.word().into();
-            Reflect::set(&of_promise, &state.promise.id.into(), &word).unwrap_or_default();
+            Reflect::set(&of_promise, &state.promise.id.as_str().into(), &word).unwrap_or_default();
         }
         around.tell(
             "verdict",

@@ -39,7 +39,7 @@ fn promise_row(state: &PromiseState, lang: Lang) -> Html {
         step => Intent::GoToStep(step),
     };
     html! {
-        <li key={state.promise.id} class={classes!("row", "promise", word)} data-promise={state.promise.id}
+        <li key={state.promise.id.as_str()} class={classes!("row", "promise", word)} data-promise={state.promise.id.as_str()}
             data-standing={word}>
             <details>
                 <summary>

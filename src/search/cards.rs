@@ -30,12 +30,12 @@ pub fn findings(desk: &Desk, lang: Lang) -> Html {
 }
 
 fn card(subject: &Subject, at: usize, finding: &Finding, lang: Lang) -> Html {
-    let promise = labels::promise(&subject.spec, &finding.promise);
+    let promise = labels::promise(&subject.spec, finding.promise);
     let count = finding.steps.len() as u32;
     let has_times = finding.schedule.is_some();
     html! {
         <section key={at} class="hunt-card broken" data-testid="hunt-finding"
-            data-promise={finding.promise.clone()}>
+            data-promise={finding.promise.as_str()}>
             <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("hunt.found")) }</h3>
             <p class="hunt-promise">{ headline(&say!("bar.broken", promise = promise), lang) }</p>
             <p class="soft">

@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
+use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::{Rule, Spec};
 use quorate_session::Intent;
 use yew::prelude::*;
@@ -40,10 +41,10 @@ fn switch(form: &Form, rule: &Rule) -> Html {
 }
 
 /// The names of the promises that a rule guards.
-fn threatened(spec: &Spec, ids: &[&str], lang: Lang) -> Html {
+fn threatened(spec: &Spec, ids: &[PropertyId], lang: Lang) -> Html {
     html! {
         for promise in spec.promises.iter().filter(|promise| ids.contains(&promise.id)) {
-            <span key={promise.id} class="pill plain">{ t(lang, promise.name) }</span>
+            <span key={promise.id.as_str()} class="pill plain">{ t(lang, promise.name) }</span>
         }
     }
 }

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::PromiseKind;
 use quorate_run::view_model::{PromiseState, Standing};
 use quorate_session::course::lecture_store::LectureIntent;
 use quorate_session::{Intent, Panel, Theme, Tool, View};
@@ -80,9 +79,9 @@ pub fn Bar(props: &BarProps) -> Html {
 /// "4 guarantees hold", or the name of the one that is broken. What is still open counts as holding; what these
 /// settings do not promise is said from the beginning.
 fn standings(promises: &[PromiseState], secret: bool, open: bool, page: &Page) -> Html {
-    let mut broken = promises.iter().filter(|state| {
-        state.standing == Standing::Broken && state.promise.kind == PromiseKind::Always
-    });
+    let mut broken = promises
+        .iter()
+        .filter(|state| state.standing == Standing::Broken && state.promise.is_invariant());
     let (class, shield, words, short) = match broken.next() {
         Some(_) if secret => return Html::default(),
         Some(state) => {

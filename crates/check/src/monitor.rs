@@ -15,21 +15,6 @@ use quorate_sim::world::{NodeSlot, World};
 use crate::bounded_map::Latest;
 use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
 
-/// The names of the promises that the monitor can speak about.
-pub const AGREEMENT: &str = "agreement";
-pub const SURVIVAL: &str = "survival";
-pub const ANSWERED: &str = "answered";
-pub const COMMITS: &str = "commits";
-pub const ONE_LEADER: &str = "one_leader";
-pub const SPENT_ONCE: &str = "spent_once";
-pub const FENCED: &str = "fenced";
-pub const ONCE: &str = "once";
-pub const ASSERTED: &str = "asserted";
-pub const FINAL: &str = "final";
-pub const LINEARIZABLE: &str = "linearizable";
-pub const SEQUENTIAL: &str = "sequential";
-pub const CONVERGES: &str = "converges";
-
 /// Something that happened in one event and matters to a promise.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Fact {

@@ -10,8 +10,8 @@ use quorate_core::op::{Command, Order, RequestId};
 
 use crate::extensions::{DecisionLabels, LogLabels};
 use crate::view_model::input::Last;
-use crate::view_model::{Field, Promise, PromiseKind, Spec, Tone};
-use crate::{Protocol, Slot};
+use crate::view_model::{Field, Promise, Spec, Tone};
+use crate::{PropertyId, Protocol, Slot};
 
 /// A protocol that can be shown.
 pub trait Teach: Protocol {
@@ -199,13 +199,13 @@ pub fn answer_within(patience: Micros) -> Micros {
     Micros::from_millis(30_000).max(Micros(patience.0 * 120))
 }
 
-/// `promise!(agreement, Always)`: the promise of that name, with the texts `promise.agreement.name`
+/// `promise!(agreement, Agreement)`: the promise of that name, with the texts `promise.agreement.name`
 /// and `promise.agreement.hint`.
 macro_rules! promise {
-    ($id:ident, $kind:ident) => {
+    ($id:ident, $variant:ident) => {
         Promise {
-            id: stringify!($id),
-            kind: PromiseKind::$kind,
+            id: PropertyId::$variant,
+            guaranteed: true,
             name: quorate_core::key!(concat!("promise.", stringify!($id), ".name")),
             hint: quorate_core::key!(concat!("promise.", stringify!($id), ".hint")),
         }
@@ -262,16 +262,16 @@ macro_rules! phase {
 }
 
 /// The promises that protocols choose from. Who checks them is in `check`.
-pub const ONE_LEADER: Promise = promise!(one_leader, Always);
-pub const AGREEMENT: Promise = promise!(agreement, Always);
-pub const SURVIVAL: Promise = promise!(survival, Always);
-pub const SPENT_ONCE: Promise = promise!(spent_once, Always);
-pub const FENCED: Promise = promise!(fenced, Always);
-pub const ONCE: Promise = promise!(once, Always);
-pub const ASSERTED: Promise = promise!(asserted, Always);
-pub const FINAL: Promise = promise!(final, Always);
-pub const LINEARIZABLE: Promise = promise!(linearizable, Always);
-pub const SEQUENTIAL: Promise = promise!(sequential, Always);
-pub const CONVERGES: Promise = promise!(converges, Eventually);
-pub const ANSWERED: Promise = promise!(answered, Eventually);
-pub const COMMITS: Promise = promise!(commits, Sometimes);
+pub const ONE_LEADER: Promise = promise!(one_leader, OneLeader);
+pub const AGREEMENT: Promise = promise!(agreement, Agreement);
+pub const SURVIVAL: Promise = promise!(survival, Survival);
+pub const SPENT_ONCE: Promise = promise!(spent_once, SpentOnce);
+pub const FENCED: Promise = promise!(fenced, Fenced);
+pub const ONCE: Promise = promise!(once, Once);
+pub const ASSERTED: Promise = promise!(asserted, Asserted);
+pub const FINAL: Promise = promise!(final, Final);
+pub const LINEARIZABLE: Promise = promise!(linearizable, Linearizable);
+pub const SEQUENTIAL: Promise = promise!(sequential, Sequential);
+pub const CONVERGES: Promise = promise!(converges, Converges);
+pub const ANSWERED: Promise = promise!(answered, Answered);
+pub const COMMITS: Promise = promise!(commits, Commits);

@@ -19,6 +19,7 @@ pub mod params;
 pub mod paxos;
 pub mod pbft;
 pub mod primary_backup;
+mod property;
 pub mod queue;
 pub mod raft;
 pub mod register;
@@ -35,6 +36,7 @@ use quorate_core::localized::Say;
 use quorate_core::op::{Command, Decree, Key, Order, RequestId, Response};
 
 pub use capabilities::Capabilities;
+pub use property::{PropertyId, PropertyKind, UnknownPropertyError};
 
 /// A family of identical nodes running one protocol with one set of parameters (`self`).
 pub trait Protocol: Clone + Eq + Hash + Debug + 'static {

@@ -8,6 +8,7 @@ use quorate_core::ids::Micros;
 use quorate_core::say;
 use quorate_core::serde_ids::micros_of;
 
+use crate::PropertyId;
 use crate::params::{BROKEN_RULES, BadParam, ParamKind, ParamSpec, ParamValue, Params};
 use crate::view_model::Rule;
 
@@ -223,7 +224,7 @@ impl<'a> Form<'a> {
 
     /// Whether a rule is broken on purpose, and what that can break. One that does nothing with these
     /// settings is not offered, but a scenario may name it all the same.
-    pub fn broken(&mut self, named: Named, breaks: &'static [&'static str], applies: bool) -> bool {
+    pub fn broken(&mut self, named: Named, breaks: &'static [PropertyId], applies: bool) -> bool {
         self.known_rules.push(named.id);
         if applies {
             self.rules.push(Rule {
@@ -283,7 +284,7 @@ mod tests {
             form.finish().map_err(|bad| bad.id),
             Err("broken_rules".to_owned())
         );
-        assert!(form.broken(rule!(raft, forget_vote), &["agreement"], true));
+        assert!(form.broken(rule!(raft, forget_vote), &[PropertyId::Agreement], true));
         assert_eq!(form.finish(), Ok(()));
         assert_eq!(
             form.params[1].kind,

@@ -5,7 +5,6 @@ use quorate_core::localized::Say;
 use quorate_core::op::{Command, Response};
 use quorate_core::say;
 use quorate_protocols::Note;
-use quorate_protocols::view_model::PromiseKind;
 use quorate_sim::scenario::assertions::{Event, Facts, Outcome};
 use quorate_sim::scenario::file::Expect;
 use quorate_sim::scenario::parse::shown;
@@ -27,19 +26,19 @@ pub fn unmet(player: &mut Run, expect: &Expect) -> Vec<Say> {
     player.go_to_time(expect.until);
     let promises = player.promises();
     for state in &promises {
-        let (id, stands) = (state.promise.id, state.standing);
+        let (id, stands) = (state.promise.id.as_str(), state.standing);
         match expect.promises.get(id) {
             Some(expected) if expected != stands.word() => {
                 unmet.push(other(id, expected, stands.word()));
             }
-            None if stands == Standing::Broken && state.promise.kind == PromiseKind::Always => {
+            None if stands == Standing::Broken && state.promise.is_invariant() => {
                 unmet.push(say!("file.unmet.broken", what = id));
             }
             _ => {}
         }
     }
     for id in expect.promises.keys() {
-        if !promises.iter().any(|state| state.promise.id == id) {
+        if !promises.iter().any(|state| state.promise.id.as_str() == id) {
             unmet.push(no_promise(id, &promises));
         }
     }
@@ -103,7 +102,10 @@ pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
         }
     }
     for (id, expected) in &facts.promises {
-        match promises.iter().find(|state| state.promise.id == id) {
+        match promises
+            .iter()
+            .find(|state| state.promise.id.as_str() == id)
+        {
             Some(state) if state.standing.word() == expected => {}
             Some(state) => untrue.push(other(id, expected, state.standing.word())),
             None => untrue.push(no_promise(id, &promises)),
@@ -142,7 +144,10 @@ pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
 
 /// That a protocol has no such promise, and which it has.
 fn no_promise(id: &str, promises: &[PromiseState]) -> Say {
-    let known: Vec<&str> = promises.iter().map(|state| state.promise.id).collect();
+    let known: Vec<&str> = promises
+        .iter()
+        .map(|state| state.promise.id.as_str())
+        .collect();
     say!(
         "file.unmet.unknown",
         what = shown(id).as_str(),

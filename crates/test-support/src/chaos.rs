@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use quorate_check::consistency::Judge;
-use quorate_check::monitor::{CONVERGES, Fact, Monitor};
+use quorate_check::monitor::{Fact, Monitor};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::{Condition, PromiseKind, Spec};
-use quorate_protocols::{Body, Note, Protocol, Slot};
+use quorate_protocols::view_model::{Condition, Spec};
+use quorate_protocols::{Body, Note, PropertyId, Protocol, Slot};
 use quorate_sim::action::{Action, Intervention, LinkTrouble};
 use quorate_sim::delay::Delay;
 use quorate_sim::observer::{Happening, Sent, Sink};
@@ -418,7 +418,7 @@ impl<P: Teach> Chaos<P> {
     /// long, though the protocol says that they come to.
     pub fn converges(&mut self, spec: &Spec) -> bool {
         let mut promises = spec.promises.iter();
-        if !promises.any(|it| it.id == CONVERGES && it.kind == PromiseKind::Eventually) {
+        if !promises.any(|it| it.id == PropertyId::Converges && it.guaranteed) {
             return true;
         }
         let end = self.world.now().plus(spec.answer_within);

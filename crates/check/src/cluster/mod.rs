@@ -30,16 +30,12 @@ pub mod transition_cache;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::Order;
-use quorate_protocols::{Body, Protocol};
+use quorate_protocols::{Body, PropertyId, Protocol};
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::frontier::read_number;
 use crate::model_checker::interner::{Interner, Memo};
-use crate::model_checker::{Holding, Model, Promise, Take};
-use crate::monitor::{
-    AGREEMENT, ANSWERED, ASSERTED, COMMITS, CONVERGES, FENCED, LINEARIZABLE, ONCE, ONE_LEADER,
-    SPENT_ONCE, SURVIVAL,
-};
+use crate::model_checker::{Holding, Model, Take};
 use crate::predicates::{preserves, survival_violation};
 use budgets::{Budgets, Cost, Done};
 use clients::Clientele;
@@ -47,32 +43,30 @@ use history_vars::Record;
 use local::Local;
 use transition_cache::Effects;
 
-/// A promise of models: that somebody is told a value at all.
-pub const VALUE_SEEN: &str = "value_seen";
-
-/// A promise that only a future can be held against: once nobody disturbs them, leaders stay.
-pub const STEADY: &str = "steady";
-
-/// Another: a leader that has begun to do its work goes on as long as enough others are in touch.
-pub const UNDISTURBED: &str = "undisturbed";
-
-/// The promises that can be judged here. Others are not looked at.
-const KNOWN: [&str; 14] = [
-    ASSERTED,
-    AGREEMENT,
-    SURVIVAL,
-    ONE_LEADER,
-    SPENT_ONCE,
-    FENCED,
-    ONCE,
-    LINEARIZABLE,
-    ANSWERED,
-    CONVERGES,
-    COMMITS,
-    VALUE_SEEN,
-    STEADY,
-    UNDISTURBED,
-];
+/// Returns whether a cluster model can evaluate the property.
+fn is_supported(property: PropertyId) -> bool {
+    match property {
+        PropertyId::Agreement
+        | PropertyId::Survival
+        | PropertyId::Answered
+        | PropertyId::Commits
+        | PropertyId::OneLeader
+        | PropertyId::SpentOnce
+        | PropertyId::Fenced
+        | PropertyId::Once
+        | PropertyId::Asserted
+        | PropertyId::Linearizable
+        | PropertyId::Converges
+        | PropertyId::ValueSeen
+        | PropertyId::Steady
+        | PropertyId::Undisturbed => true,
+        PropertyId::Final
+        | PropertyId::Sequential
+        | PropertyId::Consistent
+        | PropertyId::AllAbort
+        | PropertyId::AllCommit => false,
+    }
+}
 
 /// What is tracked because some promise needs it: the less, the fewer states there are.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -140,7 +134,7 @@ pub enum Choice {
 pub struct Cluster<P: Protocol, C: Clientele> {
     effects: Effects<P, C>,
     budgets: Budgets,
-    promises: Vec<Promise>,
+    promises: Vec<PropertyId>,
     records: Interner<Record>,
     /// For each record whether its promises hold, as soon as it is known.
     judged: Vec<Option<Judged>>,
@@ -179,15 +173,28 @@ struct Here {
 
 impl<P: Protocol, C: Clientele> Cluster<P, C> {
     /// `promises` of which it knows nothing are left out.
-    pub fn new(protocol: P, clients: C, budgets: Budgets, promises: &[Promise]) -> Cluster<P, C> {
-        let known = |promise: &&Promise| KNOWN.contains(&promise.id);
-        let promises: Vec<Promise> = promises.iter().filter(known).copied().collect();
-        let any = |ids: &[&str]| promises.iter().any(|promise| ids.contains(&promise.id));
+    pub fn new(
+        protocol: P,
+        clients: C,
+        budgets: Budgets,
+        promises: &[PropertyId],
+    ) -> Cluster<P, C> {
+        let promises: Vec<_> = promises
+            .iter()
+            .copied()
+            .filter(|id| is_supported(*id))
+            .collect();
+        let any = |ids: &[PropertyId]| promises.iter().any(|id| ids.contains(id));
         let tracked = Tracked {
-            decisions: any(&[AGREEMENT, SURVIVAL, COMMITS, UNDISTURBED]),
-            leaders: any(&[ONE_LEADER, UNDISTURBED]),
-            history: any(&[LINEARIZABLE]),
-            work: any(&[UNDISTURBED]),
+            decisions: any(&[
+                PropertyId::Agreement,
+                PropertyId::Survival,
+                PropertyId::Commits,
+                PropertyId::Undisturbed,
+            ]),
+            leaders: any(&[PropertyId::OneLeader, PropertyId::Undisturbed]),
+            history: any(&[PropertyId::Linearizable]),
+            work: any(&[PropertyId::Undisturbed]),
         };
         Cluster {
             effects: Effects::new(protocol, clients, tracked, Fingerprinter::new(0)),
@@ -311,7 +318,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
 impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
     type Choice = Choice;
 
-    fn promises(&self) -> Vec<Promise> {
+    fn promises(&self) -> Vec<PropertyId> {
         self.promises.clone()
     }
 
@@ -356,15 +363,27 @@ impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
         let judged = self.judged(self.here.record);
         let mut holding = Holding::default();
         for place in 0..self.promises.len() {
-            let holds = match self.promises[place].id {
-                AGREEMENT => judged.agreement,
-                SURVIVAL => self.survives(),
-                ONE_LEADER => judged.one_leader,
-                SPENT_ONCE | FENCED | ONCE | ASSERTED => self.disks_are_sound(),
-                COMMITS => judged.commits,
-                LINEARIZABLE => judged.linearizable,
-                VALUE_SEEN => self.is_seen(),
-                _ => false,
+            let holds = match self.promises[place] {
+                PropertyId::Agreement => judged.agreement,
+                PropertyId::Survival => self.survives(),
+                PropertyId::OneLeader => judged.one_leader,
+                PropertyId::SpentOnce
+                | PropertyId::Fenced
+                | PropertyId::Once
+                | PropertyId::Asserted => self.disks_are_sound(),
+                PropertyId::Commits => judged.commits,
+                PropertyId::Linearizable => judged.linearizable,
+                PropertyId::ValueSeen => self.is_seen(),
+                // Evaluated by `holding_in_the_end`.
+                PropertyId::Answered
+                | PropertyId::Converges
+                | PropertyId::Steady
+                | PropertyId::Undisturbed => false,
+                PropertyId::Final
+                | PropertyId::Sequential
+                | PropertyId::Consistent
+                | PropertyId::AllAbort
+                | PropertyId::AllCommit => unreachable!("unsupported properties are filtered out"),
             };
             holding = holding.and(place, holds);
         }
@@ -378,12 +397,27 @@ impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
     fn holding_in_the_end(&mut self) -> Holding {
         let mut holding = Holding::default();
         for (place, promise) in self.promises.iter().enumerate() {
-            let holds = match promise.id {
-                ANSWERED => self.is_answered_in_the_end(),
-                CONVERGES => self.converges(),
-                STEADY => self.is_steady(),
-                UNDISTURBED => self.is_undisturbed(),
-                _ => true,
+            let holds = match promise {
+                PropertyId::Answered => self.is_answered_in_the_end(),
+                PropertyId::Converges => self.converges(),
+                PropertyId::Steady => self.is_steady(),
+                PropertyId::Undisturbed => self.is_undisturbed(),
+                // Not liveness properties.
+                PropertyId::Agreement
+                | PropertyId::Survival
+                | PropertyId::Commits
+                | PropertyId::OneLeader
+                | PropertyId::SpentOnce
+                | PropertyId::Fenced
+                | PropertyId::Once
+                | PropertyId::Asserted
+                | PropertyId::Final
+                | PropertyId::Linearizable
+                | PropertyId::Sequential
+                | PropertyId::ValueSeen
+                | PropertyId::Consistent
+                | PropertyId::AllAbort
+                | PropertyId::AllCommit => true,
             };
             holding = holding.and(place, holds);
         }

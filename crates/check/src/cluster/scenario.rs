@@ -3,16 +3,14 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Order};
+use quorate_protocols::PropertyId;
 use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::PromiseKind;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
+use super::Cluster;
 use super::budgets::{Budgets, Cost};
 use super::scripted_clients::Planned;
-use super::{Cluster, STEADY, UNDISTURBED};
-use crate::model_checker::{Kind, Promise};
-use crate::monitor::{ANSWERED, CONVERGES, LINEARIZABLE};
 
 /// More planned orders than this are left out.
 const ORDERS_MAX: usize = 32;
@@ -28,7 +26,12 @@ pub fn usual_budgets() -> Budgets {
 }
 
 /// Promises that no protocol makes in all circumstances, and that one may ask about all the same.
-const ASKED_FOR: [&str; 4] = [ANSWERED, CONVERGES, STEADY, UNDISTURBED];
+const ASKED_FOR: [PropertyId; 4] = [
+    PropertyId::Answered,
+    PropertyId::Converges,
+    PropertyId::Steady,
+    PropertyId::Undisturbed,
+];
 
 /// A cluster as a scenario has it, with the promises that its protocol makes.
 pub fn model<P: Teach>(protocol: P, scenario: &Scenario, budgets: Budgets) -> Cluster<P, Planned> {
@@ -42,7 +45,7 @@ pub fn model_about<P: Teach>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
-    about: &[&str],
+    about: &[PropertyId],
 ) -> Cluster<P, Planned> {
     let promises = promises_about(&protocol, about);
     model_with(protocol, scenario, budgets, &promises, None)
@@ -55,7 +58,7 @@ pub fn model_from<P: Teach>(
     scenario: &Scenario,
     from: Micros,
     budgets: Budgets,
-    about: Option<&[&str]>,
+    about: Option<&[PropertyId]>,
 ) -> Cluster<P, Planned> {
     let promises = match about {
         Some(about) => promises_about(&protocol, about),
@@ -64,46 +67,37 @@ pub fn model_from<P: Teach>(
     model_with(protocol, scenario, budgets, &promises, Some(from))
 }
 
-fn promises_about(protocol: &impl Teach, about: &[&str]) -> Vec<Promise> {
+fn promises_about(protocol: &impl Teach, about: &[PropertyId]) -> Vec<PropertyId> {
     let mut promises = askable(protocol);
-    promises.retain(|promise| about.contains(&promise.id));
+    promises.retain(|promise| about.contains(promise));
     promises
 }
 
 /// All that one may ask about.
-pub fn askable(protocol: &impl Teach) -> Vec<Promise> {
+pub fn askable(protocol: &impl Teach) -> Vec<PropertyId> {
     let mut promises = promises(protocol);
     for id in ASKED_FOR {
-        if promises.iter().all(|promise| promise.id != id) {
-            let kind = Kind::Eventually;
-            promises.push(Promise { id, kind });
+        if !promises.contains(&id) {
+            promises.push(id);
         }
     }
     promises
 }
 
-fn promises(protocol: &impl Teach) -> Vec<Promise> {
-    let kind = |kind| match kind {
-        PromiseKind::Always => Some(Kind::Always),
-        PromiseKind::Eventually => Some(Kind::Eventually),
-        PromiseKind::Sometimes => Some(Kind::Sometimes),
-        PromiseKind::NotMade => None,
-    };
+fn promises(protocol: &impl Teach) -> Vec<PropertyId> {
     // Where replicas converge by luck, it would be the first finding of all searches.
     let promises = protocol.spec().promises.into_iter();
-    let promises = promises.filter(|promise| promise.id != CONVERGES);
-    let promises = promises.filter_map(|promise| {
-        let (id, kind) = (promise.id, kind(promise.kind)?);
-        Some(Promise { id, kind })
-    });
-    promises.collect()
+    promises
+        .filter(|promise| promise.guaranteed && promise.id != PropertyId::Converges)
+        .map(|promise| promise.id)
+        .collect()
 }
 
 fn model_with<P: Teach>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
-    promises: &[Promise],
+    promises: &[PropertyId],
     from: Option<Micros>,
 ) -> Cluster<P, Planned> {
     // What is planned until then has been done, and what names somebody who is not there is passed over.
@@ -124,7 +118,7 @@ fn model_with<P: Teach>(
         refuses_for_all: protocol.capabilities().rejection_is_final,
         may_double: budgets.of(Cost::Duplicate) > 0,
         scripts: scripts(&later, from.is_none()),
-        choose_when: promises.iter().any(|promise| promise.id == LINEARIZABLE),
+        choose_when: promises.contains(&PropertyId::Linearizable),
     };
     let cluster = Cluster::new(protocol, clients, budgets, promises).with_orders(orders(&later));
     match from {

@@ -38,25 +38,7 @@ pub mod visited;
 use std::fmt::Debug;
 
 use fingerprint::Fingerprint;
-
-/// What must hold of a model.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Promise {
-    pub id: &'static str,
-    pub kind: Kind,
-}
-
-/// When.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
-    /// In every state.
-    Always,
-    /// From every state that is asked about, if nobody disturbs what follows: of those in which
-    /// nothing more can be done within the budgets, or of all of them.
-    Eventually,
-    /// In some state: it shows that the model gets anywhere at all.
-    Sometimes,
-}
+use quorate_protocols::PropertyId;
 
 /// For each promise, in the order in which they are named, whether it holds: a bit each.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -81,7 +63,7 @@ pub trait Model {
     type Choice: Copy + PartialEq + Debug;
 
     /// At most 32.
-    fn promises(&self) -> Vec<Promise>;
+    fn promises(&self) -> Vec<PropertyId>;
 
     /// The states to start from.
     fn start(&mut self) -> Vec<(Fingerprint, Vec<u8>)>;

@@ -4,7 +4,8 @@ use super::fingerprint::Fingerprint;
 use super::shrink::shrink;
 use super::space::StateSpace;
 use super::visited::Index;
-use super::{Kind, Model, Promise, Take};
+use super::{Model, Take};
+use quorate_protocols::{PropertyId, PropertyKind};
 
 /// In what order states are looked at.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -69,7 +70,7 @@ pub struct Stats {
 /// A promise that is broken, and where.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Finding {
-    pub promise: Promise,
+    pub promise: PropertyId,
     /// The state, whose way is [`Explorer::way_to`]; `None` for what was reached nowhere.
     pub state: Option<Index>,
 }
@@ -78,7 +79,7 @@ pub struct Finding {
 #[derive(Debug)]
 pub struct Explorer<M: Model> {
     model: M,
-    promises: Vec<Promise>,
+    promises: Vec<PropertyId>,
     findings: Vec<Finding>,
     /// For each promise of the kind `Sometimes`, whether it was seen to hold.
     reached: Vec<bool>,
@@ -192,12 +193,12 @@ impl<M: Model> Explorer<M> {
     /// The path to where a promise is broken, without needless steps.
     pub fn way_of(&mut self, finding: Finding) -> Option<Vec<M::Choice>> {
         let way = self.way_to(finding.state?);
-        if finding.promise.kind == Kind::Sometimes {
+        if finding.promise.kind() == PropertyKind::Sometimes {
             return Some(way);
         }
         let place = self.promises.iter().position(|p| *p == finding.promise);
         let place = place.expect("a finding is about a promise of the model");
-        Some(shrink(&mut self.model, finding.promise.kind, place, way))
+        Some(shrink(&mut self.model, finding.promise.kind(), place, way))
     }
 
     fn look_at_next(&mut self) -> bool {
@@ -234,16 +235,18 @@ impl<M: Model> Explorer<M> {
     fn judge(&mut self, state: Index) {
         let holding = self.model.holding();
         for (place, promise) in self.promises.iter().enumerate() {
-            match promise.kind {
-                Kind::Always if !holding.has(place) => note(&mut self.findings, *promise, state),
-                Kind::Sometimes if holding.has(place) => self.reached[place] = true,
+            match promise.kind() {
+                PropertyKind::Always if !holding.has(place) => {
+                    note(&mut self.findings, *promise, state)
+                }
+                PropertyKind::Sometimes if holding.has(place) => self.reached[place] = true,
                 _ => {}
             }
         }
     }
 
     fn judge_the_end(&mut self, state: Index) {
-        let resting = |promise: &Promise| promise.kind == Kind::Eventually;
+        let resting = |promise: &PropertyId| promise.kind() == PropertyKind::Eventually;
         if !self.promises.iter().any(resting) {
             return;
         }
@@ -276,17 +279,17 @@ impl<M: Model> Explorer<M> {
     }
 
     /// The promises of the kind `Sometimes` that were not seen to hold anywhere yet.
-    pub fn unreached(&self) -> Vec<Promise> {
+    pub fn unreached(&self) -> Vec<PropertyId> {
         let promises = self.promises.iter().zip(&self.reached);
         promises
-            .filter(|(promise, reached)| promise.kind == Kind::Sometimes && !**reached)
+            .filter(|(promise, reached)| promise.kind() == PropertyKind::Sometimes && !**reached)
             .map(|(promise, _)| *promise)
             .collect()
     }
 }
 
 /// The first state that breaks a promise stands for all of them.
-fn note(findings: &mut Vec<Finding>, promise: Promise, state: Index) {
+fn note(findings: &mut Vec<Finding>, promise: PropertyId, state: Index) {
     if findings.iter().all(|finding| finding.promise != promise) {
         findings.push(Finding {
             promise,

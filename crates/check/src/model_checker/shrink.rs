@@ -2,13 +2,14 @@
 //! What a search finds level by level is as short as can be; a deep or a random one wanders.
 
 use super::fingerprint::Fingerprint;
-use super::{Kind, Model, Take};
+use super::{Model, Take};
+use quorate_protocols::PropertyKind;
 
 /// The way with every step left out that can be. It still leads to a state that breaks the promise
 /// of that number: one that must always hold, or one that must be kept in the calm that follows.
 pub(super) fn shrink<M: Model>(
     model: &mut M,
-    kind: Kind,
+    kind: PropertyKind,
     promise: usize,
     way: Vec<M::Choice>,
 ) -> Vec<M::Choice> {
@@ -36,7 +37,7 @@ pub(super) fn shrink<M: Model>(
 /// or `None` if it holds to the end.
 fn walk<M: Model>(
     model: &mut M,
-    kind: Kind,
+    kind: PropertyKind,
     promise: usize,
     way: &[M::Choice],
 ) -> Option<Vec<M::Choice>> {
@@ -46,8 +47,8 @@ fn walk<M: Model>(
     loop {
         model.look(&here);
         let holding = match kind {
-            Kind::Eventually => model.holding_in_the_end(),
-            Kind::Always | Kind::Sometimes => model.holding(),
+            PropertyKind::Eventually => model.holding_in_the_end(),
+            PropertyKind::Always | PropertyKind::Sometimes => model.holding(),
         };
         if !holding.has(promise) {
             return Some(done);

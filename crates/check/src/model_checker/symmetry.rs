@@ -20,7 +20,8 @@
 //! a state, and steps that add to them do not commute.
 
 use super::fingerprint::Fingerprint;
-use super::{Holding, Model, Promise, Take};
+use super::{Holding, Model, Take};
+use quorate_protocols::PropertyId;
 
 /// A model some of whose parts may be renamed.
 pub trait Symmetric: Model {
@@ -46,7 +47,7 @@ impl<C> Take<C> for Collected<C> {
 impl<M: Symmetric> Model for Folded<M> {
     type Choice = M::Choice;
 
-    fn promises(&self) -> Vec<Promise> {
+    fn promises(&self) -> Vec<PropertyId> {
         self.0.promises()
     }
 

@@ -3,14 +3,12 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Decree, Key, RequestId};
-use quorate_protocols::Protocol;
 use quorate_protocols::bracha::{Broadcast, Broken, Message, Word};
+use quorate_protocols::{PropertyId, Protocol};
 
 use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
 use crate::cluster::scripted_clients::Planned;
-use crate::model_checker::{Kind, Promise};
-use crate::monitor::{AGREEMENT, COMMITS, CONVERGES};
 
 /// Four nodes, or three where that rule is broken. The first is the sender.
 pub fn model(broken: Broken, liar: NodeId) -> Cluster<Broadcast, Planned> {
@@ -39,11 +37,10 @@ pub fn model(broken: Broken, liar: NodeId) -> Cluster<Broadcast, Planned> {
             decree,
         }));
     }
-    let promise = |id, kind| Promise { id, kind };
     let promises = [
-        promise(AGREEMENT, Kind::Always),
-        promise(CONVERGES, Kind::Eventually),
-        promise(COMMITS, Kind::Sometimes),
+        PropertyId::Agreement,
+        PropertyId::Converges,
+        PropertyId::Commits,
     ];
     Cluster::new(protocol, clients, Budgets::NONE, &promises).with_liar(liar, &says)
 }

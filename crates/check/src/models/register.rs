@@ -3,13 +3,11 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_protocols::Protocol;
+use quorate_protocols::{PropertyId, Protocol};
 
+use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
 use crate::cluster::clients::{Answer, Clientele, Said};
-use crate::cluster::{Cluster, VALUE_SEEN};
-use crate::model_checker::{Kind, Promise};
-use crate::monitor::LINEARIZABLE;
 
 /// Client i puts its value at server i mod S and, when that is done, gets from the one after it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -101,11 +99,7 @@ pub fn model<P: Protocol>(servers: P, clients: u8, budgets: Budgets) -> Cluster<
         servers: servers.size(),
         clients,
     };
-    let promise = |id, kind| Promise { id, kind };
-    let promises = [
-        promise(LINEARIZABLE, Kind::Always),
-        promise(VALUE_SEEN, Kind::Sometimes),
-    ];
+    let promises = [PropertyId::Linearizable, PropertyId::ValueSeen];
     Cluster::new(servers, clientele, budgets, &promises)
 }
 

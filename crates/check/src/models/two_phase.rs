@@ -5,7 +5,8 @@
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::symmetry::Symmetric;
-use crate::model_checker::{Holding, Kind, Model, Promise, Take};
+use crate::model_checker::{Holding, Model, Take};
+use quorate_protocols::PropertyId;
 
 /// The most resource managers: their bits fit a word.
 pub const RMS_MAX: u8 = 30;
@@ -125,12 +126,11 @@ impl Symmetric for TwoPhase {
 impl Model for TwoPhase {
     type Choice = Choice;
 
-    fn promises(&self) -> Vec<Promise> {
-        let promise = |id, kind| Promise { id, kind };
+    fn promises(&self) -> Vec<PropertyId> {
         vec![
-            promise("consistent", Kind::Always),
-            promise("all_abort", Kind::Sometimes),
-            promise("all_commit", Kind::Sometimes),
+            PropertyId::Consistent,
+            PropertyId::AllAbort,
+            PropertyId::AllCommit,
         ]
     }
 

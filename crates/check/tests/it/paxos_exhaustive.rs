@@ -5,10 +5,9 @@ use quorate_check::cluster::Cluster;
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::scripted_clients::Planned;
 use quorate_check::model_checker::search::{Explorer, Limits, Order, Stats};
-use quorate_check::model_checker::{Kind, Promise};
-use quorate_check::monitor::{AGREEMENT, COMMITS, LINEARIZABLE, SURVIVAL};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::paxos::quorums::{Quorums, System};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::paxos::{Broken, Config};
@@ -41,8 +40,8 @@ fn everywhere(
     config: Config,
     scripts: Vec<Vec<(Command, Option<NodeId>)>>,
     budgets: Budgets,
-    promises: &[&'static str],
-) -> (Stats, Vec<&'static str>) {
+    promises: &[PropertyId],
+) -> (Stats, Vec<PropertyId>) {
     let clients = Planned {
         answers_needed: 1,
         refuses_for_all: true,
@@ -50,22 +49,16 @@ fn everywhere(
         nodes: 3,
         contacts: vec![NodeId(0); scripts.len()],
         scripts,
-        choose_when: promises.contains(&LINEARIZABLE),
+        choose_when: promises.contains(&PropertyId::Linearizable),
     };
-    let kind = |id| match id {
-        COMMITS => Kind::Sometimes,
-        _ => Kind::Always,
-    };
-    let named = promises.iter().map(|&id| Promise { id, kind: kind(id) });
-    let promises: Vec<Promise> = named.collect();
-    let model = Cluster::new(SinglePaxos(config), clients, budgets, &promises);
+    let model = Cluster::new(SinglePaxos(config), clients, budgets, promises);
     let limits = Limits {
         states: 2_600_000,
         ..Limits::NONE
     };
     let mut explorer = Explorer::new(model, Order::Breadth, limits);
     let progress = explorer.run(u64::MAX);
-    let broken = explorer.findings().iter().map(|found| found.promise.id);
+    let broken = explorer.findings().iter().map(|found| found.promise);
     let mut broken: Vec<_> = broken.collect();
     broken.sort_unstable();
     (progress, broken)
@@ -78,7 +71,11 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
     for q1 in 1..=3 {
         for q2 in 1..=3 {
             let rivals = vec![vec![write(1, 0)], vec![write(2, 1)]];
-            let promises = [AGREEMENT, SURVIVAL, COMMITS];
+            let promises = [
+                PropertyId::Agreement,
+                PropertyId::Survival,
+                PropertyId::Commits,
+            ];
             let (progress, broken) = everywhere(config(q1, q2), rivals, Budgets::NONE, &promises);
             println!(
                 "Q1 {q1}, Q2 {q2}: {} states, broken {broken:?}",
@@ -86,10 +83,14 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
             );
             let name = format!("Q1 {q1}, Q2 {q2}: {progress:?}");
             if q1 + q2 > 3 {
-                assert_eq!(broken, [""; 0], "{name}");
+                assert_eq!(broken, [], "{name}");
                 assert!(progress.complete, "{name}");
             } else {
-                assert_eq!(broken, [AGREEMENT, SURVIVAL], "{name}");
+                assert_eq!(
+                    broken,
+                    [PropertyId::Agreement, PropertyId::Survival],
+                    "{name}"
+                );
             }
         }
     }
@@ -106,14 +107,14 @@ fn each_broken_rule_is_found_and_nothing_without_one() {
                 forget_promise: true,
                 ..Broken::default()
             },
-            vec![AGREEMENT, SURVIVAL],
+            vec![PropertyId::Agreement, PropertyId::Survival],
         ),
         (
             Broken {
                 ignore_learnt: true,
                 ..Broken::default()
             },
-            vec![AGREEMENT, SURVIVAL],
+            vec![PropertyId::Agreement, PropertyId::Survival],
         ),
     ];
     for (broken_rules, expected) in table {
@@ -122,7 +123,11 @@ fn each_broken_rule_is_found_and_nothing_without_one() {
             ..config(2, 2)
         };
         let rivals = vec![vec![write(1, 0)], vec![write(2, 1)]];
-        let promises = [AGREEMENT, SURVIVAL, COMMITS];
+        let promises = [
+            PropertyId::Agreement,
+            PropertyId::Survival,
+            PropertyId::Commits,
+        ];
         let (progress, broken) = everywhere(config, rivals, budgets, &promises);
         println!(
             "{broken_rules:?}: {} states, broken {broken:?}",
@@ -144,10 +149,10 @@ fn reads_of_a_single_decree_are_linearizable() {
     ];
     for (scripts, complete) in table {
         let name = format!("{scripts:?}");
-        let promises = [LINEARIZABLE];
+        let promises = [PropertyId::Linearizable];
         let (progress, broken) = everywhere(config(2, 2), scripts, Budgets::NONE, &promises);
         println!("{name}: {} states", progress.unique);
-        assert_eq!(broken, [""; 0], "{name}: {progress:?}");
+        assert_eq!(broken, [], "{name}: {progress:?}");
         assert_eq!(progress.complete, complete, "{name}: {progress:?}");
     }
 }

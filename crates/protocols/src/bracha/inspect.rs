@@ -13,17 +13,21 @@ use crate::inspect::{AGREEMENT, COMMITS, CONVERGES, Count, Face, Label, SURVIVAL
 use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{Protocol, Slot, param, phase, rule, spec};
+use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let f = form.nodes(param!(broadcast, f), 1..=3, 1)?;
-    let all = &["agreement", "survival", "converges"];
-    let apart = &["agreement", "converges"];
+    let all = &[
+        PropertyId::Agreement,
+        PropertyId::Survival,
+        PropertyId::Converges,
+    ];
+    let apart = &[PropertyId::Agreement, PropertyId::Converges];
     let broken = Broken {
         too_few: form.broken(rule!(broadcast, too_few), apart, true),
         one_honest: form.broken(rule!(broadcast, one_honest), all, true),
-        no_ready: form.broken(rule!(broadcast, no_ready), &["converges"], true),
+        no_ready: form.broken(rule!(broadcast, no_ready), &[PropertyId::Converges], true),
     };
     let lies = false;
     Ok(Broadcast { f, broken, lies }.into())

@@ -11,13 +11,13 @@ use crate::inspect::{COMMITS, FENCED, Face, Label, Teach, number};
 use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{param, phase, rule, spec};
+use crate::{PropertyId, param, phase, rule, spec};
 
 /// Builds a lock from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(lock, nodes), 1..=9, 3)?;
     let lease = form.millis(param!(lock, lease_ms), 500..=60_000, 2_000)?;
-    let no_fencing = form.broken(rule!(lock, no_fencing), &["fenced"], true);
+    let no_fencing = form.broken(rule!(lock, no_fencing), &[PropertyId::Fenced], true);
     let config = Lock {
         nodes,
         lease,

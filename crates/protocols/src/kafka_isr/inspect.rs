@@ -13,9 +13,9 @@ use crate::inspect::{
 use crate::param_reader::{Form, SESSIONS};
 use crate::params::BadParam;
 use crate::view_model::{Field, Phase, Spec, Tone};
-use crate::{Slot, param, phase, rule, spec};
+use crate::{PropertyId, Slot, param, phase, rule, spec};
 
-const ALL: &[&str] = &["agreement", "survival"];
+const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {

@@ -21,7 +21,7 @@ use crate::params::BadParam;
 use crate::view_model::blocktree::{BlockFace, BlockName, Site};
 use crate::view_model::tally::blocks;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{Protocol as _, Slot, param, phase, rule, spec, words};
+use crate::{PropertyId, Protocol as _, Slot, param, phase, rule, spec, words};
 
 /// Builds a network from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
@@ -43,8 +43,12 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     if attack == Attack::None {
         form.hide_last();
     }
-    let unchecked = form.broken(rule!(chain, unchecked), &["spent_once"], true);
-    let breaks = &["agreement", "survival", "final"];
+    let unchecked = form.broken(rule!(chain, unchecked), &[PropertyId::SpentOnce], true);
+    let breaks = &[
+        PropertyId::Agreement,
+        PropertyId::Survival,
+        PropertyId::Final,
+    ];
     // With the leak none of that is promised.
     let half = form.broken(rule!(chain, half), breaks, finality && !leak);
     let chain = Chain {

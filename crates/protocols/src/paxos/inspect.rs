@@ -16,10 +16,14 @@ use crate::inspect::{AGREEMENT, ANSWERED, COMMITS, Count, LINEARIZABLE, SURVIVAL
 use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::view_model::Spec;
-use crate::{Slot, param, rule, spec, words};
+use crate::{PropertyId, Slot, param, rule, spec, words};
 
 /// Whatever keeps a proposer from hearing what was chosen can end with a second value.
-const BREAKS: &[&str] = &["agreement", "survival", "linearizable"];
+const BREAKS: &[PropertyId] = &[
+    PropertyId::Agreement,
+    PropertyId::Survival,
+    PropertyId::Linearizable,
+];
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {

@@ -15,21 +15,33 @@ use crate::inspect::{
 use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{Protocol, Slot, param, phase, rule, spec};
+use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let f = form.nodes(param!(pbft, f), 1..=3, 1)?;
     let kept = form.nodes(param!(pbft, kept), 1..=64, 64)?;
     let broken = Broken {
-        too_few: form.broken(rule!(pbft, too_few), &["agreement", "linearizable"], true),
-        skip_commit: form.broken(
-            rule!(pbft, skip_commit),
-            &["agreement", "survival", "linearizable"],
+        too_few: form.broken(
+            rule!(pbft, too_few),
+            &[PropertyId::Agreement, PropertyId::Linearizable],
             true,
         ),
-        no_proof: form.broken(rule!(pbft, no_proof), &["agreement", "linearizable"], true),
-        first_answer: form.broken(rule!(pbft, first_answer), &["linearizable"], true),
+        skip_commit: form.broken(
+            rule!(pbft, skip_commit),
+            &[
+                PropertyId::Agreement,
+                PropertyId::Survival,
+                PropertyId::Linearizable,
+            ],
+            true,
+        ),
+        no_proof: form.broken(
+            rule!(pbft, no_proof),
+            &[PropertyId::Agreement, PropertyId::Linearizable],
+            true,
+        ),
+        first_answer: form.broken(rule!(pbft, first_answer), &[PropertyId::Linearizable], true),
     };
     let hasty = false;
     let pbft = Pbft {

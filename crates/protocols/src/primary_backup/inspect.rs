@@ -15,7 +15,7 @@ use crate::inspect::{
 use crate::param_reader::{Form, SESSIONS};
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{Slot, param, phase, rule, spec, words};
+use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
@@ -52,15 +52,19 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
         broken: Broken::default(),
     };
     let (votes, keeps) = (voters != Voters::Nobody, config.keeps_all());
-    let breaks: &[&str] = match keeps {
-        true => &["one_leader", "agreement", "survival"],
-        false => &["one_leader"],
+    let breaks: &[PropertyId] = match keeps {
+        true => &[
+            PropertyId::OneLeader,
+            PropertyId::Agreement,
+            PropertyId::Survival,
+        ],
+        false => &[PropertyId::OneLeader],
     };
     config.broken = Broken {
         vote_twice: form.broken(rule!(primary, vote_twice), breaks, votes),
         vote_for_anyone: form.broken(
             rule!(primary, vote_for_anyone),
-            &["agreement", "survival"],
+            &[PropertyId::Agreement, PropertyId::Survival],
             voters == Voters::Nodes && keeps,
         ),
     };

@@ -10,14 +10,14 @@ use crate::inspect::{COMMITS, Face, Label, ONCE, Teach, number};
 use crate::param_reader::{Form, SESSIONS};
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{param, phase, rule, spec};
+use crate::{PropertyId, param, phase, rule, spec};
 
 /// Builds a queue from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(queue, nodes), 1..=9, 3)?;
     let wait = form.millis(param!(queue, wait_ms), 500..=60_000, 1_500)?;
     let sessions = form.switch(SESSIONS, true)?;
-    let forgetful = form.broken(rule!(queue, forgetful), &["once"], true);
+    let forgetful = form.broken(rule!(queue, forgetful), &[PropertyId::Once], true);
     let config = Queue {
         nodes,
         wait,

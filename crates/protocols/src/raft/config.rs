@@ -6,7 +6,7 @@ use super::Raft;
 use crate::any::AnyProtocol;
 use crate::param_reader::{Form, SESSIONS};
 use crate::params::BadParam;
-use crate::{Wait, param, rule, words};
+use crate::{PropertyId, Wait, param, rule, words};
 
 /// How long a node waits for a leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -72,9 +72,18 @@ pub struct Config {
     pub patience: Micros,
 }
 
-const LOGS_DIFFER: &[&str] = &["agreement", "survival", "linearizable"];
+const LOGS_DIFFER: &[PropertyId] = &[
+    PropertyId::Agreement,
+    PropertyId::Survival,
+    PropertyId::Linearizable,
+];
 /// Where members change, who leads can differ, too.
-const ALL_DIFFER: &[&str] = &["one_leader", "agreement", "survival", "linearizable"];
+const ALL_DIFFER: &[PropertyId] = &[
+    PropertyId::OneLeader,
+    PropertyId::Agreement,
+    PropertyId::Survival,
+    PropertyId::Linearizable,
+];
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
@@ -101,7 +110,11 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
         forget_vote: form.broken(rule!(raft, forget_vote), ALL_DIFFER, true),
         no_log_check: form.broken(rule!(raft, no_log_check), ALL_DIFFER, true),
         change_uncommitted: form.broken(rule!(raft, change_uncommitted), ALL_DIFFER, one_by_one),
-        trust_lease: form.broken(rule!(raft, trust_lease), &["linearizable"], leases),
+        trust_lease: form.broken(
+            rule!(raft, trust_lease),
+            &[PropertyId::Linearizable],
+            leases,
+        ),
     };
     let config = Config {
         nodes,

@@ -8,7 +8,7 @@ use crate::any::AnyProtocol;
 use crate::common::quorum::{majority, must_meet};
 use crate::param_reader::Form;
 use crate::params::BadParam;
-use crate::{param, rule, words};
+use crate::{PropertyId, param, rule, words};
 
 /// A cluster that keeps registers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -111,9 +111,9 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let patience = form.millis(param!(register, patience_ms), 20..=10_000, 250)?;
 
     // Nothing breaks where the quorums that are left still meet.
-    let breaks = |can: bool| -> &[&str] {
+    let breaks = |can: bool| -> &[PropertyId] {
         if can {
-            &["linearizable", "sequential"]
+            &[PropertyId::Linearizable, PropertyId::Sequential]
         } else {
             &[]
         }

@@ -15,10 +15,9 @@ use quorate_core::localized::Say;
 use quorate_core::op::Command;
 use serde::{Deserialize, Serialize};
 
-use crate::Slot;
 use crate::common::intersection::Overlap;
-use crate::inspect::SURVIVAL;
 use crate::params::{ParamSpec, Params};
+use crate::{PropertyId, PropertyKind, Slot};
 use phases::Progress;
 pub use tally::Tally;
 
@@ -167,25 +166,19 @@ pub struct Rule {
     /// Key of its label; `hint` says which promise it breaks and where the documents have it.
     pub name: TextKey,
     pub hint: TextKey,
-    /// Names of the promises that it can break.
-    pub breaks: &'static [&'static str],
+    /// The properties that disabling the rule can violate.
+    pub breaks: &'static [PropertyId],
 }
 
-/// How a promise speaks about a run.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum PromiseKind {
-    Always,
-    Eventually,
-    Sometimes,
-    /// Not with these settings. When it comes to that, it is told, and nothing is broken.
-    NotMade,
-}
-
-/// A named promise of a protocol.
+/// A property that a protocol lists and the monitor reports on. See the constants in
+/// [`crate::inspect`].
 #[derive(Clone, Copy, PartialEq, Debug)]
+#[non_exhaustive]
 pub struct Promise {
-    pub id: &'static str,
-    pub kind: PromiseKind,
+    pub id: PropertyId,
+    /// Whether the protocol guarantees the property with its current parameters. If not, a violation
+    /// is shown but does not count as a failure.
+    pub guaranteed: bool,
     /// Key of its name.
     pub name: TextKey,
     /// Key of a sentence that explains it.
@@ -193,13 +186,14 @@ pub struct Promise {
 }
 
 impl Promise {
-    /// The same where settings decide whether a protocol promises it.
-    pub fn made(self, made: bool) -> Promise {
-        let kind = match made {
-            true => self.kind,
-            false => PromiseKind::NotMade,
-        };
-        Promise { kind, ..self }
+    /// Returns the same property, guaranteed only if `guaranteed` is true.
+    pub fn made(self, guaranteed: bool) -> Promise {
+        Promise { guaranteed, ..self }
+    }
+
+    /// Returns whether this is a safety property that the protocol guarantees.
+    pub fn is_invariant(&self) -> bool {
+        self.guaranteed && self.id.kind() == PropertyKind::Always
     }
 }
 
@@ -241,8 +235,13 @@ pub struct Spec {
 impl Spec {
     /// Whether a node that leads may confirm what the others never hear of.
     pub fn leads_alone(&self) -> bool {
-        let may_lose = |promise: &Promise| *promise == SURVIVAL.made(false);
-        self.led && self.promises.iter().any(may_lose)
+        self.led && self.may_lose_commits()
+    }
+
+    /// Returns whether the current parameters give up the survival of committed values.
+    pub(crate) fn may_lose_commits(&self) -> bool {
+        let mut promises = self.promises.iter();
+        promises.any(|promise| promise.id == PropertyId::Survival && !promise.guaranteed)
     }
 
     /// What is to lead, as a word.

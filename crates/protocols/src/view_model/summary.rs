@@ -9,9 +9,9 @@ use super::input::{Carried, Cluster, Last};
 use super::node::tally;
 use super::phases::Progress;
 use super::tally::{Tally, blocks};
-use super::{Phase, PromiseKind, Scene, Spec, Tone, Verdict, VerdictKind};
+use super::{Phase, Scene, Spec, Tone, Verdict, VerdictKind};
 use crate::Slot;
-use crate::inspect::{Count, Face, SURVIVAL, Teach};
+use crate::inspect::{Count, Face, Teach};
 
 /// What is going on in the cluster as a whole.
 pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
@@ -195,9 +195,7 @@ fn at_rest<P: Teach>(
                     (all.iter().filter(keeps).collect(), spec.keeps)
                 });
             let late = late(protocol, last, need, cluster);
-            let mut promises = spec.promises.iter();
-            let not_promised =
-                promises.any(|it| it.id == SURVIVAL.id && it.kind == PromiseKind::NotMade);
+            let not_promised = spec.may_lose_commits();
             let tally = Tally {
                 title: say!("tally.kept", what = what),
                 members,

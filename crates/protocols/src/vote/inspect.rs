@@ -17,9 +17,9 @@ use crate::inspect::{
 use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{param, phase, rule, spec, words};
+use crate::{PropertyId, param, phase, rule, spec, words};
 
-const ALL: &[&str] = &["agreement", "survival"];
+const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
 /// Builds a cluster from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
@@ -32,7 +32,7 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let led = mode == Mode::Coordinator;
     let broken = Broken {
         count_replies_only: form.broken(rule!(vote, count_replies_only), ALL, true),
-        believe_leaders: form.broken(rule!(vote, believe_leaders), &["agreement"], led),
+        believe_leaders: form.broken(rule!(vote, believe_leaders), &[PropertyId::Agreement], led),
         forget_on_restart: form.broken(rule!(vote, forget_on_restart), ALL, true),
     };
     let config = Config {

@@ -17,7 +17,7 @@ use crate::inspect::{
 use crate::param_reader::{Form, SESSIONS};
 use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
-use crate::{Slot, param, phase, rule, spec, words};
+use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 
 /// Builds an ensemble from a scenario's settings.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
@@ -26,9 +26,13 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let words = words!(zab, reads: local = Reads::Local, sync = Reads::Sync, log = Reads::Log);
     let reads = form.choice(param!(zab, reads), words)?;
     let sessions = form.switch(SESSIONS, true)?;
-    let breaks: &[&str] = match reads {
-        Reads::Log if sessions => &["agreement", "survival", "linearizable"],
-        _ => &["agreement", "survival"],
+    let breaks: &[PropertyId] = match reads {
+        Reads::Log if sessions => &[
+            PropertyId::Agreement,
+            PropertyId::Survival,
+            PropertyId::Linearizable,
+        ],
+        _ => &[PropertyId::Agreement, PropertyId::Survival],
     };
     let broken = Broken {
         skip_sync: form.broken(rule!(zab, skip_sync), breaks, true),

@@ -145,7 +145,7 @@ fn operation_record(operation: &Seen, lang: Lang) -> OperationRecord {
 
 fn property_record(state: &PromiseState, lang: Lang) -> PropertyRecord {
     PropertyRecord {
-        id: state.promise.id,
+        id: state.promise.id.as_str(),
         status: state.standing.word(),
         why: render(&state.why, lang),
     }

@@ -326,7 +326,7 @@ fn came_of(player: &Run) -> Option<Expect> {
     let promises = again.promises().into_iter();
     let stands = |state: quorate_run::view_model::PromiseState| {
         (
-            state.promise.id.to_owned(),
+            state.promise.id.to_string(),
             state.standing.word().to_owned(),
         )
     };

@@ -6,7 +6,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_protocols::view_model::Condition;
-use quorate_protocols::{Held, Protocol};
+use quorate_protocols::{Held, PropertyId, Protocol};
 use quorate_render::layout::logs::{ShownSlot, SlotState};
 use quorate_run::probe::advice_on;
 use quorate_run::view_model::{Band, Fate, MessageNo, NodeDetail, PromiseState, Stage, Standing};
@@ -101,7 +101,7 @@ proptest! {
         let cuts = [key!("did.cut"), key!("did.cut_one_way"), key!("did.split"), key!("did.isolate")];
         let cut = stage.faults.iter().any(|fault| fault.cut);
         prop_assert_eq!(is_wrong(&bands, None, &cuts), cut, "{:?}", bands);
-        let agree = |it: &PromiseState| it.promise.id == "agreement" && it.standing == Standing::Holds;
+        let agree = |it: &PromiseState| it.promise.id == PropertyId::Agreement && it.standing == Standing::Holds;
         if run.promises().iter().any(agree) && stage.blocktree.is_none() {
             prop_assert_eq!(wrong_signs(&stage), []);
         }

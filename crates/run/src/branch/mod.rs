@@ -12,8 +12,8 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use quorate_check::consistency::Judge;
-use quorate_check::monitor::LINEARIZABLE;
 use quorate_core::ids::Micros;
+use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::{Action, Intervention};
@@ -56,7 +56,10 @@ impl Branch {
     pub fn begin(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
         let mut record = Record::default();
         let promises = protocol.spec().promises;
-        if promises.iter().any(|promise| promise.id == LINEARIZABLE) {
+        if promises
+            .iter()
+            .any(|promise| promise.id == PropertyId::Linearizable)
+        {
             record.judge = Judge::begin();
         }
         let end = Cursor::new(Rc::clone(protocol), scenario, &mut record);

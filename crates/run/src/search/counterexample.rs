@@ -5,14 +5,13 @@ use quorate_check::cluster::retime::let_travel;
 use quorate_check::cluster::schedule::lay_out_so_that;
 use quorate_check::cluster::scripted_clients::Planned;
 use quorate_check::cluster::{Cluster, Step};
-use quorate_check::model_checker::Kind;
 use quorate_check::model_checker::search::{self, Explorer};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key};
 use quorate_core::say;
-use quorate_protocols::Body;
 use quorate_protocols::any::AnyProtocol;
+use quorate_protocols::{Body, PropertyId, PropertyKind};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
@@ -27,8 +26,7 @@ const STRIDE: Micros = Micros::from_millis(1_000);
 /// A broken promise.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Finding {
-    /// The name of the promise.
-    pub promise: String,
+    pub promise: PropertyId,
     /// A liveness promise: it is broken in the calm after the last step, not by that step.
     pub in_the_end: bool,
     pub steps: Vec<StepNote>,
@@ -212,13 +210,13 @@ pub(super) fn finding(
         clients: model.clients(),
         scenario,
         from,
-        promise: found.promise.id,
-        in_the_end: found.promise.kind == Kind::Eventually,
+        promise: found.promise,
+        in_the_end: found.promise.kind() == PropertyKind::Eventually,
     };
     let (begun, schedule) = stage.schedule(&steps).unzip();
     let begun = begun.unwrap_or_default().into_iter();
     Some(Finding {
-        promise: found.promise.id.to_owned(),
+        promise: found.promise,
         in_the_end: stage.in_the_end,
         steps: begun.chain(steps.iter().map(StepNote::of)).collect(),
         schedule,
@@ -231,7 +229,7 @@ struct Stage<'a> {
     clients: &'a Planned,
     scenario: &'a Scenario,
     from: Micros,
-    promise: &'a str,
+    promise: PropertyId,
     in_the_end: bool,
 }
 

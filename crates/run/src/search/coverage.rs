@@ -1,6 +1,7 @@
 //! What a hunt has looked at, and what it has not: as much a part of its answer as what it found.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_protocols::PropertyId;
 use serde::{Deserialize, Serialize};
 
 use super::passes::{Topic, Way};
@@ -40,7 +41,7 @@ pub struct Coverage {
     /// Budgets that ran out somewhere: with more of them the search would reach more.
     pub ran_out: Vec<Cost>,
     /// Promises of the protocol that are not judged by a search.
-    pub unjudged: Vec<String>,
+    pub unjudged: Vec<PropertyId>,
     /// How many later interventions of the plan were left out: faults come from the budgets.
     pub left_out: u32,
     /// Something was decided in some state that was looked at; `None` where nobody asked.

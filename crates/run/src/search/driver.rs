@@ -6,8 +6,8 @@ use quorate_check::cluster::budgets::Cost;
 use quorate_check::cluster::scripted_clients::Planned;
 use quorate_check::cluster::{Cluster, scenario};
 use quorate_check::model_checker::search::{Covered, Explorer, Limits};
-use quorate_check::monitor::COMMITS;
 use quorate_core::localized::Say;
+use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
 use quorate_sim::action::Action;
@@ -61,9 +61,9 @@ pub struct Hunt {
     running: Option<Running>,
     reports: Vec<PassReport>,
     ran_out: Vec<Cost>,
-    found: Vec<String>,
+    found: Vec<PropertyId>,
     decided: Option<bool>,
-    unjudged: Vec<String>,
+    unjudged: Vec<PropertyId>,
 }
 
 impl Hunt {
@@ -103,11 +103,11 @@ impl Hunt {
         let mut findings = Vec::new();
         while let Some(found) = running.explorer.findings().get(running.reported).copied() {
             running.reported += 1;
-            let known = self.found.iter().any(|id| id == found.promise.id);
-            if known || !can_break(found.promise.kind) {
+            let known = self.found.contains(&found.promise);
+            if known || !can_break(found.promise.kind()) {
                 continue;
             }
-            self.found.push(found.promise.id.to_owned());
+            self.found.push(found.promise);
             let (scenario, from) = (&self.scenario, self.job.from);
             findings.extend(finding(&mut running.explorer, found, scenario, from));
         }
@@ -209,9 +209,8 @@ impl Hunt {
     /// Whether the search has ended, and why.
     fn ended(&self, running: &Running) -> Option<Ended> {
         let stats = running.explorer.stats();
-        let sought = |id: &&str| **id != *COMMITS;
-        let mut about = running.pass.about.iter().filter(|id| sought(id));
-        if about.all(|id| self.found.iter().any(|found| found == id)) {
+        let mut sought = running.pass.about.iter().filter(|id| can_break(id.kind()));
+        if sought.all(|id| self.found.contains(id)) {
             return Some(Ended::Found);
         }
         if !stats.done {
@@ -239,9 +238,9 @@ impl Hunt {
                 self.ran_out.push(cost);
             }
         }
-        if running.pass.about.contains(&COMMITS) {
+        if running.pass.about.contains(&PropertyId::Commits) {
             let unreached = running.explorer.unreached();
-            let decided = unreached.iter().all(|promise| promise.id != COMMITS);
+            let decided = !unreached.contains(&PropertyId::Commits);
             self.decided = Some(decided || self.decided == Some(true));
         }
         // Where all was seen or all was found there is nothing left to go far for.

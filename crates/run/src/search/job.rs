@@ -7,9 +7,9 @@ use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key};
 use quorate_core::say;
-use quorate_protocols::Protocol;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Teach;
+use quorate_protocols::{PropertyId, Protocol};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::permalink::{self, LINK_MAX};
@@ -53,8 +53,8 @@ pub struct Job {
 /// A search for somebody who knows what to look for.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Only {
-    /// The names of the promises that matter.
-    pub about: Vec<String>,
+    /// The properties to check.
+    pub about: Vec<PropertyId>,
     pub way: Way,
 }
 

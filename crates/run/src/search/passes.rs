@@ -1,13 +1,9 @@
 //! The searches that a hunt is made of. What is remembered for one promise makes for more states
 //! in a search for another, so those that need the same are searched for together.
 
-use quorate_check::model_checker::Kind;
 use quorate_check::model_checker::search::Order;
-use quorate_check::monitor::{
-    AGREEMENT, ANSWERED, ASSERTED, COMMITS, CONVERGES, FENCED, LINEARIZABLE, ONCE, ONE_LEADER,
-    SPENT_ONCE, SURVIVAL,
-};
-use quorate_protocols::view_model::{PromiseKind, Spec};
+use quorate_protocols::view_model::Spec;
+use quorate_protocols::{PropertyId, PropertyKind};
 use serde::{Deserialize, Serialize};
 
 use super::job::Only;
@@ -46,13 +42,13 @@ const FUTURE_COSTS: u32 = 60;
 pub(super) struct Pass {
     pub topic: Topic,
     pub way: Way,
-    pub about: Vec<&'static str>,
+    pub about: Vec<PropertyId>,
     pub order: Order,
     pub states: u32,
 }
 
 impl Pass {
-    fn new(topic: Topic, way: Way, about: Vec<&'static str>, states: u32) -> Pass {
+    fn new(topic: Topic, way: Way, about: Vec<PropertyId>, states: u32) -> Pass {
         Pass {
             topic,
             way,
@@ -80,17 +76,23 @@ pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
         (
             Topic::Values,
             &[
-                AGREEMENT, SURVIVAL, ONE_LEADER, SPENT_ONCE, FENCED, ONCE, ASSERTED,
+                PropertyId::Agreement,
+                PropertyId::Survival,
+                PropertyId::OneLeader,
+                PropertyId::SpentOnce,
+                PropertyId::Fenced,
+                PropertyId::Once,
+                PropertyId::Asserted,
             ][..],
         ),
-        (Topic::History, &[LINEARIZABLE][..]),
-        (Topic::Answers, &[ANSWERED, CONVERGES][..]),
+        (Topic::History, &[PropertyId::Linearizable][..]),
+        (
+            Topic::Answers,
+            &[PropertyId::Answered, PropertyId::Converges][..],
+        ),
     ];
-    let promised = |ids: &[&str]| -> Vec<&'static str> {
-        let made = spec
-            .promises
-            .iter()
-            .filter(|promise| promise.kind != PromiseKind::NotMade);
+    let promised = |ids: &[PropertyId]| -> Vec<PropertyId> {
+        let made = spec.promises.iter().filter(|promise| promise.guaranteed);
         made.map(|promise| promise.id)
             .filter(|id| ids.contains(id))
             .collect()
@@ -104,7 +106,7 @@ pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
             }
             if topic == Topic::Values {
                 // It tells whether the search gets anywhere at all.
-                about.extend(promised(&[COMMITS]));
+                about.extend(promised(&[PropertyId::Commits]));
             }
             passes.push(Pass::new(topic, way, about, states));
         }
@@ -115,12 +117,10 @@ pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
 /// The one search that somebody wants, for what the protocol promises of it.
 pub(super) fn one_pass(spec: &Spec, only: &Only, states: u32) -> Pass {
     let made = spec.promises.iter().map(|promise| promise.id);
-    let about: Vec<_> = made
-        .filter(|id| only.about.iter().any(|wanted| wanted == id))
-        .collect();
-    let topic = if about.contains(&ANSWERED) {
+    let about: Vec<_> = made.filter(|id| only.about.contains(id)).collect();
+    let topic = if about.contains(&PropertyId::Answered) {
         Topic::Answers
-    } else if about.contains(&LINEARIZABLE) {
+    } else if about.contains(&PropertyId::Linearizable) {
         Topic::History
     } else {
         Topic::Values
@@ -129,16 +129,17 @@ pub(super) fn one_pass(spec: &Spec, only: &Only, states: u32) -> Pass {
 }
 
 /// The promises that no search is about, by their names: nobody knows how to judge them here.
-pub(super) fn unjudged(spec: &Spec, passes: &[Pass]) -> Vec<String> {
+pub(super) fn unjudged(spec: &Spec, passes: &[Pass]) -> Vec<PropertyId> {
     let promises = spec.promises.iter();
     let unjudged = promises.filter(|promise| {
-        !matches!(promise.kind, PromiseKind::Sometimes | PromiseKind::NotMade)
+        promise.guaranteed
+            && can_break(promise.id.kind())
             && passes.iter().all(|pass| !pass.about.contains(&promise.id))
     });
-    unjudged.map(|promise| promise.id.to_owned()).collect()
+    unjudged.map(|promise| promise.id).collect()
 }
 
 /// Whether a promise of the model is one that can be found broken.
-pub(super) fn can_break(kind: Kind) -> bool {
-    kind != Kind::Sometimes
+pub(super) fn can_break(kind: PropertyKind) -> bool {
+    kind != PropertyKind::Sometimes
 }

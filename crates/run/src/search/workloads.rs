@@ -2,13 +2,12 @@
 //! only to somebody who asks at the right node.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_check::monitor::{AGREEMENT, ANSWERED, ASSERTED, LINEARIZABLE, ONE_LEADER};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::Protocol as _;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::params::ParamValue;
+use quorate_protocols::{PropertyId, Protocol as _};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, permalink};
 
@@ -120,10 +119,15 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
 
 /// Goes deep, where it takes many steps until something is wrong.
 fn far(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
-    let about = [LINEARIZABLE, AGREEMENT, ONE_LEADER, ASSERTED];
+    let about = [
+        PropertyId::Linearizable,
+        PropertyId::Agreement,
+        PropertyId::OneLeader,
+        PropertyId::Asserted,
+    ];
     Job {
         only: Some(Only {
-            about: about.map(str::to_owned).to_vec(),
+            about: about.to_vec(),
             way: Way::Far,
         }),
         ..job(scenario, asks, budgets)
@@ -139,7 +143,7 @@ fn patient(scenario: &Scenario, asks: &Asks) -> Job {
     Job {
         ahead: true,
         only: Some(Only {
-            about: vec![ANSWERED.to_owned()],
+            about: vec![PropertyId::Answered],
             way: Way::Near,
         }),
         ..asked(&scenario, asks, Budgets::NONE.with(Cost::Kill, 1))

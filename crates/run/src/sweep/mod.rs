@@ -6,12 +6,10 @@
 
 mod totals;
 
-use quorate_check::monitor::FINAL;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Response};
-use quorate_protocols::Protocol as _;
-use quorate_protocols::view_model::PromiseKind;
+use quorate_protocols::{PropertyId, Protocol as _};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::{Scenario, permalink};
@@ -104,10 +102,12 @@ impl Sweep {
         });
         let latencies: Vec<Micros> = latencies.collect();
         let promises = run.promises();
-        let broken = promises.iter().any(|state| {
-            state.standing == Standing::Broken && state.promise.kind == PromiseKind::Always
-        });
-        let lost = |state: &PromiseState| state.promise.id == FINAL && state.broken_at.is_some();
+        let broken = promises
+            .iter()
+            .any(|state| state.standing == Standing::Broken && state.promise.is_invariant());
+        let lost = |state: &PromiseState| {
+            state.promise.id == PropertyId::Final && state.broken_at.is_some()
+        };
         let reigns = run.timeline(Micros::ZERO, self.until).reigns;
         let stage = run.stage();
         let chain = stage.nodes[0].face.log.as_ref();

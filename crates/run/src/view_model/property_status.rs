@@ -1,17 +1,14 @@
 //! How the promises of a run stand at the moment shown, and why.
 
 use quorate_check::consistency::Consistency;
-use quorate_check::monitor::{
-    AGREEMENT, ANSWERED, ASSERTED, Break, COMMITS, CONVERGES, FENCED, FINAL, LINEARIZABLE, ONCE,
-    ONE_LEADER, SEQUENTIAL, SPENT_ONCE, SURVIVAL,
-};
+use quorate_check::monitor::Break;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::Say;
 use quorate_core::op::Command;
 use quorate_core::say;
-use quorate_protocols::Protocol;
 use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::{Condition, Promise, PromiseKind};
+use quorate_protocols::view_model::{Condition, Promise};
+use quorate_protocols::{PropertyId, Protocol};
 
 use super::{Moment, PromiseState, Standing};
 use crate::cursor::Cursor;
@@ -22,33 +19,45 @@ impl Run {
     pub(crate) fn promise(&self, promise: Promise) -> PromiseState {
         let monitor = &self.here.monitor;
         let (standing, why, broken_at) = match promise.id {
-            AGREEMENT => always(&monitor.agreement, held(monitor.commits)),
-            SURVIVAL => always(&monitor.survival, held(monitor.commits)),
-            SPENT_ONCE | FENCED | ONCE | ASSERTED => {
-                always(&monitor.unsound, held(monitor.commits))
-            }
-            FINAL => always(&monitor.taken_back, held(monitor.commits)),
-            ONE_LEADER => always(
+            PropertyId::Agreement => always(&monitor.agreement, held(monitor.commits)),
+            PropertyId::Survival => always(&monitor.survival, held(monitor.commits)),
+            PropertyId::SpentOnce
+            | PropertyId::Fenced
+            | PropertyId::Once
+            | PropertyId::Asserted => always(&monitor.unsound, held(monitor.commits)),
+            PropertyId::Final => always(&monitor.taken_back, held(monitor.commits)),
+            PropertyId::OneLeader => always(
                 &monitor.one_leader,
                 say!("promise.held_leaders", count = monitor.led),
             ),
-            LINEARIZABLE => self.linearizable(),
-            SEQUENTIAL => self.sequential(),
-            CONVERGES => self.converges(),
-            COMMITS if monitor.commits > 0 => (
+            PropertyId::Linearizable => self.linearizable(),
+            PropertyId::Sequential => self.sequential(),
+            PropertyId::Converges => self.converges(),
+            PropertyId::Commits if monitor.commits > 0 => (
                 Standing::Reached,
                 say!("promise.commits", count = monitor.commits),
                 None,
             ),
-            COMMITS if monitor.writes > 0 => (
+            PropertyId::Commits if monitor.writes > 0 => (
                 Standing::Reached,
                 say!("promise.writes", count = monitor.writes),
                 None,
             ),
-            ANSWERED => self.answered(),
-            _ => (Standing::Pending, say!("promise.not_yet"), None),
+            PropertyId::Commits => (Standing::Pending, say!("promise.not_yet"), None),
+            PropertyId::Answered => self.answered(),
+            PropertyId::ValueSeen
+            | PropertyId::Steady
+            | PropertyId::Undisturbed
+            | PropertyId::Consistent
+            | PropertyId::AllAbort
+            | PropertyId::AllCommit => {
+                unreachable!(
+                    "no protocol lists {}, which is specific to the model checker",
+                    promise.id
+                )
+            }
         };
-        let counts_on_disks = promise.kind == PromiseKind::Always;
+        let counts_on_disks = promise.is_invariant();
         let lost = broken_at
             .filter(|_| counts_on_disks)
             .map(|it: Moment| monitor.lost_disks(it.at));
@@ -57,9 +66,9 @@ impl Run {
             _ => why,
         };
         // What may go wrong is told when it does, but nobody has broken his word.
-        let (standing, why) = match (promise.kind, standing) {
-            (PromiseKind::NotMade, Standing::Broken) => (Standing::NotMade, why),
-            (PromiseKind::NotMade, _) => (Standing::NotMade, say!("promise.not_made")),
+        let (standing, why) = match (promise.guaranteed, standing) {
+            (false, Standing::Broken) => (Standing::NotMade, why),
+            (false, _) => (Standing::NotMade, say!("promise.not_made")),
             _ => (standing, why),
         };
         PromiseState {

@@ -1,7 +1,7 @@
 //! The verdict on a moment: what the protocol sees, what was promised and what a probe found out.
 
 use quorate_core::say;
-use quorate_protocols::view_model::{PromiseKind, Scene, Verdict, VerdictKind};
+use quorate_protocols::view_model::{Scene, Verdict, VerdictKind};
 
 use super::{PromiseState, Standing};
 use crate::probe::Advice;
@@ -13,9 +13,9 @@ pub fn summary(scene: &Scene, advice: Option<&Advice>, promises: &[PromiseState]
 }
 
 fn weigh(scene: &Scene, promises: &[PromiseState]) -> Scene {
-    let broken = promises.iter().find(|state| {
-        state.standing == Standing::Broken && state.promise.kind == PromiseKind::Always
-    });
+    let broken = promises
+        .iter()
+        .find(|state| state.standing == Standing::Broken && state.promise.is_invariant());
     let mut scene = scene.clone();
     if let Some(state) = broken {
         let was = &scene.verdict;

@@ -4,6 +4,7 @@
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::probe::{Repair, advice_on};
 use quorate_run::view_model::{PromiseState, Standing};
@@ -30,7 +31,7 @@ fn led(protocol: &'static str, mode: &str) -> Scenario {
 
 fn answered(player: &Run) -> PromiseState {
     let mut promises = player.promises().into_iter();
-    let found = promises.find(|state| state.promise.id == "answered");
+    let found = promises.find(|state| state.promise.id == PropertyId::Answered);
     found.expect("every protocol promises it")
 }
 

@@ -7,6 +7,7 @@ use quorate_check::model_checker::search::{Explorer, Limits, Order};
 use quorate_check::models::broadcast;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::bracha::Broken;
 use quorate_protocols::params::ParamValue;
 use quorate_run::protocol_of;
@@ -67,20 +68,23 @@ fn one_liar_breaks_every_majority_protocol() {
     let cases = [
         (
             two_ask("vote", 3, &[("mode", "coordinator")], writes),
-            "agreement",
+            PropertyId::Agreement,
         ),
-        (two_ask("vote", 3, &[("mode", "peer")], writes), "agreement"),
+        (
+            two_ask("vote", 3, &[("mode", "peer")], writes),
+            PropertyId::Agreement,
+        ),
         (
             two_ask("vote", 3, &[("mode", "leaderless")], writes),
-            "agreement",
+            PropertyId::Agreement,
         ),
         (
             two_ask("paxos", 3, &[("mode", "single")], writes),
-            "agreement",
+            PropertyId::Agreement,
         ),
         (
             two_ask("paxos", 3, &[("mode", "multi")], writes),
-            "agreement",
+            PropertyId::Agreement,
         ),
         (
             two_ask(
@@ -89,7 +93,7 @@ fn one_liar_breaks_every_majority_protocol() {
                 &[],
                 [write(4), Command::Read { key: Key(0) }],
             ),
-            "linearizable",
+            PropertyId::Linearizable,
         ),
     ];
     for (scenario, promise) in cases {
@@ -112,7 +116,7 @@ fn four_nodes_bear_a_liar_and_three_do_not() {
         let scenario = two_ask("vote", nodes, &params, [write(4), write(7)]);
         let protocol = protocol_of(&scenario).expect("it is sound");
         let budgets = Budgets::NONE.with(Cost::Lie, liars);
-        let model = scenario::model_about(protocol, &scenario, budgets, &["agreement"]);
+        let model = scenario::model_about(protocol, &scenario, budgets, &[PropertyId::Agreement]);
         let limits = Limits {
             first: true,
             states: 1_500_000,
@@ -137,7 +141,7 @@ fn a_broadcast_bears_whatever_one_of_four_says() {
         let progress = explorer.run(u64::MAX);
         assert!(progress.complete, "nothing was left out");
         let findings = explorer.findings().iter();
-        let findings: Vec<_> = findings.map(|finding| finding.promise.id).collect();
+        let findings: Vec<_> = findings.map(|finding| finding.promise).collect();
         (progress.unique, findings)
     };
     let kept = Broken::default();
@@ -147,5 +151,8 @@ fn a_broadcast_bears_whatever_one_of_four_says() {
         too_few: true,
         ..kept
     };
-    assert_eq!(search(too_few, 0).1, ["agreement", "converges"]);
+    assert_eq!(
+        search(too_few, 0).1,
+        [PropertyId::Agreement, PropertyId::Converges]
+    );
 }

@@ -3,6 +3,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, Peer};
+use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::VerdictKind;
 use quorate_run::expect::unmet;
 use quorate_run::view_model::{MarkKind, Standing};
@@ -20,7 +21,7 @@ fn played(scenario: &Scenario) -> Run {
 }
 
 /// The names of the promises that are broken at the end.
-fn broken(player: &Run) -> Vec<&'static str> {
+fn broken(player: &Run) -> Vec<PropertyId> {
     let promises = player.promises().into_iter();
     promises
         .filter(|p| p.standing == Standing::Broken)
@@ -47,7 +48,7 @@ fn every_file_is_its_own_test() {
         let spec = player.spec();
         let broken_rule = |id: &str| scenario.broken_rules.iter().any(|broken| broken == id);
         let rules = spec.rules.iter().filter(|rule| broken_rule(rule.id));
-        let may_break: Vec<&str> = rules.flat_map(|rule| rule.breaks.iter().copied()).collect();
+        let may_break: Vec<_> = rules.flat_map(|rule| rule.breaks.iter().copied()).collect();
         assert!(!broke.is_empty(), "{}: nothing breaks", entry.id);
         assert!(
             broke.iter().all(|promise| may_break.contains(promise)),
@@ -84,7 +85,7 @@ fn with_the_rules_kept_the_same_stories_break_nothing() {
             ..scenario
         };
         let player = played(&scenario);
-        assert_eq!(broken(&player), [""; 0], "{id}");
+        assert_eq!(broken(&player), [], "{id}");
         let answered = player.history(9).iter().any(|op| op.answered.is_some());
         let blocked = player.stage().scene.verdict.kind == VerdictKind::Blocked;
         assert!(answered || blocked, "{id}: decided, or said why not");
@@ -161,7 +162,7 @@ fn known_failures_fail() {
         if file.known_failure {
             assert!(seen || waits, "{} does not fail", entry.id);
         } else {
-            assert_eq!(broken(&player), [""; 0], "{} fails", entry.id);
+            assert_eq!(broken(&player), [], "{} fails", entry.id);
         }
     }
 }

@@ -4,8 +4,9 @@
 use std::fmt::Write as _;
 
 use quorate_core::i18n::{Lang, TextKey, t};
+use quorate_protocols::PropertyKind;
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
-use quorate_protocols::view_model::{Promise, PromiseKind, Rule, Spec};
+use quorate_protocols::view_model::{Promise, Rule, Spec};
 use quorate_run::{PROTOCOLS, spec_of};
 use quorate_sim::scenario::{Scenario, catalog};
 
@@ -79,7 +80,7 @@ fn guarantees() -> String {
     for (protocol, ..) in PROTOCOLS {
         let specs = variants(protocol);
         let promises = || specs.iter().flat_map(|(_, spec)| &spec.promises);
-        for promise in promises().filter(|promise| promise.kind != PromiseKind::NotMade) {
+        for promise in promises().filter(|promise| promise.guaranteed) {
             let at = all.iter().position(|(known, _)| known.id == promise.id);
             let at = at.unwrap_or_else(|| {
                 all.push((*promise, Vec::new()));
@@ -97,11 +98,10 @@ fn guarantees() -> String {
     }
     let mut out = GUARANTEES.to_owned();
     for (promise, protocols) in all {
-        let when = match promise.kind {
-            PromiseKind::Always => "always",
-            PromiseKind::Eventually => "in the end",
-            PromiseKind::Sometimes => "once",
-            PromiseKind::NotMade => unreachable!("only those that somebody makes"),
+        let when = match promise.id.kind() {
+            PropertyKind::Always => "always",
+            PropertyKind::Eventually => "in the end",
+            PropertyKind::Sometimes => "once",
         };
         let what = about(promise.name, promise.hint);
         let _ = writeln!(

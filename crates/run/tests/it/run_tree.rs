@@ -4,6 +4,7 @@
 use proptest::prelude::*;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::{BranchId, Standing};
 use quorate_run::{Run, first_broken, open};
@@ -345,7 +346,7 @@ fn a_promise_reads_broken_from_where_it_broke() {
     let mut player = player(&deaf());
     let answered = |player: &Run| {
         let mut promises = player.promises().into_iter();
-        let answered = promises.find(|state| state.promise.id == "answered");
+        let answered = promises.find(|state| state.promise.id == PropertyId::Answered);
         answered.expect("the vote promises it")
     };
     player.advance_to(millis(25_000));
@@ -365,7 +366,7 @@ fn a_promise_reads_broken_from_where_it_broke() {
     player.advance_to(millis(90_000));
     let now = player.promises();
     let broken = first_broken(&before, &now).expect("nobody has been answered");
-    assert_eq!(broken.promise.id, "answered");
+    assert_eq!(broken.promise.id, PropertyId::Answered);
     assert!(first_broken(&now, &now).is_none(), "that is known");
     let moment = broken.broken_at.expect("it is broken");
     assert!(

@@ -3,6 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
+use quorate_protocols::PropertyId;
 use quorate_protocols::common::quorum::majority;
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::view_model::VerdictKind;
@@ -31,7 +32,7 @@ fn with(mut scenario: Scenario, params: &[(&str, ParamValue)]) -> Scenario {
     scenario
 }
 
-fn standing(player: &Run, promise: &str) -> Standing {
+fn standing(player: &Run, promise: PropertyId) -> Standing {
     let found = player
         .promises()
         .into_iter()
@@ -62,14 +63,34 @@ fn every_size_commits_with_a_bare_majority_and_not_with_one_fewer() {
             let scenario = asked(mode, nodes);
             let name = format!("{mode}, {nodes} nodes");
             let player = played(&scenario, spare);
-            assert_eq!(standing(&player, "commits"), Standing::Reached, "{name}");
-            assert_eq!(standing(&player, "agreement"), Standing::Holds, "{name}");
-            assert_eq!(standing(&player, "survival"), Standing::Holds, "{name}");
+            assert_eq!(
+                standing(&player, PropertyId::Commits),
+                Standing::Reached,
+                "{name}"
+            );
+            assert_eq!(
+                standing(&player, PropertyId::Agreement),
+                Standing::Holds,
+                "{name}"
+            );
+            assert_eq!(
+                standing(&player, PropertyId::Survival),
+                Standing::Holds,
+                "{name}"
+            );
             assert!(player.history(1)[0].answered.is_some(), "{name}");
             if spare + 1 < nodes {
                 let player = played(&scenario, spare + 1);
-                assert_eq!(standing(&player, "commits"), Standing::Pending, "{name}");
-                assert_eq!(standing(&player, "answered"), Standing::Waits, "{name}");
+                assert_eq!(
+                    standing(&player, PropertyId::Commits),
+                    Standing::Pending,
+                    "{name}"
+                );
+                assert_eq!(
+                    standing(&player, PropertyId::Answered),
+                    Standing::Waits,
+                    "{name}"
+                );
                 let verdict = player.stage().scene.verdict;
                 assert_eq!(verdict.kind, VerdictKind::Blocked, "{name}");
             }
@@ -96,15 +117,23 @@ fn a_threshold_asks_for_so_many_votes() {
             let name = format!("{mode}, {rule}");
             let dead = 7 - u32::from(need);
             let player = played(&scenario, dead);
-            assert_eq!(standing(&player, "commits"), Standing::Reached, "{name}");
+            assert_eq!(
+                standing(&player, PropertyId::Commits),
+                Standing::Reached,
+                "{name}"
+            );
             // One fewer is not enough.
             if need > 1 {
                 let player = played(&scenario, dead + 1);
-                assert_eq!(standing(&player, "commits"), Standing::Pending, "{name}");
+                assert_eq!(
+                    standing(&player, PropertyId::Commits),
+                    Standing::Pending,
+                    "{name}"
+                );
             }
             // Fewer than a majority commit something that a minority can lose.
             let safe = need >= majority(7);
-            let survival = standing(&played(&scenario, dead), "survival");
+            let survival = standing(&played(&scenario, dead), PropertyId::Survival);
             assert_eq!(survival == Standing::Holds, safe, "{name}: {survival:?}");
         }
     }

@@ -4,6 +4,7 @@ use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::i18n::{Lang, TextKey, headline, render, t};
 use quorate_core::localized::Say;
 use quorate_core::{key, say};
+use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::Spec;
 use quorate_run::search::{Ended, PassReport, Topic, Way};
 
@@ -106,13 +107,13 @@ pub fn costs(costs: &[Cost], lang: Lang) -> String {
 }
 
 /// The name of a promise, for a sentence; the worker sends no more than its id.
-pub fn promise(spec: &Spec, id: &str) -> Say {
+pub fn promise(spec: &Spec, id: PropertyId) -> Say {
     let known = spec.promises.iter().find(|promise| promise.id == id);
     Say::from(known.map_or(key!("event.thinned"), |promise| promise.name))
 }
 
-pub fn promises(spec: &Spec, ids: &[String], lang: Lang) -> String {
-    let each = ids.iter().map(|id| render(&promise(spec, id), lang));
+pub fn promises(spec: &Spec, ids: &[PropertyId], lang: Lang) -> String {
+    let each = ids.iter().map(|id| render(&promise(spec, *id), lang));
     list(&each.collect::<Vec<_>>(), lang)
 }
 

@@ -207,7 +207,7 @@ impl Session {
         if !self.go_to_hunted(&subject) {
             return;
         }
-        let promise = labels::promise(&subject.spec, &finding.promise);
+        let promise = labels::promise(&subject.spec, finding.promise);
         let words = render(&say!("hunt.branch", promise = promise), self.lang);
         match self.graft(subject.job.from, &finding, schedule, words) {
             Ok(()) => {

@@ -201,7 +201,7 @@ impl Desk {
     pub fn news(&self, message: &FromWorker) -> Option<(ToastKind, Say)> {
         match message {
             FromWorker::Found(finding) => {
-                let promise = labels::promise(&self.subject.as_ref()?.spec, &finding.promise);
+                let promise = labels::promise(&self.subject.as_ref()?.spec, finding.promise);
                 Some((ToastKind::Broke, say!("hunt.found.said", promise = promise)))
             }
             FromWorker::Done(_) => Some((ToastKind::Info, say!("hunt.done.said"))),

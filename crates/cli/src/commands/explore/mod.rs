@@ -14,6 +14,7 @@ use std::path::Path;
 use anyhow::{Result, ensure};
 use quorate_check::cluster::scenario;
 use quorate_core::i18n::Lang;
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::protocol_of;
 
@@ -48,11 +49,15 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         protocol_of(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;
 
     let available = scenario::askable(&protocol);
-    let available: Vec<&str> = available.iter().map(|property| property.id).collect();
-    let properties: Vec<&str> = args.properties.iter().map(String::as_str).collect();
-    if let Some(unknown) = properties.iter().find(|id| !available.contains(id)) {
-        return Err(unknown_name("property", unknown, available));
-    }
+    let parse_property = |name: &String| {
+        let id = name.parse().ok().filter(|id| available.contains(id));
+        id.ok_or_else(|| unknown_name("property", name, available.iter().map(|id| id.as_str())))
+    };
+    let properties: Vec<PropertyId> = args
+        .properties
+        .iter()
+        .map(parse_property)
+        .collect::<Result<_>>()?;
     let properties = (!properties.is_empty()).then_some(&properties[..]);
 
     let budgets = args.budgets(scenario::usual_budgets());

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use indicatif::HumanBytes;
 use quorate_check::model_checker::search::Stats;
-use quorate_check::model_checker::{Kind, Promise};
+use quorate_protocols::{PropertyId, PropertyKind};
 use serde_json::{Value, json};
 
 use super::trace::TraceStep;
@@ -20,7 +20,7 @@ pub struct Report {
     pub exhaustive_depth: Option<u32>,
     pub violations: Vec<Violation>,
     /// Reachability properties that no visited state satisfies.
-    pub unreached: Vec<Promise>,
+    pub unreached: Vec<PropertyId>,
     pub budgets: Option<BudgetUsage>,
     pub seconds: f64,
     pub memory: MemoryUsage,
@@ -39,7 +39,7 @@ pub enum StopReason {
 }
 
 pub struct Violation {
-    pub property: Promise,
+    pub property: PropertyId,
     /// The counterexample. `None` for a reachability property that no state satisfies.
     pub trace: Option<Vec<TraceStep>>,
 }
@@ -139,8 +139,7 @@ impl Report {
     }
 
     fn unreached_ids(&self) -> Vec<String> {
-        let ids = self.unreached.iter().map(|property| property.id);
-        ids.map(|id| id.to_string()).collect()
+        self.unreached.iter().map(PropertyId::to_string).collect()
     }
 
     fn states_per_second(&self) -> f64 {
@@ -158,11 +157,11 @@ impl Violation {
     fn to_json(&self) -> Value {
         let trace = self.trace.as_ref();
         json!({
-            "promise": self.property.id,
-            "kind": match self.property.kind {
-                Kind::Always => "always",
-                Kind::Eventually => "eventually",
-                Kind::Sometimes => "sometimes",
+            "promise": self.property,
+            "kind": match self.property.kind() {
+                PropertyKind::Always => "always",
+                PropertyKind::Eventually => "eventually",
+                PropertyKind::Sometimes => "sometimes",
             },
             "steps": trace.map(Vec::len),
             "way": trace.map(|steps| Value::from_iter(steps.iter().map(|step| step.json.clone()))),
@@ -170,7 +169,7 @@ impl Violation {
     }
 
     fn write_text(&self, out: &mut dyn Write) -> io::Result<()> {
-        let id = self.property.id;
+        let id = self.property;
         let Some(trace) = &self.trace else {
             return writeln!(out, "property {id} is unreachable within these bounds\n");
         };

@@ -7,10 +7,10 @@ use anyhow::{Result, bail};
 use quorate_check::cluster::Cluster;
 use quorate_check::cluster::schedule::lay_out_so_that;
 use quorate_check::cluster::scripted_clients::Planned;
-use quorate_check::model_checker::Kind;
 use quorate_check::model_checker::search::Explorer;
 use quorate_core::ids::Micros;
 use quorate_protocols::any::AnyProtocol;
+use quorate_protocols::{PropertyId, PropertyKind};
 use quorate_run::open;
 use quorate_run::view_model::Standing;
 use quorate_sim::scenario::Scenario;
@@ -30,7 +30,7 @@ pub fn save_counterexample(
 ) -> Result<()> {
     let name = path.display();
     let mut findings = checker.findings().to_vec();
-    findings.retain(|finding| finding.promise.kind == Kind::Always);
+    findings.retain(|finding| finding.promise.kind() == PropertyKind::Always);
     if findings.is_empty() {
         output::note(format_args!("{name}: not written: no safety violation"));
         return Ok(());
@@ -41,7 +41,7 @@ pub fn save_counterexample(
         };
         let model = checker.model();
         let steps: Vec<_> = choices.into_iter().map(|it| model.step(it)).collect();
-        let property = finding.promise.id;
+        let property = finding.promise;
         let (protocol, clients) = (model.protocol(), model.clients());
         let confirm = |candidate: &Scenario| confirm_violation(candidate, property);
         if let Some((_, file)) = lay_out_so_that(protocol, clients, scenario, from, &steps, confirm)
@@ -55,7 +55,7 @@ pub fn save_counterexample(
 }
 
 /// Simulates a scenario. If it violates `property`, returns it as a file that expects the violation.
-fn confirm_violation(scenario: &Scenario, property: &str) -> Option<ScenarioFile> {
+fn confirm_violation(scenario: &Scenario, property: PropertyId) -> Option<ScenarioFile> {
     let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
     let until = last_action.plus(TRAILING_TIME);
     let mut run = open(scenario).ok()?;
@@ -67,7 +67,7 @@ fn confirm_violation(scenario: &Scenario, property: &str) -> Option<ScenarioFile
     is_violated.then(|| ScenarioFile {
         expect: Some(Expect {
             until,
-            promises: BTreeMap::from([(property.to_owned(), "broken".to_owned())]),
+            promises: BTreeMap::from([(property.to_string(), "broken".to_owned())]),
             ..Expect::default()
         }),
         ..ScenarioFile::of(scenario.clone())

@@ -1,9 +1,9 @@
 //! Whether a program does what its task asks.
 
-use quorate_check::monitor::{AGREEMENT, ANSWERED};
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
 use quorate_core::say;
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_python::bytecode::place;
 use quorate_python::compiler::compile;
@@ -38,7 +38,7 @@ pub enum Outcome {
     Mistake { line: u32, why: Say },
     /// The run breaks a promise; or if none is named, it does not come out as the task wants.
     Fails {
-        promise: Option<&'static str>,
+        promise: Option<PropertyId>,
         why: Say,
         /// The line that led to it.
         line: Option<u32>,
@@ -93,7 +93,12 @@ impl ProgramTask {
             delay: None,
         };
         // Whoever decides nothing breaks nothing.
-        if self.expect.promises.contains_key(AGREEMENT) && !compiled.uses("decide") {
+        if self
+            .expect
+            .promises
+            .contains_key(PropertyId::Agreement.as_str())
+            && !compiled.uses("decide")
+        {
             return Some(fails(say!("task.undecided")));
         }
         let mut run = match open(&self.scenario(program)) {
@@ -249,10 +254,10 @@ impl Outcome {
         match self {
             Outcome::Solved => "solved".to_owned(),
             Outcome::Mistake { line, .. } => format!("line {line}"),
-            Outcome::Fails { promise, .. } => shown(None, *promise),
+            Outcome::Fails { promise, .. } => shown(None, promise.map(PropertyId::as_str)),
             Outcome::Breaks {
                 search, finding, ..
-            } => shown(Some(search + 1), Some(&finding.promise)),
+            } => shown(Some(search + 1), Some(finding.promise.as_str())),
         }
     }
 }
@@ -288,8 +293,14 @@ impl Search {
         if let Some(plan) = &self.plan {
             scenario.plan.clone_from(plan);
         }
+        // Unknown names are reported when the task is validated.
+        let about: Vec<PropertyId> = self
+            .about
+            .iter()
+            .filter_map(|name| name.parse().ok())
+            .collect();
         // Only whoever asks again notices that nobody answers.
-        let ahead = self.about.iter().any(|id| id == ANSWERED);
+        let ahead = about.contains(&PropertyId::Answered);
         if ahead {
             let again = ParamValue::switch(true);
             scenario.params.insert(REPEAT.to_owned(), again);
@@ -303,7 +314,7 @@ impl Search {
             states: STATES,
             bytes: BYTES,
             only: Some(Only {
-                about: self.about.clone(),
+                about,
                 way: self.way,
             }),
         }

@@ -212,7 +212,11 @@ impl ProgramTask {
             PROGRAM => say!("error.param", field = "/solution", why = bad.why),
             _ => within(bad.say(), "/run"),
         })?;
-        let known: Vec<&str> = spec.promises.iter().map(|promise| promise.id).collect();
+        let known: Vec<&str> = spec
+            .promises
+            .iter()
+            .map(|promise| promise.id.as_str())
+            .collect();
         for (at, search) in self.searches.iter().enumerate() {
             let place = format!("/searches/{at}");
             // Which guarantees there are only a good program shows.

@@ -13,7 +13,6 @@ use quorate_core::ids::{ClientId, Micros, NodeId, Peer, Peers};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::any::AnyMessage;
 use quorate_protocols::params::{ParamKind, ParamValue};
-use quorate_protocols::view_model::PromiseKind;
 use quorate_protocols::{Protocol, pbft, zab};
 use quorate_run::{PROTOCOLS, protocol_of, spec_of};
 use quorate_sim::action::Action;
@@ -178,8 +177,8 @@ fn storm(scenario: &Scenario, seed: u64, interventions: usize) -> (BTreeSet<&'st
     let always = spec
         .promises
         .iter()
-        .filter(|promise| promise.kind == PromiseKind::Always);
-    let promised = always.map(|promise| promise.id);
+        .filter(|promise| promise.is_invariant());
+    let promised = always.map(|promise| promise.id.as_str());
     let broken = |id: &&str| broken.iter().any(|(known, broken)| known == id && *broken);
     (promised.filter(broken).collect(), monitor.commits)
 }
@@ -260,7 +259,7 @@ fn a_broken_rule_breaks_what_it_says() {
         scenario.broken_rules = vec![rule.id.to_owned()];
         let storms = (0..400).flat_map(|seed| storm(&scenario, seed, 300).0);
         let broken: BTreeSet<&str> = storms.collect();
-        let said: BTreeSet<&str> = rule.breaks.iter().copied().collect();
+        let said: BTreeSet<&str> = rule.breaks.iter().map(|id| id.as_str()).collect();
         let name = (scenario.protocol, rule.id);
         assert!(
             broken.is_subset(&said),

@@ -4,7 +4,6 @@
 
 use quorate_core::ids::{NodeId, Peer, Peers};
 use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::PromiseKind;
 use quorate_run::{PROTOCOLS, protocol_of, spec_of};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
@@ -39,11 +38,11 @@ fn wrong_with(scenario: &Scenario) -> Vec<&'static str> {
         chaos.one_intervention();
     }
     chaos.heal();
-    let promised = |id: &str, kind| {
+    let promised = |id: &str| {
         let mut promises = spec.promises.iter();
-        promises.any(|promise| promise.id == id && promise.kind == kind)
+        promises.any(|promise| promise.id.as_str() == id && promise.guaranteed)
     };
-    let waits = promised("answered", PromiseKind::Eventually);
+    let waits = promised("answered");
     let unanswered = waits && chaos.answer_all(spec.answer_within).is_none();
     let differ = !unanswered && !chaos.converges(&spec);
     let monitor = &chaos.monitor;
@@ -58,7 +57,7 @@ fn wrong_with(scenario: &Scenario) -> Vec<&'static str> {
         ("linearizable", chaos.judge.broken.is_some()),
     ];
     let broken = broken.into_iter();
-    let broken = broken.filter(|(id, broken)| *broken && promised(id, PromiseKind::Always));
+    let broken = broken.filter(|(id, broken)| *broken && promised(id));
     let others = [
         ("answered", unanswered),
         ("converges", differ),

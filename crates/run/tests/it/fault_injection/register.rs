@@ -3,6 +3,7 @@
 
 use quorate_check::consistency::Consistency;
 use quorate_core::ids::Micros;
+use quorate_protocols::PropertyId;
 use quorate_protocols::inspect::Teach;
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::register::{Broken, Choice, Register, Versions};
@@ -136,7 +137,7 @@ fn broken(change: impl Fn(&mut Broken)) -> Register {
 }
 
 /// What a rule can break with these quorums, as the page says.
-fn breaks(config: Register, id: &str) -> &'static [&'static str] {
+fn breaks(config: Register, id: &str) -> &'static [PropertyId] {
     let mut scenario = catalog::plain("register");
     for (name, value) in [("read", config.read), ("write", config.write)] {
         let value = ParamValue::Number(value.into());
@@ -160,7 +161,10 @@ fn each_broken_rule_is_caught_breaking_what_it_names() {
         let config = broken(change);
         let (linearizable, sequential) = hunt(config, 100);
         println!("{id}: {linearizable} and {sequential} of 100");
-        assert_eq!(breaks(config, id), ["linearizable", "sequential"]);
+        assert_eq!(
+            breaks(config, id),
+            [PropertyId::Linearizable, PropertyId::Sequential]
+        );
         assert!(linearizable > 0 && sequential > 0, "{id}");
     }
 }
@@ -185,7 +189,7 @@ fn rules_that_break_nothing_with_these_settings_are_named_so() {
     ];
     for (mut config, (id, change)) in harmless {
         change(&mut config.broken);
-        assert_eq!(breaks(config, id), [""; 0], "{id}");
+        assert_eq!(breaks(config, id), [], "{id}");
         assert_eq!(hunt(config, 60).0, 0, "{id}");
     }
 }

@@ -7,6 +7,7 @@ use quorate_check::cluster::{Cluster, scenario};
 use quorate_check::model_checker::search::{Covered, Explorer, Finding, Limits, Order};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::params::ParamValue;
 use quorate_run::view_model::Standing;
@@ -18,7 +19,7 @@ use quorate_sim::scenario::{Scenario, catalog};
 #[derive(Clone)]
 pub struct Line {
     pub scenario: Scenario,
-    about: &'static [&'static str],
+    about: Vec<PropertyId>,
     budgets: Budgets,
     from: Option<Micros>,
     ahead: bool,
@@ -41,7 +42,7 @@ pub fn small(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Line {
         .insert("nodes".to_owned(), ParamValue::Number(nodes));
     let line = Line {
         scenario,
-        about: &[],
+        about: Vec::new(),
         budgets: Budgets::NONE,
         from: None,
         ahead: false,
@@ -110,8 +111,9 @@ impl Line {
         self
     }
 
-    pub fn about(mut self, about: &'static [&'static str]) -> Line {
-        self.about = about;
+    pub fn about(mut self, names: &[&str]) -> Line {
+        let ids = names.iter().map(|name| name.parse());
+        self.about = ids.collect::<Result<_, _>>().expect("the properties exist");
         self
     }
 
@@ -144,7 +146,7 @@ impl Line {
 
     pub fn search(&self) -> Found {
         let protocol = protocol_of(&self.scenario).expect("the scenario is sound");
-        let model = match (self.from, self.about) {
+        let model = match (self.from, &self.about[..]) {
             (Some(from), about) => {
                 let about = (!about.is_empty()).then_some(about);
                 scenario::model_from(protocol, &self.scenario, from, self.budgets, about)
@@ -182,7 +184,7 @@ impl Line {
             let mut player = open(laid_out).expect("the plan is sound");
             player.advance_to(last.plus(Micros(1)));
             let mut states = player.promises().into_iter();
-            states.find(|s| s.promise.id == finding.promise.id && s.standing == Standing::Broken)
+            states.find(|s| s.promise.id == finding.promise && s.standing == Standing::Broken)
         };
         let (protocol, clients) = (model.protocol(), model.clients());
         lay_out_so_that(protocol, clients, &self.scenario, self.from, &steps, breaks).is_some()
@@ -248,10 +250,7 @@ impl Found {
         let findings = self.explorer.findings().to_vec();
         let named = findings.into_iter().map(|finding| {
             let way = finding.state.map(|state| self.explorer.way_to(state));
-            (
-                finding.promise.id.to_owned(),
-                way.map_or(0, |way| way.len()),
-            )
+            (finding.promise.to_string(), way.map_or(0, |way| way.len()))
         });
         named.collect()
     }

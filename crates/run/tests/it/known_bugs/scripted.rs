@@ -1,17 +1,18 @@
 //! Protocols of one's own: one press finds what is wrong with each example, and nothing in the right ones.
 
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::{Hunt, Job, attacks};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{ENTRIES, named, plain};
 
 /// What is found first in an example.
-fn found(id: &str) -> Option<String> {
+fn found(id: &str) -> Option<PropertyId> {
     let scenario = named(id).unwrap_or_else(|| panic!("{id} comes with the page"));
     found_in(&scenario, id)
 }
 
-fn found_in(scenario: &Scenario, id: &str) -> Option<String> {
+fn found_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
     for job in attacks(scenario).expect("the program is sound") {
         // To look into the future of a state takes as long as many others.
         let states = match job.only {
@@ -49,7 +50,7 @@ fn what_others_write_is_judged_rightly() {
                     scenario.params.insert("program".to_owned(), program);
                     let found = found_in(&scenario, &name);
                     // Some are right that live on one node, and answer nobody when it is down.
-                    let is_alone = text_is_alone && found.as_deref() == Some("answered");
+                    let is_alone = text_is_alone && found == Some(PropertyId::Answered);
                     assert_eq!(found.is_some() && !is_alone, is_wrong, "{name}: {found:?}");
                 });
             }
@@ -60,24 +61,24 @@ fn what_others_write_is_judged_rightly() {
 #[test]
 fn the_examples_break_where_they_should() {
     let breaks = [
-        ("own-backup", "linearizable"),
-        ("own-elect-document", "answered"),
-        ("own-lock", "asserted"),
+        ("own-backup", PropertyId::Linearizable),
+        ("own-elect-document", PropertyId::Answered),
+        ("own-lock", PropertyId::Asserted),
         // The service that hands it out is alone.
-        ("own-lock-fenced", "answered"),
-        ("own-majority-write", "linearizable"),
-        ("own-no-write-back", "linearizable"),
-        ("own-one-one", "linearizable"),
-        ("own-paxos-own-value", "agreement"),
-        ("own-two-phase", "answered"),
-        ("own-vote-document", "linearizable"),
+        ("own-lock-fenced", PropertyId::Answered),
+        ("own-majority-write", PropertyId::Linearizable),
+        ("own-no-write-back", PropertyId::Linearizable),
+        ("own-one-one", PropertyId::Linearizable),
+        ("own-paxos-own-value", PropertyId::Agreement),
+        ("own-two-phase", PropertyId::Answered),
+        ("own-vote-document", PropertyId::Linearizable),
     ];
     let holds = ["own-abd", "own-leader", "own-paxos"];
     let examples = ENTRIES.iter().filter(|entry| entry.id.starts_with("own-"));
     assert_eq!(examples.count(), breaks.len() + holds.len());
     std::thread::scope(|scope| {
         for (id, promise) in breaks {
-            scope.spawn(move || assert_eq!(found(id).as_deref(), Some(promise), "{id}"));
+            scope.spawn(move || assert_eq!(found(id), Some(promise), "{id}"));
         }
         for id in holds {
             scope.spawn(move || assert_eq!(found(id), None, "{id}"));

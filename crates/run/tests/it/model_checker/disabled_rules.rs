@@ -5,6 +5,7 @@ use quorate_check::cluster::scenario::{self, usual_budgets};
 use quorate_check::model_checker::search::{Explorer, Limits, Order};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::protocol_of;
 use quorate_sim::action::{Action, Intervention};
@@ -32,7 +33,7 @@ pub fn vote(mode: &str, nodes: u32, clients: u8, broken_rules: &[&str]) -> Scena
 }
 
 /// What is found down to a depth, and after how many steps each; and whether that is all there is.
-fn found(scenario: &Scenario, budgets: Budgets, depth: u32) -> (Vec<(&'static str, usize)>, bool) {
+fn found(scenario: &Scenario, budgets: Budgets, depth: u32) -> (Vec<(PropertyId, usize)>, bool) {
     let protocol = protocol_of(scenario).expect("the scenario is sound");
     let model = scenario::model(protocol, scenario, budgets);
     let limits = Limits {
@@ -44,12 +45,12 @@ fn found(scenario: &Scenario, budgets: Budgets, depth: u32) -> (Vec<(&'static st
     let findings = explorer.findings().to_vec();
     let steps = findings.into_iter().map(|finding| {
         let way = finding.state.map(|state| explorer.way_to(state));
-        (finding.promise.id, way.map_or(0, |way| way.len()))
+        (finding.promise, way.map_or(0, |way| way.len()))
     });
     (steps.collect(), complete)
 }
 
-fn check(mode: &str, nodes: u32, rule: &str, expected: &[(&'static str, usize)]) {
+fn check(mode: &str, nodes: u32, rule: &str, expected: &[(PropertyId, usize)]) {
     let deepest = expected.iter().map(|(_, steps)| *steps).max();
     let depth = deepest.expect("something is expected") as u32 + 1;
     let broken = vote(mode, nodes, 2, &[rule]);
@@ -60,18 +61,28 @@ fn check(mode: &str, nodes: u32, rule: &str, expected: &[(&'static str, usize)])
 
 #[test]
 fn counting_only_those_who_replied_is_found_out() {
-    let expected = [("survival", 2), ("agreement", 4)];
+    let expected = [(PropertyId::Survival, 2), (PropertyId::Agreement, 4)];
     check("leaderless", 4, "count_replies_only", &expected);
 }
 
 #[test]
 fn forgetting_votes_is_found_out() {
-    check("coordinator", 3, "forget_on_restart", &[("survival", 5)]);
+    check(
+        "coordinator",
+        3,
+        "forget_on_restart",
+        &[(PropertyId::Survival, 5)],
+    );
 }
 
 #[test]
 fn believing_leaders_is_found_out() {
-    check("coordinator", 3, "believe_leaders", &[("survival", 5)]);
+    check(
+        "coordinator",
+        3,
+        "believe_leaders",
+        &[(PropertyId::Survival, 5)],
+    );
 }
 
 /// A restart is what it takes: without one in the budget nothing is found, and that is said.
@@ -87,7 +98,7 @@ fn too_small_a_budget_is_said_to_be_too_small() {
     let ran_out: Vec<Cost> = explorer.model().ran_out().collect();
     assert!(ran_out.contains(&Cost::Restart), "{ran_out:?}");
     let (findings, _) = found(&scenario, none.with(Cost::Restart, 1), u32::MAX);
-    assert_eq!(findings, [("survival", 5)]);
+    assert_eq!(findings, [(PropertyId::Survival, 5)]);
 }
 
 /// A vote of all is not answered when one node is dead. That breaks nothing: too few are left.

@@ -2,14 +2,15 @@
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::{Step, scenario};
+use quorate_check::model_checker::Model;
 use quorate_check::model_checker::fingerprint::Fingerprint;
 use quorate_check::model_checker::search::{Explorer, Limits, Order, Stats};
-use quorate_check::model_checker::{Kind, Model};
 use quorate_check::models::abd::Abd;
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_check::models::single_copy::SingleCopy;
 use quorate_check::models::two_phase::TwoPhase;
+use quorate_protocols::{PropertyId, PropertyKind};
 use quorate_run::protocol_of;
 use quorate_sim::scenario::catalog;
 
@@ -92,7 +93,7 @@ fn walks_find_what_is_easily_found_and_never_claim_to_be_complete() {
     let progress = explorer.run(u64::MAX);
     assert!(!progress.complete && progress.unique <= 62);
     let finding = explorer.findings()[0];
-    assert_eq!(finding.promise.id, "linearizable");
+    assert_eq!(finding.promise, PropertyId::Linearizable);
     let way = explorer.way_to(finding.state.expect("it is somewhere"));
     assert!(way.len() >= 4, "the shortest way has four steps");
 }
@@ -116,10 +117,14 @@ fn what_is_never_reached_is_a_finding_of_a_whole_search_only() {
     let mut whole = Explorer::new(model(), Order::Breadth, Limits::NONE);
     whole.run(u64::MAX);
     let finding = whole.findings()[0];
-    assert_eq!(finding.promise.id, "value_seen", "one server hears nobody");
     assert_eq!(
-        (finding.promise.kind, finding.state),
-        (Kind::Sometimes, None)
+        finding.promise,
+        PropertyId::ValueSeen,
+        "one server hears nobody"
+    );
+    assert_eq!(
+        (finding.promise.kind(), finding.state),
+        (PropertyKind::Sometimes, None)
     );
     let one = Limits {
         states: 1,

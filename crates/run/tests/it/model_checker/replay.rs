@@ -44,7 +44,7 @@ fn breaks(
     let mut player = open(&laid_out).expect("the plan is sound");
     player.advance_to(last.plus(Micros(1)));
     let mut states = player.promises().into_iter();
-    states.any(|s| s.promise.id == finding.promise.id && s.standing == Standing::Broken)
+    states.any(|s| s.promise.id == finding.promise && s.standing == Standing::Broken)
 }
 
 #[test]

@@ -6,6 +6,7 @@ mod speed;
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::{Coverage, Ended, Finding, Hunt, Job, StepNote, Topic, Way};
 use quorate_run::view_model::{BranchId, Standing};
@@ -77,9 +78,9 @@ fn watch(scenario: &Scenario, from: Micros, finding: &Finding) {
         .graft((from, schedule.until), &schedule.plan, name())
         .expect("there is room for a branch");
     assert_eq!(player.moment().at, from, "its beginning is shown");
-    assert!(!is_broken(&player, &finding.promise));
+    assert!(!is_broken(&player, finding.promise));
     player.advance_to(schedule.until);
-    assert!(is_broken(&player, &finding.promise));
+    assert!(is_broken(&player, finding.promise));
     assert_eq!(player.hash(), schedule.hash);
 
     let link = permalink::encode(&player.scenario());
@@ -90,17 +91,17 @@ fn watch(scenario: &Scenario, from: Micros, finding: &Finding) {
 
     assert!(player.undo().is_ok(), "one undo takes it all back");
     assert_eq!(player.lane(), BranchId(0));
-    assert!(!is_broken(&player, &finding.promise));
+    assert!(!is_broken(&player, finding.promise));
     assert_eq!(player.scenario().plan, scenario.plan);
 }
 
-fn is_broken(player: &Run, promise: &str) -> bool {
+fn is_broken(player: &Run, promise: PropertyId) -> bool {
     let mut states = player.promises().into_iter();
     states.any(|state| state.promise.id == promise && state.standing == Standing::Broken)
 }
 
 /// A rule that is broken is found out, in so many steps, and plays; with the rule on nothing is found.
-fn is_found_out(broken: &Scenario, from: Micros, promise: &str, steps: usize) {
+fn is_found_out(broken: &Scenario, from: Micros, promise: PropertyId, steps: usize) {
     let (findings, _) = hunted(&job(broken, from));
     let found = findings.iter().find(|finding| finding.promise == promise);
     let found = found.unwrap_or_else(|| panic!("only {findings:?}"));
@@ -125,15 +126,15 @@ fn of_catalogue(id: &str) -> Scenario {
 fn votes_counted_among_replies_only() {
     let rule = &["count_replies_only"];
     let broken = two_write("vote", 4, &[("mode", "leaderless")], rule);
-    is_found_out(&broken, Micros::ZERO, "survival", 3);
-    is_found_out(&broken, millis(520), "survival", 2);
+    is_found_out(&broken, Micros::ZERO, PropertyId::Survival, 3);
+    is_found_out(&broken, millis(520), PropertyId::Survival, 2);
 }
 
 #[test]
 fn a_vote_forgotten_on_restart() {
     let rule = &["forget_vote"];
     let broken = two_write("raft", 3, &[("timers", "spread")], rule);
-    is_found_out(&broken, Micros::ZERO, "one_leader", 8);
+    is_found_out(&broken, Micros::ZERO, PropertyId::OneLeader, 8);
 }
 
 /// With what is suggested, and no more.
@@ -161,14 +162,16 @@ fn an_entry_of_an_old_term_counted_as_committed() {
         states: 300_000,
         ..job(&broken, from)
     });
-    let found = findings.iter().find(|found| found.promise == "survival");
+    let found = findings
+        .iter()
+        .find(|found| found.promise == PropertyId::Survival);
     watch(&broken, from, found.expect("it is found"));
 }
 
 #[test]
 fn what_clients_see_is_hunted_where_the_protocol_promises_something_of_it() {
     let broken = of_catalogue("register-no-choosing");
-    is_found_out(&broken, Micros::ZERO, "linearizable", 12);
+    is_found_out(&broken, Micros::ZERO, PropertyId::Linearizable, 12);
 }
 
 /// Three clients, as whoever tries it would set it up: one writes, and of two that read one after the other
@@ -186,7 +189,9 @@ fn new_then_old_is_found_as_suggested() {
     scenario.clients.count = 3;
     let job = Job::about(&scenario, millis(400)).expect("the scenario is sound");
     let (findings, coverage) = hunted(&job);
-    let found = findings.iter().any(|found| found.promise == "linearizable");
+    let found = findings
+        .iter()
+        .any(|found| found.promise == PropertyId::Linearizable);
     assert!(found, "{job:?} {coverage:?}");
 }
 
@@ -250,7 +255,7 @@ fn what_is_not_judged_is_named() {
         states: 2_000,
         ..job(&scenario, Micros::ZERO)
     });
-    assert_eq!(coverage.unjudged, ["sequential"]);
+    assert_eq!(coverage.unjudged, [PropertyId::Sequential]);
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::key;
 use quorate_course::exercise::coding;
+use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::Hunt;
 use quorate_run::view_model::Standing;
@@ -101,7 +102,8 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
     assert_eq!(says.key, key!("own.found"));
     visitor.waits("the break", |session| {
         let mut promises = session.stage.shown.promises.iter();
-        promises.any(|it| it.promise.id == "linearizable" && it.standing == Standing::Broken)
+        promises
+            .any(|it| it.promise.id == PropertyId::Linearizable && it.standing == Standing::Broken)
     });
 
     // Then it says what came of it, and where that was.

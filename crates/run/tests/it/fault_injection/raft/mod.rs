@@ -58,7 +58,11 @@ fn run(config: Config, seed: u64, interventions: usize, nudge: Nudge) -> Outcome
         ("linearizable", chaos.judge.broken.clone().map(|b| b.why)),
     ];
     assert_eq!(fits, found[3].1.is_none());
-    let promised = |id: &str| spec.promises.iter().any(|promise| promise.id == id);
+    let promised = |id: &str| {
+        spec.promises
+            .iter()
+            .any(|promise| promise.id.as_str() == id)
+    };
     let broken = found
         .iter()
         .filter(|(id, why)| why.is_some() && promised(id));
@@ -153,7 +157,7 @@ fn hunt(
         let rules = spec_of(&scenario).expect("it is sound").rules;
         let rule = rules.iter().find(|known| known.id == rule);
         let rule = rule.expect("the rule is on offer");
-        breaks = rule.breaks.to_vec();
+        breaks = rule.breaks.iter().map(|id| id.as_str()).collect();
         let outcome = run(config, seed, 300, nudge);
         for id in outcome.broken {
             assert!(

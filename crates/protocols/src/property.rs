@@ -1,0 +1,150 @@
+//! Identifiers of the properties that the monitor and the model checker evaluate.
+
+use std::error::Error;
+use std::fmt;
+use std::str::FromStr;
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
+
+/// When a property has to hold.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum PropertyKind {
+    /// Safety: in every state.
+    Always,
+    /// Liveness: at some point after faults stop.
+    Eventually,
+    /// Reachability: in at least one state. Guards against vacuous safety.
+    Sometimes,
+}
+
+macro_rules! properties {
+    ($($(#[$doc:meta])* $variant:ident = $name:literal, $kind:ident;)*) => {
+        /// A checkable property. It is serialized by name in all formats, including binary ones.
+        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+        pub enum PropertyId {
+            $($(#[$doc])* $variant,)*
+        }
+
+        impl PropertyId {
+            const ALL: &[PropertyId] = &[$(Self::$variant),*];
+
+            /// Returns the name used in files, browser storage and on the command line.
+            pub const fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $name,)*
+                }
+            }
+
+            pub const fn kind(self) -> PropertyKind {
+                match self {
+                    $(Self::$variant => PropertyKind::$kind,)*
+                }
+            }
+        }
+    };
+}
+
+properties! {
+    /// No two nodes decide different values for one slot.
+    Agreement = "agreement", Always;
+    /// Every quorum contains a copy of every decided value.
+    Survival = "survival", Always;
+    /// Every request is answered.
+    Answered = "answered", Eventually;
+    /// Some value is committed.
+    Commits = "commits", Sometimes;
+    /// Each term has at most one leader.
+    OneLeader = "one_leader", Always;
+    /// No chain spends a coin twice.
+    SpentOnce = "spent_once", Always;
+    /// No write with a stale fencing token is accepted.
+    Fenced = "fenced", Always;
+    /// No job takes effect twice.
+    Once = "once", Always;
+    /// A user's program neither fails an assertion nor stops with an error.
+    Asserted = "asserted", Always;
+    /// No confirmed payment is reverted. Monitor only.
+    Final = "final", Always;
+    /// The client history is linearizable.
+    Linearizable = "linearizable", Always;
+    /// The client history is sequentially consistent. Monitor only.
+    Sequential = "sequential", Always;
+    /// All running replicas store the same values.
+    Converges = "converges", Eventually;
+    /// Some client is sent a value. Model checker only.
+    ValueSeen = "value_seen", Sometimes;
+    /// Elections stop. Model checker only.
+    Steady = "steady", Eventually;
+    /// A working leader that can reach a quorum is not deposed. Model checker only.
+    Undisturbed = "undisturbed", Eventually;
+    /// No participant commits while another aborts. Two-phase commit model only.
+    Consistent = "consistent", Always;
+    /// All participants abort. Two-phase commit model only.
+    AllAbort = "all_abort", Sometimes;
+    /// All participants commit. Two-phase commit model only.
+    AllCommit = "all_commit", Sometimes;
+}
+
+impl fmt::Display for PropertyId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.as_str())
+    }
+}
+
+/// The error returned when parsing a name that is not a [`PropertyId`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct UnknownPropertyError(String);
+
+impl fmt::Display for UnknownPropertyError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "unknown property `{}`", self.0)
+    }
+}
+
+impl Error for UnknownPropertyError {}
+
+impl FromStr for PropertyId {
+    type Err = UnknownPropertyError;
+
+    fn from_str(name: &str) -> Result<Self, Self::Err> {
+        let found = Self::ALL.iter().copied().find(|id| id.as_str() == name);
+        found.ok_or_else(|| UnknownPropertyError(name.to_owned()))
+    }
+}
+
+// Not derived: postcard would write the variant index, but stored search results contain names.
+impl Serialize for PropertyId {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
+
+impl<'de> Deserialize<'de> for PropertyId {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        String::deserialize(deserializer)?
+            .parse()
+            .map_err(de::Error::custom)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_property_is_encoded_as_its_name() {
+        for &id in PropertyId::ALL {
+            let bytes = postcard::to_stdvec(&id).expect("a property can be encoded");
+            assert_eq!(postcard::from_bytes(&bytes), Ok(id.as_str()));
+            assert_eq!(postcard::from_bytes(&bytes), Ok(id));
+        }
+    }
+
+    #[test]
+    fn unknown_name_is_rejected() {
+        let error = "agrement"
+            .parse::<PropertyId>()
+            .expect_err("it is misspelled");
+        assert_eq!(error.to_string(), "unknown property `agrement`");
+    }
+}
