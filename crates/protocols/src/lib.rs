@@ -23,6 +23,7 @@ mod property;
 pub mod queue;
 pub mod raft;
 pub mod register;
+pub mod registry;
 pub mod scripted;
 pub mod view_model;
 pub mod vote;

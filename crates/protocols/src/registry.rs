@@ -1,0 +1,43 @@
+//! The protocols that a scenario can name. A new protocol is added here and in [`crate::any`].
+
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
+
+use crate::any::AnyProtocol;
+use crate::param_reader::Form;
+use crate::params::{BadParam, PROTOCOL};
+use crate::{
+    bracha, fenced_lock, kafka_isr, nakamoto, paxos, pbft, primary_backup, queue, raft, register,
+    scripted, vote, zab,
+};
+
+/// Constructs a protocol from its parameters.
+type Build = fn(&mut Form<'_>) -> Result<AnyProtocol, BadParam>;
+
+/// Each protocol's id in scenario files, its display name and its constructor.
+pub const PROTOCOLS: &[(&str, TextKey, Build)] = &[
+    ("vote", key!("vote.name"), vote::build),
+    ("register", key!("register.name"), register::build),
+    ("paxos", key!("paxos.name"), paxos::build),
+    ("raft", key!("raft.name"), raft::build),
+    ("insync", key!("insync.name"), kafka_isr::build),
+    ("primary", key!("primary.name"), primary_backup::build),
+    ("zab", key!("zab.name"), zab::build),
+    ("pbft", key!("pbft.name"), pbft::build),
+    ("broadcast", key!("broadcast.name"), bracha::build),
+    ("chain", key!("chain.name"), nakamoto::build),
+    ("lock", key!("lock.name"), fenced_lock::build),
+    ("queue", key!("queue.name"), queue::build),
+    ("own", key!("own.name"), scripted::build),
+];
+
+/// Constructs the protocol with the given id. Fails on an unknown id or invalid parameters.
+pub fn build(id: &str, form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
+    let Some((.., construct)) = PROTOCOLS.iter().find(|(known, ..)| *known == id) else {
+        let known = PROTOCOLS.iter().map(|(id, ..)| *id);
+        return Err(BadParam::one_of(PROTOCOL, known));
+    };
+    let protocol = construct(form)?;
+    form.finish()?;
+    Ok(protocol)
+}
