@@ -237,7 +237,7 @@ impl<M: Model> Explorer<M> {
         for (place, promise) in self.promises.iter().enumerate() {
             match promise.kind() {
                 PropertyKind::Always if !holding.has(place) => {
-                    note(&mut self.findings, *promise, state)
+                    note(&mut self.findings, *promise, state);
                 }
                 PropertyKind::Sometimes if holding.has(place) => self.reached[place] = true,
                 _ => {}

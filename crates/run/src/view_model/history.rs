@@ -170,7 +170,7 @@ impl Run {
             .filter(|mark| (from..=to).contains(&mark.at));
         Timeline {
             marks: marks
-                .filter_map(|mark| timeline::mark(mark, &*self.protocol))
+                .filter_map(|mark| timeline::mark(mark, &self.protocol))
                 .collect(),
             bands: timeline::bands(branch.actions(), self.protocol.size(), branch.end.at)
                 .into_iter()
