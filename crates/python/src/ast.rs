@@ -1,21 +1,21 @@
-//! What a program says, as a tree.
+//! The abstract syntax tree (AST) and compile errors.
 //!
-//! Chains such as `a + b + c` and `if … elif …` are lists here and no deep trees: everything that walks a
-//! tree does so by recursion, and the stack of a page is small.
+//! Chains such as `a + b + c` and `if … elif …` are stored as flat lists, not nested nodes, because
+//! the tree is traversed recursively and the WebAssembly stack is small.
 
 use quorate_core::localized::Say;
 
 use crate::value::Val;
 
-/// A word of the program, by number.
+/// An interned identifier: an index into the program's symbol table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Name(pub u16);
 
-/// Where something is said: a byte of the program's text.
+/// A byte offset into the source code.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct At(pub u32);
 
-/// Why a text is no program, and where.
+/// An error from the lexer, parser or compiler.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Wrong {
     pub at: At,
@@ -24,10 +24,12 @@ pub struct Wrong {
 
 pub type Read<T> = Result<T, Wrong>;
 
+/// Returns a [`Wrong`] as an `Err`.
 pub fn wrong<T>(at: At, why: Say) -> Read<T> {
     Err(Wrong { at, why })
 }
 
+/// An arithmetic or bitwise binary operator.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Operator {
     Add,
@@ -43,6 +45,7 @@ pub enum Operator {
 }
 
 impl Operator {
+    /// Returns the operator as written in Python.
     pub fn sign(self) -> &'static str {
         match self {
             Operator::Add => "+",
@@ -81,9 +84,9 @@ pub struct Expr {
 
 #[derive(Clone, Debug)]
 pub enum ExprKind {
-    /// A number, a text, `None`, `True` or `False`.
+    /// A number, a string, `None`, `True` or `False`.
     Value(Val),
-    /// The parts of an f-text, each with its format.
+    /// An f-string: its parts, each with a format specifier that may be empty.
     Format(Vec<(Expr, String)>),
     Name(String),
     List(Vec<Expr>),
@@ -92,9 +95,9 @@ pub enum ExprKind {
     Dict(Vec<(Expr, Expr)>),
     Not(Box<Expr>),
     Negative(Box<Expr>),
-    /// `a + b - c`, from left to right.
+    /// A left-associative chain such as `a + b - c`.
     Calculate(Box<Expr>, Vec<(At, Operator, Expr)>),
-    /// `a < b <= c`.
+    /// A comparison chain such as `a < b <= c`.
     Compare(Box<Expr>, Vec<(Comparison, Expr)>),
     And(Vec<Expr>),
     Or(Vec<Expr>),
@@ -105,9 +108,11 @@ pub enum ExprKind {
     },
     Attribute(Box<Expr>, String),
     Index(Box<Expr>, Box<Expr>),
-    /// From, to and step.
+    /// The sliced value, and the start, stop and step.
     Slice(Box<Expr>, [Option<Box<Expr>>; 3]),
+    /// A function or method call.
     Call(Box<Call>),
+    /// The parameters and the body.
     Lambda(Vec<String>, Box<Expr>),
     Comprehension(Box<Comprehension>),
 }
@@ -124,20 +129,21 @@ pub enum Collect {
     List,
     Set,
     Dict,
-    /// In the brackets of a call: `any(… for …)`.
+    /// A generator expression, as in `any(… for …)`.
     Generator,
 }
 
 #[derive(Clone, Debug)]
 pub struct Comprehension {
     pub into: Collect,
+    /// The element expression, or the key in a dict comprehension.
     pub item: Expr,
-    /// What belongs to the item, if it is the key of a dict.
+    /// The value expression of a dict comprehension.
     pub value: Option<Expr>,
     pub clauses: Vec<Clause>,
 }
 
-/// `for target in from if …`.
+/// One `for … in … if …` clause of a comprehension.
 #[derive(Clone, Debug)]
 pub struct Clause {
     pub target: Expr,
@@ -158,12 +164,13 @@ pub enum StmtKind {
     Assign(Vec<Expr>, Expr),
     /// `a += value`.
     Update(Expr, Operator, Expr),
-    /// Each condition with its block, and what happens else.
+    /// The `if` and `elif` branches, and the `else` block.
     If(Vec<(Expr, Vec<Stmt>)>, Vec<Stmt>),
-    /// What comes after `else` is done when the condition no longer holds, and not after a `break`.
+    /// The condition, the body and the `else` block, which is skipped by `break`.
     While(Expr, Vec<Stmt>, Vec<Stmt>),
     For(Box<For>),
     Return(Option<Expr>),
+    /// The condition and the optional message.
     Assert(Expr, Option<Expr>),
     Delete(Expr),
     Break,
@@ -178,7 +185,7 @@ pub struct For {
     pub target: Expr,
     pub from: Expr,
     pub body: Vec<Stmt>,
-    /// What comes then, unless a `break` ended it.
+    /// Runs when the loop ends without `break`.
     pub otherwise: Vec<Stmt>,
 }
 
@@ -186,7 +193,7 @@ pub struct For {
 pub struct Def {
     pub name: String,
     pub at: At,
-    /// Each with its usual value.
+    /// Parameter names with their default values.
     pub takes: Vec<(String, Option<Expr>)>,
     pub body: Vec<Stmt>,
 }

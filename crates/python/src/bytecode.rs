@@ -1,4 +1,4 @@
-//! A program as it is carried out: each function is a list of instructions for a machine with a stack.
+//! The bytecode of the stack-based VM, and the compiled form of functions and programs.
 
 use std::rc::Rc;
 
@@ -7,38 +7,44 @@ use crate::builtins::Function;
 use crate::quorum_inference::Looked;
 use crate::value::Val;
 
-/// What every node has in its `self` without having set it. They are the first words of each program.
+/// Read-only attributes that `self` always has. They are interned first, as [`DISK`] and [`ID`].
 pub const GIVEN: [&str; 2] = ["disk", "id"];
 pub const DISK: Name = Name(0);
 pub const ID: Name = Name(1);
 
-/// Values are taken from the top of the stack, and what comes out is put there.
+/// A bytecode instruction. Instructions pop their operands from the stack and push their result.
+/// Jump targets are instruction indices.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Op {
+    /// Pushes an entry of the constant pool.
     Constant(u16),
     Load(u16),
     Store(u16),
     LoadGlobal(u16),
     StoreGlobal(u16),
+    /// Pushes a tuple of all nodes.
     Nodes,
+    /// Pushes a tuple of all nodes except this one.
     Others,
+    /// Pushes the size of a majority quorum.
     Majority,
     Attribute(Name),
-    /// Of the value on top; the new one is below.
+    /// Pops an object, then the value to store in its attribute.
     SetAttribute(Name),
     Index,
     SetIndex,
     DeleteIndex,
     Slice,
     Calculate(Operator),
-    /// The same for `+=`, which changes a list itself.
+    /// Augmented assignment such as `+=`, which mutates a list, set or dict in place.
     Update(Operator),
     Compare(Comparison),
     Not,
     Negative,
     Jump(u32),
     JumpIfNot(u32),
-    /// Jump and leave the value where it is, or take it away and go on.
+    /// If the truth value of the top of the stack equals `if_is`, jumps and keeps it; otherwise
+    /// pops it. Implements short-circuit evaluation.
     JumpOrPop {
         if_is: bool,
         to: u32,
@@ -47,59 +53,72 @@ pub enum Op {
     Tuple(u16),
     Set(u16),
     Dict(u16),
-    /// Into the list or set that lies so far below.
+    /// Pops a value and adds it to the list or set that lies below this many other values.
     Append(u16),
+    /// Pops a value and a key, and inserts them into the dict that lies below this many other
+    /// values.
     AppendPair(u16),
-    /// Begins to go through something. If `taken`, nobody else can look at it.
+    /// Starts a loop by replacing the iterable with two values: a sequence and a position in it. If
+    /// `taken` is set, nothing else refers to the iterable, so the loop may discard replies as it
+    /// reads them.
     Iterate {
         taken: bool,
     },
-    /// The next value, or on to where the loop has ended.
+    /// Pushes the loop's next item. At the end, pops the loop's two values and jumps.
     Next(u32),
     Unpack(u16),
-    /// Puts the topmost values there once more.
+    /// Duplicates this many values at the top of the stack.
     Copy(u16),
     Pop(u16),
-    /// Puts the topmost value below so many others.
+    /// Moves the top of the stack below this many other values.
     Sink(u16),
-    /// So many arguments, the last of them with these names.
+    /// Calls a function. The operands are the argument count and an index into
+    /// [`Program::keywords`] that names the trailing arguments.
     Call(u16, u16),
+    /// Calls a local or remote method. The other operands are as for [`Op::Call`].
     Method(Name, u16, u16),
-    /// A method of other nodes whose answers nobody will look at.
+    /// Calls a remote method without expecting replies.
     Tell(Name, u16, u16),
-    /// Puts the one answer in the place of the question, when it is there.
+    /// Blocks until a call to a single node has been answered, and replaces it with the reply.
+    /// Leaves any other value unchanged.
     Await,
     Sleep,
     Return,
-    /// Whether there are words for it.
+    /// Raises an assertion failure. The operand is true if a message is on the stack.
     Failed(bool),
+    /// Formats a value with the format specifier at this index of the constant pool.
     Format(u16),
+    /// Concatenates this many values as strings.
     Join(u16),
+    /// Creates a closure. The operands are the function index and the number of captured values.
     Lambda(u16, u16),
 }
 
+/// A compiled function, method, lambda or module body.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Code {
     pub name: Option<Name>,
     pub at: At,
+    /// The parameters, excluding `self`.
     pub takes: Vec<Name>,
-    /// What the last of these are if nobody says.
+    /// Default values of the trailing parameters.
     pub usual: Vec<Val>,
-    /// `self` comes before them, and no caller gives it.
+    /// Whether slot 0 holds an implicit `self`.
     pub method: bool,
-    /// The names of the slots for values; those that the compiler needs have none.
+    /// The name of each local variable slot; `None` for compiler temporaries.
     pub slots: Vec<Option<Name>>,
     pub ops: Vec<Op>,
-    /// Where each instruction comes from.
+    /// The source offset of each instruction.
     pub ats: Vec<At>,
-    /// For each place, which of the first 64 slots are read from there on: a bit each.
+    /// For each instruction, a bit mask of the slots that are live before it. Covers the first 64
+    /// slots.
     pub live: Vec<u64>,
-    /// Its loops, and when they have enough answers.
+    /// The results of quorum inference for each loop.
     pub looked: Vec<Looked>,
 }
 
 impl Code {
-    /// Finds out what is read later, from the end to the beginning until nothing changes.
+    /// Runs live-variable analysis, a backward dataflow pass iterated to a fixed point.
     pub fn find_live(&mut self) {
         self.live = vec![0; self.ops.len() + 1];
         let mut changed = true;
@@ -129,20 +148,24 @@ impl Code {
     }
 }
 
+/// A compiled program. Functions are identified by their index into `codes`.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Program {
     pub text: String,
+    /// The symbol table.
     pub words: Vec<Rc<str>>,
     pub codes: Vec<Code>,
     pub consts: Vec<Val>,
-    /// Names of arguments that are given by name; the first is empty.
+    /// The keyword argument names used by call sites. Entry 0 is the empty list.
     pub keywords: Vec<Vec<Name>>,
     pub methods: Vec<(Name, u16)>,
     pub globals: Vec<Name>,
-    /// What stands outside of functions, if there is anything: it runs before `start`.
+    /// The top-level statements, if any. They run before `start`.
     pub module: Option<u16>,
+    /// The `start` method, or else `__init__`.
     pub start: Option<u16>,
-    /// In tuples of so many parts, the place of what `write` is given as the value.
+    /// The length of the first tuple expression that contains the value parameter of `write`, and
+    /// the parameter's position in it. Used to find the client's value in stored tuples.
     pub value_at: Option<(usize, usize)>,
 }
 
@@ -169,7 +192,8 @@ impl Program {
         &self.codes[usize::from(code)]
     }
 
-    /// Whether a method may return `True`, as far as one can see without running it.
+    /// Returns whether `method` may return `True`. The analysis is conservative: it only rules out
+    /// methods that always return other constants.
     pub fn may_say_yes(&self, method: u16) -> bool {
         let ops = &self.code(method).ops;
         let is_jumped_to = |place: usize| {
@@ -186,19 +210,19 @@ impl Program {
         })
     }
 
-    /// Whether it uses one of our functions, such as `decide`.
+    /// Returns whether the program refers to the named built-in function, such as `decide`.
     pub fn uses(&self, function: &str) -> bool {
         let function = Function::named(function).map(Val::Native);
         function.is_some_and(|function| self.consts.contains(&function))
     }
 
-    /// Line and column, from 1.
+    /// Returns the 1-based line and column of a byte offset.
     pub fn place(&self, at: u32) -> (usize, usize) {
         place(&self.text, at)
     }
 }
 
-/// Line and column of a byte of a text, from 1.
+/// Returns the 1-based line and column of a byte offset in `text`.
 pub fn place(text: &str, at: u32) -> (usize, usize) {
     let before = &text[..text.floor_char_boundary(at as usize)];
     let line = before.matches('\n').count() + 1;

@@ -1,4 +1,4 @@
-//! What people can be shown of a node that runs a program.
+//! Read-only views of a node's VM state for display: its running coroutines and pending RPCs.
 
 use crate::bytecode::{Op, Program};
 pub use crate::quorum_inference::Counts;
@@ -6,24 +6,24 @@ use crate::quorum_inference::Kept;
 use crate::value::{Answers, Obj, Val, int, length, shown};
 use crate::vm::{Disk, Frame, Memory, Task, Wait, looks_at};
 
-/// A method that is under way.
+/// A method invocation that has not finished.
 #[derive(Clone, PartialEq, Debug)]
 pub struct UnderWay<'a> {
     pub method: &'a str,
-    /// The line it is at, from 1.
+    /// The 1-based source line at which it is suspended.
     pub line: usize,
     pub wait: Wait,
-    /// What it will still look at: names and their values. Those of an inner function hide those around it.
+    /// The live local variables and their formatted values. Inner frames shadow outer ones.
     pub names: Vec<(&'a str, String)>,
 }
 
-/// A question that some node has not answered yet.
+/// An RPC for which some replies are outstanding.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Asking<'a> {
     pub answers: &'a Answers,
     pub counts: Counts,
-    /// How many more answers a task waits for before it goes on, if they are what it hopes for. `None` if the
-    /// program does not say so plainly, or nobody waits.
+    /// How many more counting replies the waiting coroutine needs. `None` if that cannot be
+    /// inferred or no coroutine is waiting.
     pub missing: Option<u32>,
 }
 
@@ -36,7 +36,7 @@ impl Memory {
             .collect()
     }
 
-    /// The questions of node `me` in a cluster of so many.
+    /// Returns the pending RPCs of node `me` in a cluster of `nodes` nodes.
     pub fn asking(&self, program: &Program, disk: &Disk, me: u8, nodes: u8) -> Vec<Asking<'_>> {
         let heap = self.with_disk(disk);
         let waits = self.tasks.iter().filter(|task| task.wait == Wait::Answers);
@@ -65,7 +65,7 @@ impl Memory {
         asking.collect()
     }
 
-    /// All objects, as places name them.
+    /// Returns the durable and volatile heaps concatenated, which is what [`Val::Ref`] indexes.
     pub fn with_disk(&self, disk: &Disk) -> Vec<Obj> {
         disk.heap.iter().chain(&self.heap).cloned().collect()
     }
@@ -73,7 +73,8 @@ impl Memory {
 
 fn under_way<'a>(task: &Task, program: &'a Program, heap: &[Obj]) -> Option<UnderWay<'a>> {
     let (outer, inner) = (task.frames.first()?, task.frames.last()?);
-    // Whoever sleeps will go on behind that; whoever waits for answers is before it.
+    // A sleeping coroutine is already past its `sleep` instruction, while one that waits for
+    // replies has yet to execute the blocking instruction.
     let asleep = u32::from(matches!(task.wait, Wait::Sleep(_)));
     let at = program.code(inner.code).ats[(inner.next - asleep) as usize];
     let mut names: Vec<(&str, String)> = Vec::new();
@@ -96,8 +97,8 @@ fn under_way<'a>(task: &Task, program: &'a Program, heap: &[Obj]) -> Option<Unde
     })
 }
 
-/// If a function waits for the answers at this place: which of them count, and how many more it takes, if that is
-/// plain.
+/// If `frame` is blocked on the replies at heap address `place`, returns which replies count and,
+/// if known, how many more are needed.
 fn waited_for(
     program: &Program,
     heap: &[Obj],
@@ -115,7 +116,7 @@ fn waited_for(
         Op::Await => is_it(&frame.top(1)[0]).then_some((Counts::NoRefusal, Some(1))),
         Op::Next(_) if is_it(&frame.top(2)[0]) => {
             let looked = code.looked.iter().find(|it| it.at == frame.next)?;
-            let kept = |kept: Kept| match kept {
+            let kept = |variable: Kept| match variable {
                 Kept::Number(slot) => int(&frame.vals[usize::from(slot)]),
                 Kept::List(slot) => length(heap, &frame.vals[usize::from(slot)]),
             };

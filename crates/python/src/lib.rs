@@ -1,15 +1,18 @@
-//! A small part of Python, for protocols that somebody writes in the page.
+//! An interpreter for a Python subset, in which users write their own protocols.
 //!
-//! Every node runs one class. Its methods are what clients and other nodes can ask of it, and while one waits for
-//! answers, others run. `docs/own-protocol.md` has the language as its users are told.
+//! A program defines one class, and every node runs one instance of it. Clients and other nodes
+//! invoke its methods as remote procedure calls (RPCs). Each invocation is a coroutine: while one
+//! waits for replies or a timer, others can run. The language is documented for users in
+//! `docs/own-protocol.md`.
 //!
-//! [`compile`](compiler::compile) turns a text into a [`Program`](bytecode::Program), or says what is
-//! [`Wrong`](ast::Wrong) with it. A [`Machine`](vm::Machine) runs it on one node, from one input until
-//! everything there waits. What it leaves behind is plain data, a [`Disk`](vm::Disk) and a
-//! [`Memory`](vm::Memory): so a run can be copied, compared, searched and gone back in, as with any protocol.
+//! [`compiler::compile`] passes the source through the [`lexer`] and [`parser`] and produces
+//! [`bytecode`]. The stack-based [`vm`] then handles one input (a call, a reply or a timeout) at a
+//! time, running until every coroutine is blocked. Between inputs, a node's state is plain data in
+//! a canonical form, so it can be cloned, hashed, rewound and model checked like that of any
+//! built-in protocol.
 //!
-//! Programs come from anyone, so that everything has a bound: how long a program is and how deep, how much a node
-//! does at once, remembers and sends. Whoever goes beyond is told so.
+//! Programs are untrusted. Source length, nesting depth, work per input, memory and message count
+//! are all limited, and exceeding a limit is reported to the user as an error.
 
 pub mod ast;
 pub mod builtins;

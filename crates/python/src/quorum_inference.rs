@@ -1,26 +1,29 @@
-//! How many answers a loop waits for, as far as a program says so plainly.
+//! Static analysis that infers how many replies a loop waits for, so that the UI can show progress
+//! toward a quorum.
 //!
 //! ```python
-//! for answer in ask(nodes).store(key, value):
-//!     have += 1
-//!     if have > len(nodes) / 2:
+//! for reply in ask(nodes).store(key, value):
+//!     acks += 1
+//!     if acks > len(nodes) / 2:
 //!         return True
 //! ```
 //!
-//! This loop ends when `have` is more than half of the nodes. What it counts is in the node's memory, so that at
-//! any moment one can say how many are missing. Where a loop is not of such a form, nothing is said.
+//! This loop exits once `acks` exceeds half the cluster size. The counter is a local variable, so
+//! the number of missing replies can be computed from the VM state at any time. The analysis only
+//! recognizes simple patterns and infers nothing for other loops.
 
 use crate::ast::{At, Call, Comparison, Expr, ExprKind, For, Operator, Stmt, StmtKind};
 use crate::compiler::names::{each_part, names_used};
 use crate::value::Val;
 
+/// The exit condition of a loop over replies.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Enough {
-    /// The loop ends when all have answered.
+    /// The loop ends when every node has replied.
     All,
-    /// The first answer that is true ends it.
+    /// The first reply that counts ends the loop.
     One,
-    /// It ends when something that grows by one with an answer is large enough.
+    /// The loop ends when a counter that is incremented per reply reaches a threshold.
     Count {
         counter: Kept,
         comparison: Comparison,
@@ -28,17 +31,18 @@ pub enum Enough {
     },
 }
 
-/// Which answers a loop counts.
+/// Which replies count toward a quorum.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Counts {
     All,
-    /// Those that are true: it asks `if answer`, or the like.
+    /// Only truthy replies, because the loop tests `if reply` or similar.
     True,
-    /// Nobody says it: all but a plain no. A method that returns nothing has not refused.
+    /// Truthy replies and `None`: a method that returns nothing has not rejected the request.
     NoRefusal,
 }
 
 impl Counts {
+    /// Returns whether `answer`, whose truth value is `is_true`, counts.
     pub fn has(self, answer: &Val, is_true: bool) -> bool {
         match self {
             Counts::All => true,
@@ -48,23 +52,23 @@ impl Counts {
     }
 }
 
-/// What is known of a loop that goes through answers.
+/// The inferred properties of one loop.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Looked {
-    /// Its `Next`.
+    /// The index of the loop's [`Op::Next`](crate::bytecode::Op::Next) instruction.
     pub at: u32,
     pub enough: Option<Enough>,
     pub counts: Counts,
 }
 
-/// A number that a function keeps, or the length of a list; by the slot.
+/// The integer value or the length of a local variable, identified by its slot.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Kept {
     Number(u16),
     List(u16),
 }
 
-/// A number that does not change while a loop waits.
+/// An arithmetic expression whose value does not change during the loop.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Size {
     Number(i64),
@@ -98,8 +102,9 @@ impl Size {
 }
 
 impl Enough {
-    /// How many more answers of those that are still open it takes, if they all count. `kept` is what the function
-    /// has in its slots.
+    /// Returns how many of the `open` outstanding replies are still needed, assuming that they all
+    /// count. `kept` reads a local variable. For a threshold, returns `None` if it is unreachable
+    /// or already met.
     pub fn missing(&self, open: u32, nodes: u8, kept: impl Fn(Kept) -> Option<i64>) -> Option<u32> {
         match self {
             Enough::All => Some(open),
@@ -118,22 +123,22 @@ impl Enough {
                         _ => have == need,
                     }
                 };
-                // Whoever has enough and still waits does so for something else.
+                // If the threshold is met and the loop still waits, it has some other condition.
                 (0..=open).find(is_enough).filter(|more| *more > 0)
             }
         }
     }
 }
 
-/// What the names of a program stand for where a loop is.
+/// Name resolution at the position of a loop.
 pub trait Names {
-    /// The slot of a name that belongs to the function.
+    /// Returns the slot of a local variable.
     fn slot(&self, name: &str) -> Option<u16>;
-    /// Whether the program gives this name another meaning than the language.
+    /// Returns whether the program defines `name`, shadowing any built-in of that name.
     fn is_taken(&self, name: &str) -> bool;
 }
 
-/// When a loop ends, if that is plain to see.
+/// Infers the exit condition of a loop, if it follows a recognized pattern.
 pub fn enough(over: &For, names: &impl Names) -> Option<Enough> {
     if leaves_at_once(&over.body) {
         return Some(Enough::One);
@@ -148,7 +153,7 @@ pub fn enough(over: &For, names: &impl Names) -> Option<Enough> {
     }
 }
 
-/// Which answers count: an `if` that looks at the answer before anything is counted chooses some of them.
+/// Infers which replies count, from an `if` that tests the reply before anything is counted.
 pub fn counts(answer: &Expr, body: &[Stmt]) -> Counts {
     let mut names = Vec::new();
     each_part(answer, &mut |name| names_used(name, &mut names));
@@ -170,7 +175,7 @@ pub fn counts(answer: &Expr, body: &[Stmt]) -> Counts {
     Counts::All
 }
 
-/// `answer is False`
+/// Matches `x is False` and `x == False`.
 fn is_false(condition: &Expr) -> bool {
     let ExprKind::Compare(_, rest) = &condition.kind else {
         return false;
@@ -181,8 +186,11 @@ fn is_false(condition: &Expr) -> bool {
     matches!(than.kind, ExprKind::Value(Val::Bool(false)))
 }
 
-/// The conditions under which a body ends its loop. `if not answer` is none of them: a loop that gives up at the
-/// first no waits for all the others. `None` if it is not plain to see what the conditions are.
+/// Collects the conditions under which `body` exits its loop. Returns `None` if the control flow is
+/// too complex.
+///
+/// Exits on a rejection (`if not reply`) are ignored, since such a loop still needs all replies to
+/// succeed.
 fn find_exits<'a>(body: &'a [Stmt], answer: &Expr, exits: &mut Vec<&'a Expr>) -> Option<()> {
     for stmt in body {
         match &stmt.kind {
@@ -210,13 +218,14 @@ fn find_exits<'a>(body: &'a [Stmt], answer: &Expr, exits: &mut Vec<&'a Expr>) ->
     Some(())
 }
 
-/// Whether a block ends the loop around it whatever happens.
+/// Returns whether `block` unconditionally exits the enclosing loop.
 fn leaves_at_once(block: &[Stmt]) -> bool {
     let leaves = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Break | StmtKind::Return(_));
     block.iter().any(leaves)
 }
 
-/// Whether something in an inner loop may end more than that. Its own `break` does not, but is taken for it.
+/// Returns whether `block` contains a `break` or `return` at any depth. Conservatively includes a
+/// `break` that only exits an inner loop.
 fn leaves(block: &[Stmt]) -> bool {
     let within = |stmt: &Stmt| match &stmt.kind {
         StmtKind::If(cases, otherwise) => {
@@ -229,7 +238,7 @@ fn leaves(block: &[Stmt]) -> bool {
     leaves_at_once(block) || block.iter().any(within)
 }
 
-/// `not answer`, `answer is None` and the like.
+/// Matches `not reply`, and tests of the reply against `None` or `False`.
 fn is_no(condition: &Expr, answer: &Expr) -> bool {
     match &condition.kind {
         ExprKind::Not(of) => is_same_name(of, answer),
@@ -252,7 +261,7 @@ fn is_name(expr: &Expr, name: &str) -> bool {
     matches!(&expr.kind, ExprKind::Name(it) if it == name)
 }
 
-/// `have > len(nodes) / 2`, perhaps together with something else.
+/// Matches a threshold test such as `acks > len(nodes) / 2`, alone or as an operand of `and`.
 fn counted(condition: &Expr, body: &[Stmt], names: &impl Names) -> Option<Enough> {
     if let ExprKind::And(parts) = &condition.kind {
         return parts.iter().find_map(|part| counted(part, body, names));
@@ -273,7 +282,7 @@ fn counted(condition: &Expr, body: &[Stmt], names: &impl Names) -> Option<Enough
     };
     let mut grown = Vec::new();
     growth(body, name, &mut grown)?;
-    // Whoever looks before counting waits for one more.
+    // A test that precedes the increment would need one more reply.
     if !grows || grown.len() != 1 || grown[0].0 > condition.at.0 {
         return None;
     }
@@ -284,7 +293,7 @@ fn counted(condition: &Expr, body: &[Stmt], names: &impl Names) -> Option<Enough
     })
 }
 
-/// `have` or `len(have)`, if it belongs to the function.
+/// Matches `x` or `len(x)` for a local variable `x`.
 fn kept(expr: &Expr, names: &impl Names) -> Option<Kept> {
     match &expr.kind {
         ExprKind::Name(name) => names.slot(name).map(Kept::Number),
@@ -292,7 +301,7 @@ fn kept(expr: &Expr, names: &impl Names) -> Option<Kept> {
     }
 }
 
-/// The name in `len(name)`.
+/// Matches `len(x)` and returns the name `x`.
 fn length_of<'a>(expr: &'a Expr, names: &impl Names) -> Option<&'a String> {
     let ExprKind::Call(call) = &expr.kind else {
         return None;
@@ -309,7 +318,8 @@ fn length_of<'a>(expr: &'a Expr, names: &impl Names) -> Option<&'a String> {
     }
 }
 
-/// Where a body adds one to a name. `None` if it does anything else that could change it.
+/// Collects the statements in `body` that increment the variable `name` or append to it. Returns
+/// `None` if the variable may change in any other way.
 fn growth(body: &[Stmt], name: &str, grown: &mut Vec<At>) -> Option<()> {
     for stmt in body {
         match &stmt.kind {
@@ -352,6 +362,7 @@ fn appends_to(expr: &Expr, name: &str) -> bool {
     }
 }
 
+/// Converts `expr` to a threshold, provided that the loop `body` does not change its value.
 fn size(expr: &Expr, body: &[Stmt], names: &impl Names) -> Option<Size> {
     let given = |name: &str| match name {
         _ if names.is_taken(name) => None,

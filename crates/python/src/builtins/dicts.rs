@@ -1,4 +1,4 @@
-//! Dicts and their methods.
+//! The `dict` constructor and dict methods.
 
 use quorate_core::say;
 
@@ -28,7 +28,7 @@ pub fn dict(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     Ok(dict)
 }
 
-/// Puts all pairs of a dict, or of a list of pairs, into a dict.
+/// Inserts every entry of `from`, which is a dict or an iterable of pairs.
 pub fn add_all(m: &mut Machine<'_>, dict: &Val, from: &Val) -> Checked<()> {
     if let Val::Ref(at) = from
         && let Obj::Dict(pairs) = &m.heap[*at as usize]
@@ -47,18 +47,18 @@ pub fn add_all(m: &mut Machine<'_>, dict: &Val, from: &Val) -> Checked<()> {
     Ok(())
 }
 
-/// The pairs of the dict that a method belongs to, to be changed.
+/// Returns the receiver's entries for modification.
 fn changed<'a>(m: &'a mut Machine<'_>, given: &Given) -> &'a mut Vec<(Val, Val)> {
     let Val::Ref(at) = given.first() else {
-        unreachable!("methods are looked up by what a value is");
+        unreachable!("the receiver of a dict method is a dict");
     };
     match m.change(*at) {
         Obj::Dict(pairs) => pairs,
-        _ => unreachable!("methods are looked up by what a value is"),
+        _ => unreachable!("the receiver of a dict method is a dict"),
     }
 }
 
-/// What belongs to a key, if it is there.
+/// Looks up the method's first argument in the receiver, and returns the entry's index and value.
 fn found(m: &Machine<'_>, given: &Given) -> Option<(usize, Val)> {
     let pairs = pairs(m, given.first());
     let place = find(m, pairs, given.second())?;

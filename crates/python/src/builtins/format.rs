@@ -1,16 +1,17 @@
-//! How a value is shown in a gap of a text: `f"{share:.1f}"`.
+//! Format specifiers in f-strings, such as `f"{share:.1f}"`.
 
 use quorate_core::say;
 
 use crate::value::{Val, int, number};
 use crate::vm::{Checked, Machine};
 
-/// The widest that a number or a text can be made.
+/// The maximum field width.
 const WIDTH_MAX: usize = 200;
 
+/// Formats `val` according to a specifier. The compiler uses the specifier `r` for `!r`.
 pub fn formatted(m: &mut Machine<'_>, val: &Val, how: &Val) -> Checked<Val> {
     let Val::Text(how) = how else {
-        unreachable!("the compiler makes formats of texts");
+        unreachable!("a format specifier is a string constant");
     };
     match pieces(val, how) {
         Some(format) => {
@@ -29,11 +30,12 @@ struct Format {
     fill: char,
     side: char,
     width: usize,
-    /// After the point.
+    /// The number of digits after the decimal point.
     digits: Option<usize>,
 }
 
-/// Reads `[fill][side][width][.digits][f, d or s]`.
+/// Parses `[[fill]align][0][width][.precision][f|d|s]`. Returns `None` if the specifier is not
+/// supported.
 fn pieces(val: &Val, how: &str) -> Option<Format> {
     let usual_side = if number(val).is_some() { '>' } else { '<' };
     let mut format = Format {
@@ -82,7 +84,7 @@ impl Format {
             _ => missing / 2,
         };
         let fill = |count: usize| self.fill.to_string().repeat(count);
-        // Zeros stand between the sign and the number.
+        // Zero padding goes between the sign and the digits.
         match text.strip_prefix('-') {
             Some(rest) if self.fill == '0' => format!("-{}{rest}", fill(left)),
             _ => format!("{}{text}{}", fill(left), fill(missing - left)),

@@ -1,4 +1,5 @@
-//! Functions for values of all kinds.
+//! General-purpose built-in functions: `print`, conversions and iteration helpers. Functions that
+//! are lazy in Python, such as `map` and `zip`, return lists.
 
 use quorate_core::say;
 
@@ -71,7 +72,7 @@ pub fn repr(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     m.new_text(&m.written(given.first(), true)?)
 }
 
-/// What is in the first argument, or nothing if there is none.
+/// Returns the items of the first argument, or an empty list if there are no arguments.
 pub fn items(m: &Machine<'_>, given: &Given) -> Checked<Vec<Val>> {
     given.args.first().map_or(Ok(Vec::new()), |of| m.items(of))
 }

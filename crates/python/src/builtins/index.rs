@@ -1,4 +1,4 @@
-//! `of[at]`, to look, to change and to delete.
+//! Subscripts (`container[key]`): reading, assigning, deleting and slicing.
 
 use quorate_core::say;
 
@@ -6,7 +6,7 @@ use super::sets::check_key;
 use crate::value::{Obj, Val, text};
 use crate::vm::{Checked, Machine};
 
-/// The place that a number means in something of this length; from the end if it is below zero.
+/// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
 pub fn place(m: &Machine<'_>, at: &Val, length: usize) -> Checked<usize> {
     let number = m.whole(at)?;
     let place = match number < 0 {
@@ -19,12 +19,12 @@ pub fn place(m: &Machine<'_>, at: &Val, length: usize) -> Checked<usize> {
     }
 }
 
-/// Where a dict has a key.
+/// Returns the position of `key` among a dict's entries.
 pub fn find(m: &Machine<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize> {
     pairs.iter().position(|(known, _)| m.same(known, key))
 }
 
-/// The pairs of a dict.
+/// Returns the entries of a dict, or an empty slice for any other value.
 pub fn pairs<'a>(m: &'a Machine<'_>, of: &Val) -> &'a [(Val, Val)] {
     match of {
         Val::Ref(at) => match &m.heap[*at as usize] {
@@ -35,6 +35,7 @@ pub fn pairs<'a>(m: &'a Machine<'_>, of: &Val) -> &'a [(Val, Val)] {
     }
 }
 
+/// Returns the equivalent of Python's `KeyError`.
 pub fn no_key<T>(m: &Machine<'_>, key: &Val) -> Checked<T> {
     let key = m.written(key, true)?;
     Err(say!("script.no_key", key = key))
@@ -117,7 +118,7 @@ pub fn delete(m: &mut Machine<'_>, of: &Val, at: &Val) -> Checked<()> {
     Ok(())
 }
 
-/// `of[from:to:step]`, where any part can be `None`.
+/// Evaluates `container[start:stop:step]`. Each of the three `parts` may be `None`.
 pub fn slice(m: &mut Machine<'_>, of: &Val, parts: &[Val]) -> Checked<Val> {
     let all = m.items(of)?;
     let length = all.len() as i64;
@@ -129,7 +130,7 @@ pub fn slice(m: &mut Machine<'_>, of: &Val, parts: &[Val]) -> Checked<Val> {
     if step == 0 {
         return Err(say!("script.no_step"));
     }
-    // Backwards one begins at the last, and ends before the first.
+    // A negative step starts at the last item and stops before the first.
     let (low, high) = if step > 0 {
         (0, length)
     } else {

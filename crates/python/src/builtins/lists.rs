@@ -1,4 +1,4 @@
-//! Methods of lists, and of what is like a list and cannot change.
+//! Methods of lists and of immutable sequences.
 
 use quorate_core::say;
 
@@ -22,21 +22,21 @@ pub const METHODS: &[Builtin] = &[
     row("copy", 0, 0, &[], copy),
 ];
 
-/// Of tuples, ranges and answers.
+/// Methods of tuples, ranges and RPC replies.
 pub const FIXED: &[Builtin] = &[
     row("index", 1, 1, &[], index),
     row("count", 1, 1, &[], count),
     row("copy", 0, 0, &[], copy),
 ];
 
-/// The list that a method belongs to, to be changed.
+/// Returns the items of a list or set for modification.
 pub fn list<'a>(m: &'a mut Machine<'_>, of: &Val) -> &'a mut Vec<Val> {
     let Val::Ref(at) = of else {
-        unreachable!("methods are looked up by what a value is");
+        unreachable!("the receiver is a list or set");
     };
     match m.change(*at) {
         Obj::List(all) | Obj::Set(all) => all,
-        _ => unreachable!("methods are looked up by what a value is"),
+        _ => unreachable!("the receiver is a list or set"),
     }
 }
 
@@ -78,7 +78,7 @@ fn remove(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     Ok(Val::None)
 }
 
-/// Where something is, which must be there.
+/// Returns the position of the method's argument in the receiver, or an error if it is absent.
 pub fn find(m: &Machine<'_>, given: &Given) -> Checked<usize> {
     let all = m.items(given.first())?;
     let place = all.iter().position(|it| m.same(it, given.second()));

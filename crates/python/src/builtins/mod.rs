@@ -1,6 +1,6 @@
-//! What is there without being written: functions, methods of values, operators.
+//! Built-in functions, methods and operators.
 //!
-//! A method is a function whose first argument is what it belongs to.
+//! A built-in method is a function that takes its receiver as the first argument.
 
 pub mod dicts;
 pub mod format;
@@ -20,19 +20,20 @@ use crate::ast::Name;
 use crate::value::{Obj, Val};
 use crate::vm::{Checked, Machine};
 
+/// The signature and implementation of a built-in function or method.
 pub struct Builtin {
     name: &'static str,
-    /// How many arguments it needs, and takes.
+    /// Bounds on the number of positional arguments, excluding the receiver.
     least: usize,
     most: usize,
-    /// Those that are only given by name.
+    /// The accepted keyword arguments.
     named: &'static [&'static str],
     run: Run,
 }
 
 type Run = fn(&mut Machine<'_>, &Given) -> Checked<Val>;
 
-/// The arguments of a call. Their number has been checked.
+/// The arguments of a call to a built-in, already checked against its signature.
 pub struct Given {
     args: Vec<Val>,
     named: Vec<(&'static str, Val)>,
@@ -105,7 +106,7 @@ static FUNCTIONS: [Builtin; 31] = [
     row("pow", 2, 2, &[], number::pow),
 ];
 
-/// A function of the language, by its place in the table.
+/// A built-in function, identified by its index in the table of functions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Function(u8);
 
@@ -116,12 +117,13 @@ impl Function {
     }
 }
 
-/// The names of all functions.
+/// Returns the names of all built-in functions, including `sleep`, which compiles to an
+/// instruction.
 pub fn functions<'a>() -> impl Iterator<Item = &'a str> {
     FUNCTIONS.iter().map(|it| it.name).chain(["sleep"])
 }
 
-/// The names of all methods of values.
+/// Returns the names of all built-in methods.
 pub fn methods<'a>() -> impl Iterator<Item = &'a str> {
     let tables = [
         lists::METHODS,
@@ -133,6 +135,7 @@ pub fn methods<'a>() -> impl Iterator<Item = &'a str> {
     tables.into_iter().flatten().map(|it| it.name)
 }
 
+/// Calls a built-in function. `names` are the keywords of the trailing arguments.
 pub fn call(
     m: &mut Machine<'_>,
     function: Function,
@@ -142,7 +145,7 @@ pub fn call(
     run(m, &FUNCTIONS[usize::from(function.0)], args, names, 0)
 }
 
-/// Calls a method of anything but a node.
+/// Calls a built-in method. Methods of nodes are dispatched by the VM instead.
 pub fn method(
     m: &mut Machine<'_>,
     of: Val,
@@ -163,7 +166,7 @@ pub fn method(
     run(m, method, args, names, 1)
 }
 
-/// Whether something other than a node has a method of this name.
+/// Returns whether the value has a built-in method with this name.
 pub fn has_method(m: &Machine<'_>, of: &Val, name: Name) -> bool {
     let word = m.program.name(name);
     methods_of(m, of).iter().any(|it| it.name == word)
@@ -184,7 +187,8 @@ fn methods_of(m: &Machine<'_>, of: &Val) -> &'static [Builtin] {
     }
 }
 
-/// Checks the arguments, of which `own` are no concern of the caller, and does it.
+/// Checks the arguments against the signature and runs the built-in. The first `own` arguments are
+/// implicit (the receiver) and are not counted.
 fn run(
     m: &mut Machine<'_>,
     it: &Builtin,

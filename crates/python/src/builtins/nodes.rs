@@ -1,4 +1,6 @@
-//! What Python has not: other nodes, time, and guarantees.
+//! Built-ins for distributed programs, which standard Python does not have: `ask` for RPCs,
+//! `random` for randomized timeouts, and `decide` and `lead` for reporting events that safety
+//! properties are checked against.
 
 use std::ops::RangeInclusive;
 
@@ -8,11 +10,12 @@ use super::Given;
 use crate::value::{Obj, Val};
 use crate::vm::{Checked, Effect, Machine};
 
-/// How long one can wait, in milliseconds: up to an hour. Whoever writes `sleep(1)` means a second, and a loop with such
-/// short waits would keep the page busy.
+/// The allowed delays, in milliseconds. The minimum catches `sleep(1)` meant as one second, which
+/// in a loop would also overload the simulator.
 const TIMES: RangeInclusive<i64> = 10..=3_600_000;
 
-/// `ask(others, within=300)`: it only says whom; what to ask is the method that follows.
+/// Implements `ask(targets, within=timeout)`. It only selects the targets; calling a method on the
+/// result sends the RPC.
 pub fn ask(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     let whom = match given.first() {
         Val::Node(node) => vec![Val::Node(*node)],
@@ -34,7 +37,7 @@ pub fn ask(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     Ok(Val::Asked(nodes.into(), within))
 }
 
-/// A time in milliseconds, from the least to the most.
+/// Converts a delay or a `random(…)` range to its minimum and maximum in milliseconds.
 pub fn time(m: &Machine<'_>, time: &Val) -> Checked<(i64, i64)> {
     let (least, most) = match time {
         Val::Between(least, most) => (*least, *most),
@@ -42,7 +45,7 @@ pub fn time(m: &Machine<'_>, time: &Val) -> Checked<(i64, i64)> {
         _ => (m.whole(time)?, m.whole(time)?),
     };
     match least >= 0 && TIMES.contains(&most) {
-        // Chance may draw the least, and a loop has to get somewhere.
+        // A zero delay could let a loop spin without advancing simulated time.
         true => Ok((least.max(1), most)),
         false => Err(say!("script.time")),
     }
@@ -56,7 +59,7 @@ pub fn random(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     }
 }
 
-/// `decide(about, value)`, or `decide(value)` where there is only one thing to decide.
+/// Implements `decide(subject, value)`, and `decide(value)` for programs with a single decision.
 pub fn decide(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     let (about, value) = match &given.args[..] {
         [about, value] => (m.written(about, false)?, value),
@@ -73,7 +76,8 @@ pub fn decide(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     Ok(Val::None)
 }
 
-/// A dict as one writes it, but the same for equal ones, in whatever order they were filled.
+/// Formats a dict with its entries sorted, so that equal dicts yield equal strings regardless of
+/// insertion order.
 fn in_order(m: &Machine<'_>, pairs: &[(Val, Val)]) -> Checked<String> {
     let written = |(key, val): &(Val, Val)| -> Checked<String> {
         Ok(format!(

@@ -1,4 +1,4 @@
-//! Functions for numbers.
+//! Numeric built-in functions.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -12,11 +12,12 @@ pub fn too_large() -> Say {
     say!("script.number")
 }
 
+/// Wraps a float, or returns an overflow error if it is infinite or NaN.
 pub fn real(number: f64) -> Checked<Val> {
     Real::new(number).map(Val::Float).ok_or_else(too_large)
 }
 
-/// A float without what comes after its point, as a whole number.
+/// Truncates a float toward zero.
 fn cut(number: f64) -> Checked<Val> {
     match number.abs() < i64::MAX as f64 {
         true => Ok(Val::Int(number as i64)),
@@ -35,7 +36,7 @@ pub fn abs(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     }
 }
 
-/// Of a node, too: the number that people see.
+/// Implements `int`. A node converts to its 1-based number, as shown in the UI.
 pub fn int(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     match given.args.first() {
         None => Ok(Val::Int(0)),
@@ -74,10 +75,10 @@ pub fn round(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     };
     let digits = m.whole(digits)?.clamp(0, 17) as usize;
     let text = format!("{:.digits$}", it.get());
-    real(text.parse().expect("it was written as a number"))
+    real(text.parse().expect("a formatted float can be parsed"))
 }
 
-/// With so many zeros at its end; what is halfway goes to the even one.
+/// Rounds to a multiple of `10^zeros`, with ties to even.
 fn rounded(whole: i64, zeros: i64) -> i64 {
     let Some(unit) = 10_i64.checked_pow(zeros.clamp(0, 19) as u32) else {
         return 0;

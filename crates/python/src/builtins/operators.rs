@@ -1,4 +1,5 @@
-//! Operators between two values.
+//! Unary, binary and comparison operators, with Python's semantics. Integers are 64 bits wide, and
+//! overflow is an error.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -73,7 +74,7 @@ fn whole(operator: Operator, a: i64, b: i64) -> Checked<Val> {
         Operator::Subtract => a.checked_sub(b),
         Operator::Multiply => a.checked_mul(b),
         Operator::Divide => return real(a as f64 / b as f64),
-        // Python rounds down, also below zero.
+        // Python rounds toward negative infinity, whereas Rust truncates.
         Operator::DivideWhole => match a.checked_rem(b) {
             Some(rest) if rest != 0 && (rest < 0) != (b < 0) => Some(a / b - 1),
             _ => a.checked_div(b),
@@ -118,7 +119,7 @@ fn float(operator: Operator, a: f64, b: f64) -> Checked<Val> {
     })
 }
 
-/// `[0] * 5`
+/// Repeats a sequence, as in `[0] * 5`.
 fn repeat(m: &mut Machine<'_>, of: &Val, times: i64) -> Checked<Val> {
     let is_list = matches!(of, Val::Ref(at) if matches!(m.heap[*at as usize], Obj::List(_)));
     if !is_list && !matches!(of, Val::Text(_) | Val::Tuple(_)) {
@@ -130,7 +131,7 @@ fn repeat(m: &mut Machine<'_>, of: &Val, times: i64) -> Checked<Val> {
         _ => m.items(of)?.len(),
     };
     m.make(length.saturating_mul(times))?;
-    // Nothing stays nothing, however often.
+    // The size check passes for any count if the sequence is empty, so avoid looping that often.
     let times = if length == 0 { 0 } else { times };
     match of {
         Val::Text(text) => m.new_text(&text.repeat(times)),
@@ -144,7 +145,7 @@ fn repeat(m: &mut Machine<'_>, of: &Val, times: i64) -> Checked<Val> {
     }
 }
 
-/// Operators between lists, sets and dicts.
+/// Applies an operator to two heap objects (lists, sets or dicts).
 fn objects(m: &mut Machine<'_>, operator: Operator, a: &Val, b: &Val) -> Checked<Val> {
     let (Val::Ref(x), Val::Ref(y)) = (a, b) else {
         return Err(no_operator(m, operator, a, b));
@@ -181,7 +182,8 @@ fn combine(m: &mut Machine<'_>, operator: Operator, a: &Val, b: &Val) -> Checked
     sets::new(m, all)
 }
 
-/// `a += b`, which changes a list, set or dict itself, so that whoever else has it sees that.
+/// Implements `a += b` and similar. A list, set or dict is mutated in place, so aliases see the
+/// change.
 pub fn update(m: &mut Machine<'_>, operator: Operator, a: Val, b: &Val) -> Checked<Val> {
     let Val::Ref(at) = a else {
         return calculate(m, operator, &a, b);
@@ -195,7 +197,7 @@ pub fn update(m: &mut Machine<'_>, operator: Operator, a: Val, b: &Val) -> Check
         return Ok(a);
     }
     let Val::Ref(made) = calculate(m, operator, &a, b)? else {
-        unreachable!("objects make objects");
+        unreachable!("an operator on a heap object yields a heap object");
     };
     let made = std::mem::take(&mut m.heap[made as usize]);
     *m.change(at) = made;
@@ -243,7 +245,7 @@ fn sets<'a>(m: &'a Machine<'_>, a: &Val, b: &Val) -> Option<(&'a [Val], &'a [Val
     }
 }
 
-/// Whether one set is within the other.
+/// Evaluates a subset or superset comparison.
 fn compare_sets(m: &Machine<'_>, comparison: Comparison, a: &[Val], b: &[Val]) -> bool {
     let (small, large) = match comparison {
         Comparison::Less | Comparison::LessOrEqual => (a, b),

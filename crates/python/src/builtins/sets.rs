@@ -1,4 +1,5 @@
-//! Sets and their methods. A set is kept in the order of its values, so that equal ones are equal to the bit.
+//! The `set` constructor and set methods. Sets are stored as sorted vectors, so equal sets have
+//! identical representations.
 
 use std::cmp::Ordering;
 
@@ -37,7 +38,7 @@ pub fn new(m: &mut Machine<'_>, all: Vec<Val>) -> Checked<Val> {
     Ok(m.add(Obj::Set(set)))
 }
 
-/// Whether a value can be a key or be in a set: if it changed, nobody would find it again.
+/// Returns an error unless `val` is immutable and can therefore be a dict key or set element.
 pub fn check_key(m: &Machine<'_>, val: &Val) -> Checked<()> {
     match val {
         Val::Ref(_) => Err(say!("script.changing_key", what = m.kind(val))),
@@ -52,7 +53,7 @@ fn put(m: &Machine<'_>, set: &mut Vec<Val>, val: Val) -> Checked<()> {
         return Ok(());
     }
     m.check_size(set.len() + 1)?;
-    // What has no order stands in that of its words.
+    // Values that Python cannot compare are ordered by their string form.
     let order = |it: &Val| {
         let order = m.order(it, &val);
         order.unwrap_or_else(|_| shown(&m.heap, it).cmp(&shown(&m.heap, &val)))
@@ -62,10 +63,9 @@ fn put(m: &Machine<'_>, set: &mut Vec<Val>, val: Val) -> Checked<()> {
     Ok(())
 }
 
-/// Adds to a set, or at the end of a list.
+/// Adds a value to a set, or appends it to a list.
 pub fn append(m: &mut Machine<'_>, to: &Val, val: Val) -> Checked<()> {
-    let all = std::mem::take(list(m, to));
-    let mut more = all;
+    let mut more = std::mem::take(list(m, to));
     let is_set = matches!(to, Val::Ref(at) if matches!(m.heap[*at as usize], Obj::Set(_)));
     let put = match is_set {
         true => put(m, &mut more, val),
@@ -101,7 +101,7 @@ fn update(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     Ok(Val::None)
 }
 
-/// The other set, of whatever it was given as.
+/// Converts the method's argument, which may be any iterable, to a set.
 fn other(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     let all = m.items(given.second())?;
     new(m, all)

@@ -1,4 +1,4 @@
-//! The largest, the smallest, and all in their order.
+//! `min`, `max` and `sorted`.
 
 use std::cmp::Ordering;
 
@@ -8,7 +8,7 @@ use super::Given;
 use crate::value::{Val, truth};
 use crate::vm::{Checked, Machine};
 
-/// A value, and what it is compared by.
+/// A sort key and the value that it belongs to.
 type Keyed = (Val, Val);
 
 fn keyed(m: &mut Machine<'_>, all: Vec<Val>, key: Option<&Val>) -> Checked<Vec<Keyed>> {
@@ -28,7 +28,7 @@ pub fn min(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     outermost(m, given, "min", Ordering::Less)
 }
 
-/// Of several that are the same the first.
+/// Implements `min` and `max`. Ties go to the first item.
 fn outermost(m: &mut Machine<'_>, given: &Given, name: &str, better: Ordering) -> Checked<Val> {
     let all = match &given.args[..] {
         [all] => m.items(all)?,
@@ -53,7 +53,7 @@ pub fn sorted(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     m.new_list(all)
 }
 
-/// Sorts by `key`, or the other way round if `reverse`. What is the same stays in its order.
+/// Performs a stable sort that honors the `key` and `reverse` keyword arguments.
 pub fn sort(m: &mut Machine<'_>, all: Vec<Val>, given: &Given) -> Checked<Vec<Val>> {
     let down = given.named("reverse");
     let down = down.is_some_and(|down| truth(&m.heap, down));
@@ -68,7 +68,7 @@ pub fn sort(m: &mut Machine<'_>, all: Vec<Val>, given: &Given) -> Checked<Vec<Va
     Ok(all.into_iter().map(|(_, val)| val).collect())
 }
 
-/// Values may have no order, which the sort of Rust does not bear.
+/// A stable merge sort. The standard library's sort cannot be used because comparisons can fail.
 fn merge_sort(m: &Machine<'_>, mut first: Vec<Keyed>) -> Checked<Vec<Keyed>> {
     if first.len() < 2 {
         return Ok(first);

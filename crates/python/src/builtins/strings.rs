@@ -1,4 +1,4 @@
-//! Methods of texts.
+//! String methods.
 
 use quorate_core::say;
 
@@ -21,7 +21,7 @@ pub const METHODS: &[Builtin] = &[
     row("count", 1, 1, &[], count),
 ];
 
-/// An argument that has to be a text.
+/// Returns the contents of a string argument, or a type error.
 fn letters<'a>(m: &Machine<'_>, val: &'a Val) -> Checked<&'a str> {
     match val {
         Val::Text(text) => Ok(text),
@@ -37,7 +37,6 @@ fn lower(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     m.new_text(&letters(m, given.first())?.to_lowercase())
 }
 
-/// Each word with a capital letter.
 fn title(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     let mut title = String::new();
     let mut in_word = false;
@@ -102,7 +101,7 @@ fn isdigit(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     Ok(Val::Bool(is_digits))
 }
 
-/// Where another text begins, or −1.
+/// Returns the character index of the first occurrence of a substring, or -1.
 fn find(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
     let all = letters(m, given.first())?;
     let place = all.find(letters(m, given.second())?);

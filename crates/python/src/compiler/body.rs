@@ -1,4 +1,4 @@
-//! A function that is being written.
+//! The bytecode builder for a single function.
 
 use crate::ast::{At, Name};
 use crate::bytecode::{Code, Op};
@@ -6,19 +6,20 @@ use crate::bytecode::{Code, Op};
 #[derive(Default)]
 pub struct Body {
     pub code: Code,
-    /// Names and their slots. The last one that fits is meant.
+    /// The variables in scope and their slots. Later entries shadow earlier ones.
     pub names: Vec<(String, u16)>,
-    /// The loops around the present place, the innermost last.
+    /// The enclosing loops, innermost last.
     pub loops: Vec<Loop>,
-    /// Names outside of functions belong to the whole program.
+    /// Whether this is the top-level code, whose variables are global.
     pub is_module: bool,
 }
 
 pub struct Loop {
+    /// The target of `continue`.
     pub head: u32,
-    /// Jumps that are to go to its end.
+    /// The `break` jumps that have to be patched to point past the loop.
     pub exits: Vec<usize>,
-    /// How much it keeps on the stack.
+    /// The number of values that the loop keeps on the stack, which `break` has to pop.
     pub keeps: u16,
 }
 
@@ -28,25 +29,25 @@ impl Body {
         self.code.ats.push(at);
     }
 
-    /// Adds a jump whose goal comes later: see [`Body::land`].
+    /// Emits a forward jump and returns its index, to be passed to [`Body::land`].
     pub fn jump(&mut self, at: At, op: Op) -> usize {
         self.add(at, op);
         self.code.ops.len() - 1
     }
 
-    /// Where the next instruction will be.
+    /// Returns the index of the next instruction to be emitted.
     pub fn here(&self) -> u32 {
         self.code.ops.len() as u32
     }
 
-    /// Lets a jump come here.
+    /// Points an earlier jump at the next instruction to be emitted.
     pub fn land(&mut self, jump: usize) {
         let here = self.here();
         match &mut self.code.ops[jump] {
             Op::Jump(to) | Op::JumpIfNot(to) | Op::Next(to) | Op::JumpOrPop { to, .. } => {
                 *to = here;
             }
-            other => unreachable!("{other:?} is no jump"),
+            other => unreachable!("{other:?} is not a jump"),
         }
     }
 
@@ -65,7 +66,7 @@ impl Body {
         Some(*slot)
     }
 
-    /// A function that comes to its end returns `None`, which is the first constant.
+    /// Appends an implicit `return None` and returns the function. Constant 0 is always `None`.
     pub fn finish(mut self, name: Name, at: At) -> Code {
         let last = self.code.ats.last().copied().unwrap_or(at);
         self.add(last, Op::Constant(0));

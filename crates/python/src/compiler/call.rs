@@ -1,4 +1,4 @@
-//! Calls: of functions, of methods, and of other nodes.
+//! Compiles calls to functions, methods and remote nodes.
 
 use quorate_core::say;
 
@@ -40,12 +40,12 @@ impl Compiler {
         Ok(())
     }
 
-    /// Whether the program keeps something with this name in `self`: it may be a function.
+    /// Returns whether `name` is a data attribute, which may hold a function.
     fn is_own(&self, name: &str) -> bool {
         self.attributes.iter().any(|it| it == name)
     }
 
-    /// Puts the arguments on the stack, and says how many there are and which have names.
+    /// Compiles the arguments. Returns their count and the index of the call's keyword list.
     pub(super) fn arguments(&mut self, call: &Call) -> Read<(u16, u16)> {
         let named = call.named.iter().map(|(_, value)| value);
         for arg in call.args.iter().chain(named) {
@@ -63,6 +63,7 @@ impl Compiler {
         Ok((count as u16, place as u16))
     }
 
+    /// Interns a method name, or returns an error if no such method exists.
     pub(super) fn method(&mut self, at: At, name: &str) -> Read<Name> {
         if self.methods().any(|known| known == name) {
             return Ok(self.word(name));
@@ -75,7 +76,7 @@ impl Compiler {
         wrong(at, with_guess(why, name, self.methods()))
     }
 
-    /// `ask(…)`, as the language has it.
+    /// Matches a call to the built-in `ask(…)`.
     pub(super) fn is_ask(&self, expr: &Expr) -> bool {
         let ExprKind::Call(call) = &expr.kind else {
             return false;
@@ -83,7 +84,7 @@ impl Compiler {
         matches!(&call.function.kind, ExprKind::Name(name) if name == "ask" && !self.is_taken(name))
     }
 
-    /// `ask(…).method(…)`.
+    /// Matches `ask(…).method(…)`.
     pub(super) fn is_asking(&self, expr: &Expr) -> bool {
         let ExprKind::Call(call) = &expr.kind else {
             return false;

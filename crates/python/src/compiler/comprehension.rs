@@ -1,4 +1,4 @@
-//! Loops within expressions.
+//! Compiles comprehensions, generator expressions, `any` and `all` to inline loops.
 
 use super::Compiler;
 use crate::ast::{At, Clause, Collect, Comprehension, Expr, ExprKind, Read};
@@ -7,7 +7,8 @@ use crate::quorum_inference::{Counts, Enough, Looked};
 use crate::value::Val;
 
 impl Compiler {
-    /// `[item for … in …]`, and the same for sets and dicts.
+    /// Compiles a list, set or dict comprehension. A generator expression is evaluated eagerly as a
+    /// list.
     pub(super) fn comprehension(&mut self, at: At, made: &Comprehension) -> Read<()> {
         let empty = match made.into {
             Collect::List | Collect::Generator => Op::List(0),
@@ -15,7 +16,7 @@ impl Compiler {
             Collect::Dict => Op::Dict(0),
         };
         self.body.add(at, empty);
-        // Each loop keeps two values above what is being made.
+        // Each loop keeps two values on the stack, above the collection being built.
         let below = 2 * made.clauses.len() as u16;
         self.loops(&made.clauses, &Enough::All, &mut |compiler| {
             compiler.expression(&made.item)?;
@@ -31,7 +32,7 @@ impl Compiler {
         })
     }
 
-    /// `any(…)` and `all(…)`, which end as soon as they know.
+    /// Compiles `any(…)` or `all(…)` so that it short-circuits without waiting for further replies.
     pub(super) fn first(&mut self, at: At, is_any: bool, of: &Expr) -> Read<()> {
         let whole;
         let made = match &of.kind {
@@ -63,7 +64,7 @@ impl Compiler {
         Ok(())
     }
 
-    /// Loops within each other, with something to do in the innermost.
+    /// Compiles one nested loop per clause, and calls `inner` to emit the innermost body.
     fn loops(
         &mut self,
         clauses: &[Clause],
@@ -90,7 +91,7 @@ impl Compiler {
         Ok(())
     }
 
-    /// Leaves the next value on the stack each time round. Returns the instruction that does.
+    /// Emits a loop header, which pushes the next item on each iteration, and returns its index.
     fn begin_loop(&mut self, from: &Expr, enough: &Enough) -> Read<usize> {
         self.expression(from)?;
         let taken = self.is_asking(from);
@@ -113,7 +114,8 @@ impl Compiler {
     }
 }
 
-/// `it for it in of`, with a name that nobody can write.
+/// Builds the generator `x for x in iterable`. The variable's name is empty, so it cannot collide
+/// with a user's.
 fn each_of(of: &Expr) -> Comprehension {
     let at = of.at;
     let it = Expr {

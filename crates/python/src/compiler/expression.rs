@@ -1,4 +1,4 @@
-//! Expressions.
+//! Compiles expressions.
 
 use quorate_core::say;
 
@@ -11,7 +11,7 @@ use crate::builtins::{self, Function};
 use crate::bytecode::Op;
 use crate::value::{Val, text};
 
-/// Names that have a meaning without being functions.
+/// Built-in variables and the instructions that load them.
 const VALUES: [(&str, Op); 3] = [
     ("nodes", Op::Nodes),
     ("others", Op::Others),
@@ -19,7 +19,7 @@ const VALUES: [(&str, Op); 3] = [
 ];
 
 impl Compiler {
-    /// Puts the value of an expression on the stack.
+    /// Emits code that pushes the value of `expr`.
     pub(super) fn expression(&mut self, expr: &Expr) -> Read<()> {
         let at = expr.at;
         match &expr.kind {
@@ -91,6 +91,7 @@ impl Compiler {
         self.body.add(at, Op::Constant(place));
     }
 
+    /// Compiles `of`, then emits `op`.
     fn one(&mut self, at: At, of: &Expr, op: Op) -> Read<()> {
         self.expression(of)?;
         self.body.add(at, op);
@@ -115,7 +116,7 @@ impl Compiler {
         Ok(())
     }
 
-    /// `and` and `or`: the first part that is so, or else the last.
+    /// Compiles `and` (if `if_is` is false) or `or` (if true), with short-circuit evaluation.
     fn first_that(&mut self, if_is: bool, parts: &[Expr]) -> Read<()> {
         let mut ends = Vec::new();
         for (place, part) in parts.iter().enumerate() {
@@ -129,7 +130,8 @@ impl Compiler {
         Ok(())
     }
 
-    /// `a < b <= c`. What stands in the middle is worked out once, and kept in a slot.
+    /// Compiles a comparison chain such as `a < b <= c`. Each middle operand is evaluated once and
+    /// kept in a temporary slot.
     fn compare(&mut self, first: &Expr, rest: &[(Comparison, Expr)]) -> Read<()> {
         self.expression(first)?;
         let mut ends = Vec::new();
@@ -192,6 +194,7 @@ impl Compiler {
         Ok(())
     }
 
+    /// Returns the error for an undefined name, with a suggestion if there is one.
     fn unknown(&self, at: At, name: &str) -> Read<()> {
         if self.is_method(name) || self.attributes.iter().any(|it| it == name) {
             return wrong(at, say!("script.write_self", name = name));
@@ -208,7 +211,7 @@ impl Compiler {
         wrong(at, with_guess(why, name, known))
     }
 
-    /// A small function. It takes the values of names around it along.
+    /// Compiles a lambda. Local variables that it uses are captured by value.
     fn lambda(&mut self, at: At, takes: &[String], expr: &Expr) -> Read<()> {
         let mut caught = Vec::new();
         names_used(expr, &mut caught);

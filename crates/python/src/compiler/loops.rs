@@ -1,4 +1,4 @@
-//! Loops.
+//! Compiles `while`, `for` and `break`.
 
 use quorate_core::say;
 
@@ -40,7 +40,7 @@ impl Compiler {
         if let (Some(Enough::Count { counter, .. }), Some(it)) = (&mut enough, &numbered)
             && self.body.find(it.number).map(Kept::Number) == Some(*counter)
         {
-            *counter = Kept::Number(number.expect("the loop is numbered"));
+            *counter = Kept::Number(number.expect("the loop uses enumerate"));
         }
         let counts = counts(&plain.target, &over.body);
         self.body.code.looked.push(Looked {
@@ -62,7 +62,8 @@ impl Compiler {
         self.loop_end(end, exits, &over.otherwise)
     }
 
-    /// `for number, answer in enumerate(answers, start)`: such a loop, too, takes answers as they come.
+    /// Matches `for i, item in enumerate(iterable, start)`. Such a loop is compiled inline so that
+    /// it handles replies as they arrive; the built-in `enumerate` would wait for all of them.
     fn numbered<'a>(&self, over: &'a For) -> Option<Numbered<'a>> {
         let (ExprKind::Call(call), ExprKind::Tuple(target)) = (&over.from.kind, &over.target.kind)
         else {
@@ -90,7 +91,7 @@ impl Compiler {
         })
     }
 
-    /// Keeps the number of the last round in a slot that no name has.
+    /// Allocates a temporary slot for the `enumerate` counter and initializes it to `start - 1`.
     fn begin_numbers(&mut self, at: At, numbered: &Numbered<'_>) -> Read<u16> {
         match numbered.start {
             Some(start) => self.expression(start)?,
@@ -103,16 +104,21 @@ impl Compiler {
         Ok(slot)
     }
 
-    /// Gives back the jumps of each `break`.
+    /// Compiles a loop body and returns its unpatched `break` jumps.
     fn loop_body(&mut self, at: At, head: u32, keeps: u16, body: &[Stmt]) -> Read<Vec<usize>> {
         let exits = Vec::new();
         self.body.loops.push(Loop { head, exits, keeps });
         self.block(body)?;
         self.body.add(at, Op::Jump(head));
-        Ok(self.body.loops.pop().expect("it was put there").exits)
+        Ok(self
+            .body
+            .loops
+            .pop()
+            .expect("the loop was pushed above")
+            .exits)
     }
 
-    /// What comes after `else` is left out by whoever leaves with `break`.
+    /// Compiles the `else` block and patches the `break` jumps to skip it.
     fn loop_end(&mut self, end: usize, exits: Vec<usize>, otherwise: &[Stmt]) -> Read<()> {
         self.body.land(end);
         self.block(otherwise)?;
@@ -126,13 +132,13 @@ impl Compiler {
         };
         self.body.add(at, Op::Pop(keeps));
         let exit = self.body.jump(at, Op::Jump(0));
-        let around = self.body.loops.last_mut().expect("it was just there");
+        let around = self.body.loops.last_mut().expect("break is inside a loop");
         around.exits.push(exit);
         Ok(())
     }
 }
 
-/// The parts of a loop whose rounds have numbers.
+/// The parts of a loop over `enumerate(…)`.
 struct Numbered<'a> {
     name: &'a Expr,
     number: &'a str,
@@ -142,7 +148,8 @@ struct Numbered<'a> {
 }
 
 impl Numbered<'_> {
-    /// The same loop as one that counts its rounds itself.
+    /// Returns the loop rewritten with an explicit `i += 1`, the form that quorum inference
+    /// recognizes.
     fn counted(&self, over: &For) -> For {
         let one = Expr {
             at: self.name.at,

@@ -1,4 +1,5 @@
-//! A tree to instructions. All names are looked up here, so that a mistyped one is found before anything runs.
+//! Compiles the AST to bytecode. All names are resolved at compile time, so typos are reported
+//! before the program runs.
 
 pub mod body;
 pub mod call;
@@ -19,9 +20,10 @@ use crate::value::Val;
 use body::Body;
 use names::{each_part, each_target};
 
-/// How many characters a program may have.
+/// The maximum length of a program, in characters.
 pub const LENGTH_MAX: usize = 20_000;
 
+/// Compiles source code to a [`Program`], or returns the first error.
 pub fn compile(text: &str) -> Read<Program> {
     if let Some((at, _)) = text.char_indices().nth(LENGTH_MAX) {
         let most = LENGTH_MAX as u32;
@@ -40,12 +42,12 @@ pub fn compile(text: &str) -> Read<Program> {
     Ok(compiler.finish())
 }
 
-/// The parts of a program.
+/// The top-level items of a program.
 #[derive(Default)]
 struct Parts {
-    /// Each with whether it is a method.
+    /// Function definitions, each with a flag that is true for methods.
     defs: Vec<(Def, bool)>,
-    /// What stands outside of functions.
+    /// The statements outside functions and the class.
     rest: Vec<Stmt>,
 }
 
@@ -94,16 +96,17 @@ impl Parts {
 struct Compiler {
     program: Program,
     functions: Vec<(String, u16)>,
-    /// What the program sets in `self` somewhere.
+    /// The names of all attributes that the program assigns anywhere, and the built-in ones.
     attributes: Vec<String>,
-    /// What `write` calls the value that it is given.
+    /// The name of the value parameter of the `write` method. See [`Program::value_at`].
     value: String,
-    /// The function that is being written.
+    /// The function being compiled.
     body: Body,
 }
 
 impl Compiler {
-    /// Takes down what there is, so that it does not matter what stands first.
+    /// Declares all functions, attributes and globals up front, so that uses may precede
+    /// definitions.
     fn declare(&mut self, parts: &Parts) -> Read<()> {
         self.program.consts.push(Val::None);
         self.program.keywords.push(Vec::new());
@@ -166,7 +169,8 @@ impl Compiler {
         Ok(std::mem::take(&mut self.body).finish(name, def.at))
     }
 
-    /// What an argument is if nobody says. It is the same for every call, so it must not be able to change.
+    /// Records a parameter's default value. Defaults are shared between calls, so they must be
+    /// immutable.
     fn usual(&mut self, def: &Def, usual: Option<&Expr>) -> Read<()> {
         let known = &mut self.body.code.usual;
         let Some(usual) = usual else {
@@ -183,7 +187,7 @@ impl Compiler {
         Ok(())
     }
 
-    /// Every name that a function gives a value to belongs to it.
+    /// Declares every name that `block` assigns as a local variable.
     fn add_locals(&mut self, block: &[Stmt]) {
         each_target(block, &mut |target| self.add_local(target));
     }
@@ -197,7 +201,8 @@ impl Compiler {
         }
     }
 
-    /// The names in the target of a comprehension are new ones, which nobody sees afterwards.
+    /// Declares the target of a comprehension in fresh slots, which shadow outer variables until
+    /// the comprehension ends.
     fn add_inner(&mut self, target: &Expr) {
         each_part(target, &mut |part| {
             if let ExprKind::Name(name) = &part.kind {
@@ -229,7 +234,6 @@ impl Compiler {
         self.program.codes.len() as u16 - 1
     }
 
-    /// The number of a word.
     fn word(&mut self, word: &str) -> Name {
         self.program.named(word).unwrap_or_else(|| {
             self.program.words.push(word.into());
@@ -237,6 +241,7 @@ impl Compiler {
         })
     }
 
+    /// Returns the index of `value` in the constant pool, adding it if necessary.
     fn constant(&mut self, value: &Val) -> u16 {
         let consts = &mut self.program.consts;
         let known = consts.iter().position(|it| it == value);
@@ -251,7 +256,7 @@ impl Compiler {
         self.program.method_named(name).is_some()
     }
 
-    /// Names of methods: those of nodes, and those of lists, texts and so on.
+    /// Returns the names of the program's methods and of all built-in methods.
     fn methods(&self) -> impl Iterator<Item = &str> {
         let own = self.program.methods.iter();
         own.map(|(name, _)| self.program.name(*name))

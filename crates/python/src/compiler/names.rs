@@ -1,8 +1,9 @@
-//! Which names a piece of a program uses, and which it gives values to.
+//! AST traversals that find the names an expression uses and the targets a block assigns.
 
 use crate::ast::{Expr, ExprKind, Stmt, StmtKind};
 
-/// All names in an expression.
+/// Appends the identifiers in `expr` to `used`, including those bound by its lambdas and
+/// comprehensions.
 pub fn names_used<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
     match &expr.kind {
         ExprKind::Value(_) => {}
@@ -60,7 +61,8 @@ pub fn names_used<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
     }
 }
 
-/// Does something with each target of a block's assignments and loops, also within tuples.
+/// Visits the target of every assignment and `for` loop in `block`, looking inside nested blocks
+/// and tuple patterns.
 pub fn each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
     for stmt in block {
         match &stmt.kind {
@@ -86,7 +88,7 @@ pub fn each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
     }
 }
 
-/// The parts of `a, (b, c)`, or the target itself.
+/// Visits each leaf of a pattern such as `a, (b, c)`.
 pub fn each_part<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
     match &target.kind {
         ExprKind::Tuple(all) | ExprKind::List(all) => {

@@ -1,4 +1,4 @@
-//! Statements.
+//! Compiles statements.
 
 use quorate_core::say;
 
@@ -47,7 +47,8 @@ impl Compiler {
         }
     }
 
-    /// An expression on a line of its own: it must do something.
+    /// Compiles an expression statement, rejecting those that are probably mistakes because they
+    /// have no effect. An `ask` call whose result is unused becomes a one-way call.
     fn alone(&mut self, expr: &Expr) -> Read<()> {
         match &expr.kind {
             ExprKind::Value(_) => return Ok(()),
@@ -79,14 +80,17 @@ impl Compiler {
         targets.iter().try_for_each(|target| self.assign(target))
     }
 
-    /// Gives the value on top to a target.
+    /// Emits code that pops the top of the stack into `target`.
     pub(super) fn assign(&mut self, target: &Expr) -> Read<()> {
         let at = target.at;
         match &target.kind {
             ExprKind::Name(name) => {
                 let op = match self.body.find(name) {
                     Some(slot) => Op::Store(slot),
-                    None => Op::StoreGlobal(self.global(name).expect("it was declared")),
+                    None => Op::StoreGlobal(
+                        self.global(name)
+                            .expect("top-level targets are declared as globals"),
+                    ),
                 };
                 self.body.add(at, op);
             }
@@ -117,7 +121,7 @@ impl Compiler {
         }
     }
 
-    /// `target += value`: what the target stands for is worked out once.
+    /// Compiles `target += value` and similar, evaluating the target's subexpressions only once.
     fn update(&mut self, at: At, target: &Expr, operator: Operator, value: &Expr) -> Read<()> {
         let (read, write, keeps) = match &target.kind {
             ExprKind::Name(_) => {

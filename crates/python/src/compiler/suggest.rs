@@ -1,12 +1,12 @@
-//! "Did you mean …?"
+//! "Did you mean …?" suggestions for misspelled names.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
 
-/// Nobody mistypes longer names in a way that could be guessed.
+/// Longer names get no suggestions, which bounds the cost of computing edit distances.
 const LENGTH_MAX: usize = 30;
 
-/// The same with the word that was probably meant, if one of those that are known is like it.
+/// Adds a suggestion to an error message if one of the `known` names is close to `word`.
 pub fn with_guess<'a>(why: Say, word: &str, known: impl Iterator<Item = &'a str>) -> Say {
     match similar(word, known) {
         Some(near) => say!("script.did_you_mean", why = why, near = near),

@@ -1,7 +1,7 @@
-//! A text to its smallest parts.
+//! The lexer, which splits source code into tokens.
 //!
-//! Chinese keyboards write `：（），“”` where a program has `:(),""`. Outside of texts both mean the same, so
-//! whatever looks at a character here sees the plain one.
+//! Chinese input methods produce full-width punctuation such as `：（），“”`. Outside string literals,
+//! the lexer treats these characters as their ASCII equivalents.
 
 pub mod number;
 pub mod quoted;
@@ -14,28 +14,28 @@ pub use quoted::push_escaped;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Token {
-    /// A name, or a word of the language.
+    /// An identifier or keyword.
     Word(String),
     Number(Val),
     Text(String),
-    /// What is between the quotation marks of an f-text, as it is written, and where that begins.
+    /// An f-string: its raw contents and their source offset.
     Format(String, At),
+    /// An operator or delimiter.
     Sign(&'static str),
     LineEnd,
-    /// From here on lines are indented further, or no longer.
     Indent,
     Dedent,
     End,
 }
 
-/// Longer signs come first, so that `**=` is not read as `*`.
+/// Operators and delimiters, longest first so that `**=` is not read as `*`.
 const SIGNS: [&str; 42] = [
     "**=", "//=", "...", "**", "//", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=", "%=", "|=",
     "&=", "^=", "->", ":=", "<<", ">>", "+", "-", "*", "/", "%", "<", ">", "=", "(", ")", "[", "]",
     "{", "}", ",", ":", ".", "|", "&", "^", ";",
 ];
 
-/// What other languages have, and how Python says it.
+/// Operators from other languages and their Python equivalents, for error messages.
 const FOREIGN: [(&str, &str); 5] = [
     ("&&", "and"),
     ("||", "or"),
@@ -44,6 +44,7 @@ const FOREIGN: [(&str, &str); 5] = [
     ("--\n", "-= 1"),
 ];
 
+/// Returns the tokens of `text` with their offsets. The last token is always [`Token::End`].
 pub fn lex(text: &str) -> Read<Vec<(Token, At)>> {
     let mut lexer = Lexer {
         text,
@@ -60,13 +61,13 @@ struct Lexer<'a> {
     text: &'a str,
     at: usize,
     tokens: Vec<(Token, At)>,
-    /// How far the blocks around the present line are indented.
+    /// The indentation widths of the enclosing blocks.
     indents: Vec<usize>,
-    /// Brackets that are not closed yet.
+    /// The brackets that have not been closed yet.
     open: Vec<(char, At)>,
 }
 
-/// The character that a program means.
+/// Maps full-width and CJK punctuation to ASCII.
 fn plain(letter: char) -> char {
     match letter {
         '“' | '”' => '"',
@@ -78,7 +79,7 @@ fn plain(letter: char) -> char {
         '《' => '<',
         '》' => '>',
         '\u{3000}' | '\u{a0}' => ' ',
-        // These stand in the same order as in ASCII.
+        // The full-width forms are at a fixed offset from ASCII.
         '！'..='～' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
         _ => letter,
     }
@@ -93,7 +94,7 @@ impl Lexer<'_> {
         At(self.at as u32)
     }
 
-    /// The character that comes after so many others.
+    /// Returns the normalized character that is `after` characters ahead.
     fn peek(&self, after: usize) -> Option<char> {
         self.text[self.at..].chars().nth(after).map(plain)
     }
@@ -103,7 +104,6 @@ impl Lexer<'_> {
         self.at += skipped.map(char::len_utf8).sum::<usize>();
     }
 
-    /// Takes characters as long as they are of this sort.
     fn take_while(&mut self, is: impl Fn(char) -> bool) -> String {
         let mut taken = String::new();
         while let Some(letter) = self.peek(0).filter(|letter| is(*letter)) {
@@ -129,7 +129,7 @@ impl Lexer<'_> {
                 None => break,
                 Some('\n') => {
                     self.skip(1);
-                    // Within brackets a line goes on, and an empty line is none.
+                    // Line breaks inside brackets are ignored, and so are blank lines.
                     if self.open.is_empty() {
                         new_line = true;
                         if !matches!(self.tokens.last(), None | Some((Token::LineEnd, _))) {
@@ -148,7 +148,7 @@ impl Lexer<'_> {
         self.end()
     }
 
-    /// What comes after the last character.
+    /// Checks for unclosed brackets and emits the tokens that close the last line and all blocks.
     fn end(&mut self) -> Read<()> {
         if let Some((open, at)) = self.open.last() {
             return wrong(*at, say!("script.bracket.open", open = open.to_string()));
@@ -164,7 +164,7 @@ impl Lexer<'_> {
         Ok(())
     }
 
-    /// Reads the blanks at the beginning of a line, and says what they mean.
+    /// Consumes a line's leading whitespace and emits indent or dedent tokens.
     fn indentation(&mut self) -> Read<()> {
         let blanks = self.take_while(|letter| letter == ' ' || letter == '\t');
         if matches!(self.peek(0), None | Some('\n' | '\r' | '#')) {
@@ -200,7 +200,7 @@ impl Lexer<'_> {
             self.skip(1);
             let before = self.at;
             let raw = self.quoted(false)?;
-            // One quotation mark or three, of one byte or more.
+            // The quotes may be single or triple, and full-width ones take several bytes.
             let marks = (self.at - before - raw.len()) / 2;
             Token::Format(raw, At((before + marks) as u32))
         } else if in_word(letter) {

@@ -1,4 +1,4 @@
-//! Numbers as they are written.
+//! Integer and float literals.
 
 use quorate_core::say;
 

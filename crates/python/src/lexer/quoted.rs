@@ -1,4 +1,4 @@
-//! Texts between quotation marks.
+//! String literals.
 
 use quorate_core::say;
 
@@ -6,12 +6,13 @@ use super::{Lexer, plain};
 use crate::ast::{At, Read, wrong};
 
 impl Lexer<'_> {
-    /// Reads a text with its quotation marks. What `\n` and the like stand for is put in if `unescape`.
+    /// Consumes a string literal and returns its contents. Escape sequences are decoded only if
+    /// `unescape` is set.
     pub(super) fn quoted(&mut self, unescape: bool) -> Read<String> {
         let at = self.here();
         let open = self.next_as_written(at)?;
         let closes = |letter: char| match open {
-            // Whoever began with a plain mark may have printed ones in the text.
+            // A string opened by an ASCII quote may contain typographic quotes.
             '"' | '\'' => letter == open,
             _ => plain(letter) == plain(open),
         };
@@ -36,6 +37,8 @@ impl Lexer<'_> {
         }
     }
 
+    /// Consumes the next character without normalizing it. `began` locates the error if the input
+    /// ends.
     fn next_as_written(&mut self, began: At) -> Read<char> {
         let Some(letter) = self.text[self.at..].chars().next() else {
             return wrong(began, say!("script.text.open"));
@@ -45,7 +48,8 @@ impl Lexer<'_> {
     }
 }
 
-/// What a letter after a `\` stands for.
+/// Appends the meaning of a backslash followed by `letter`. Unknown escapes are kept verbatim, as
+/// are all escapes unless `unescape` is set.
 pub fn push_escaped(text: &mut String, letter: char, unescape: bool) {
     match letter {
         _ if !unescape => text.extend(['\\', letter]),

@@ -1,4 +1,4 @@
-//! What stands for itself or has brackets around it.
+//! Parses atoms: literals, identifiers, bracketed expressions and comprehensions.
 
 use quorate_core::say;
 
@@ -21,7 +21,7 @@ impl Parser {
                 self.format(&raw, began)?
             }
             Token::Word(word) => self.named(&word)?,
-            // What some write where something is still to come.
+            // `...` is a common placeholder for unfinished code. It evaluates to `None`.
             Token::Sign("...") => {
                 self.advance();
                 ExprKind::Value(Val::None)
@@ -35,7 +35,7 @@ impl Parser {
         Ok(Expr { at, kind })
     }
 
-    /// Texts that follow each other are one.
+    /// Parses a string literal, concatenating adjacent ones.
     fn text(&mut self) -> ExprKind {
         let mut all = String::new();
         while let Token::Text(part) = self.peek() {
@@ -56,7 +56,7 @@ impl Parser {
         Ok(ExprKind::Value(value))
     }
 
-    /// Something in the brackets of a call: `f(x)`, or `any(x for x in all)`.
+    /// Parses an expression or a generator expression inside parentheses.
     pub(super) fn item(&mut self) -> Read<Expr> {
         let item = self.expression()?;
         match self.is_word("for") {
@@ -65,7 +65,7 @@ impl Parser {
         }
     }
 
-    /// A tuple, or one thing in brackets.
+    /// Parses a tuple or a parenthesized expression.
     fn in_round_brackets(&mut self) -> Read<Expr> {
         let at = self.at();
         self.advance();
@@ -105,7 +105,7 @@ impl Parser {
         Ok(ExprKind::List(all))
     }
 
-    /// A dict or a set.
+    /// Parses a dict or a set, either as a literal or as a comprehension.
     fn in_braces(&mut self) -> Read<ExprKind> {
         let at = self.at();
         self.advance();
@@ -164,7 +164,7 @@ impl Parser {
         Ok(Expr { at, kind })
     }
 
-    /// What a loop gives values to: one thing, or several with commas.
+    /// Parses the comma-separated targets of a `for`.
     pub(super) fn targets(&mut self) -> Read<Expr> {
         let at = self.at();
         let first = self.with_links()?;

@@ -1,4 +1,4 @@
-//! Expressions, from what binds least to what binds most.
+//! Parses expressions, with one function per precedence level from lowest to highest.
 
 use quorate_core::say;
 
@@ -7,7 +7,7 @@ use crate::ast::{Call, Comparison, Expr, ExprKind, Operator, Read, wrong};
 use crate::lexer::Token;
 use crate::value::Val;
 
-/// The operators between two values: those of a later row bind more.
+/// The left-associative binary operators, grouped by precedence from lowest to highest.
 const OPERATORS: [&[(&str, Operator)]; 5] = [
     &[("|", Operator::Or)],
     &[("^", Operator::Xor)],
@@ -22,7 +22,7 @@ const OPERATORS: [&[(&str, Operator)]; 5] = [
 ];
 
 impl Parser {
-    /// One expression, or a tuple without brackets.
+    /// Parses an expression or an unparenthesized tuple.
     pub(super) fn expressions(&mut self) -> Read<Expr> {
         let at = self.at();
         let first = self.expression()?;
@@ -37,7 +37,7 @@ impl Parser {
         Ok(Expr { at, kind })
     }
 
-    /// Whether nothing can follow a comma here.
+    /// Returns whether the next token ends a tuple, which makes the preceding comma a trailing one.
     fn ends(&self) -> bool {
         matches!(
             self.peek(),
@@ -64,7 +64,7 @@ impl Parser {
         Ok(Expr { at, kind })
     }
 
-    /// `yes if condition else no`.
+    /// Parses `a if condition else b`.
     fn choice(&mut self) -> Read<Expr> {
         let yes = self.or()?;
         if !self.word("if") {
@@ -87,7 +87,7 @@ impl Parser {
         self.joined("and", Parser::not, ExprKind::And)
     }
 
-    /// Parts with a word between them; one part alone stays what it is.
+    /// Parses operands separated by the keyword `word`. A single operand is returned unwrapped.
     fn joined(
         &mut self,
         word: &str,
@@ -155,6 +155,7 @@ impl Parser {
         Some(comparison)
     }
 
+    /// Parses the binary operators at index `row` of [`OPERATORS`] and above.
     fn calculate(&mut self, row: usize) -> Read<Expr> {
         let Some(operators) = OPERATORS.get(row) else {
             return self.negative();
@@ -203,7 +204,7 @@ impl Parser {
         Ok(Expr { at, kind })
     }
 
-    /// A value with all `.name`, `(…)` and `[…]` that follow it.
+    /// Parses an atom followed by any number of `.name`, `(…)` and `[…]`.
     pub(super) fn with_links(&mut self) -> Read<Expr> {
         let mut value = self.atom()?;
         loop {
@@ -249,7 +250,7 @@ impl Parser {
         })))
     }
 
-    /// `[index]` or `[from:to:step]`.
+    /// Parses `[index]` or `[start:stop:step]`, after the opening bracket.
     fn index(&mut self, of: Expr) -> Read<ExprKind> {
         let at = self.at();
         let mut parts = [None, None, None];

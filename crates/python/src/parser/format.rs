@@ -1,4 +1,4 @@
-//! Texts with gaps: `f"{have} of {len(nodes)}"`.
+//! Parses f-strings such as `f"{acks} of {len(nodes)}"`.
 
 use quorate_core::say;
 
@@ -7,16 +7,16 @@ use crate::ast::{At, Expr, ExprKind, Read, Wrong, wrong};
 use crate::lexer::{Token, lex, push_escaped};
 use crate::value::text;
 
-/// What is written in a gap, and how it is to be shown.
+/// A replacement field, `{expression:spec}`.
 struct Gap<'a> {
     value: &'a str,
     format: &'a str,
-    /// How many bytes it takes, with its braces.
+    /// The length in bytes, including the braces.
     length: usize,
 }
 
 impl Parser {
-    /// Reads what is between the quotation marks, which begins at `began`.
+    /// Parses the raw contents of an f-string, which start at source offset `began`.
     pub(super) fn format(&mut self, raw: &str, began: At) -> Read<ExprKind> {
         let mut parts = Vec::new();
         let mut plain = String::new();
@@ -52,7 +52,8 @@ impl Parser {
     fn gap(&self, gap: &Gap<'_>, at: At, parts: &mut Vec<(Expr, String)>) -> Read<()> {
         let mut value = gap.value;
         let mut format = gap.format;
-        // `{x=}` shows the name, too; but `{x == 3}` compares.
+        // `{x=}` also prints the expression's text. The `=` must not be part of a comparison
+        // operator.
         if let Some(name) = value.trim_end().strip_suffix('=')
             && !name.ends_with(['=', '!', '<', '>'])
         {
@@ -90,7 +91,7 @@ fn part(at: At, plain: &str) -> (Expr, String) {
     (Expr { at, kind }, String::new())
 }
 
-/// Cuts out the gap that a text begins with, if it is closed.
+/// Splits off the replacement field at the start of `raw`. Returns `None` if it is not closed.
 fn gap(raw: &str) -> Option<Gap<'_>> {
     let mut depth = 0;
     let mut colon = None;

@@ -1,4 +1,4 @@
-//! Tokens to a tree.
+//! A recursive-descent parser from tokens to the AST.
 
 pub mod atom;
 pub mod expression;
@@ -11,10 +11,11 @@ use quorate_core::say;
 use crate::ast::{At, Read, Stmt, wrong};
 use crate::lexer::{Token, lex};
 
-/// How deep a program may be nested: reading it goes as deep, and the stack of a page is small.
+/// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
 const DEPTH_MAX: u32 = 40;
 
-/// How many `.name`, `(…)` and `[…]` a statement may have. They too make a tree deeper.
+/// The maximum number of postfix operators (`.name`, `(…)` and `[…]`) per statement. They are
+/// parsed in a loop but still deepen the tree.
 const LINKS_MAX: u32 = 400;
 
 const KEYWORDS: [&str; 35] = [
@@ -57,7 +58,7 @@ impl Parser {
         &self.tokens[self.next].0
     }
 
-    /// The token after the next one.
+    /// Returns the token after the next one.
     fn peek_second(&self) -> &Token {
         let last = self.tokens.len() - 1;
         &self.tokens[last.min(self.next + 1)].0
@@ -67,7 +68,7 @@ impl Parser {
         self.tokens[self.next].1
     }
 
-    /// Goes on to the next token. Nothing comes after the end.
+    /// Consumes the next token, unless it is the end of the input.
     fn advance(&mut self) {
         if self.next + 1 < self.tokens.len() {
             self.next += 1;
@@ -82,7 +83,7 @@ impl Parser {
         matches!(self.peek(), Token::Word(it) if it == word)
     }
 
-    /// Goes on if this sign comes next.
+    /// Consumes the next token if it is the given punctuation, and returns whether it was.
     fn sign(&mut self, sign: &str) -> bool {
         let is = self.is_sign(sign);
         if is {
@@ -91,7 +92,7 @@ impl Parser {
         is
     }
 
-    /// Goes on if this word comes next.
+    /// Consumes the next token if it is the given keyword, and returns whether it was.
     fn word(&mut self, word: &str) -> bool {
         let is = self.is_word(word);
         if is {
@@ -100,7 +101,7 @@ impl Parser {
         is
     }
 
-    /// Reads something that may have the same in it again.
+    /// Runs `read` one nesting level deeper, enforcing [`DEPTH_MAX`].
     fn deeper<T>(&mut self, read: impl FnOnce(&mut Parser) -> Read<T>) -> Read<T> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
@@ -111,7 +112,7 @@ impl Parser {
         Ok(got)
     }
 
-    /// What comes next, for people.
+    /// Describes the next token for an error message.
     fn found(&self) -> Say {
         let quoted = |what: &str| say!("script.found.this", what = what);
         match self.peek() {
@@ -159,7 +160,7 @@ impl Parser {
         Ok(name)
     }
 
-    /// Things with commas between them, up to a bracket that closes.
+    /// Parses a comma-separated list up to and including `close`, calling `read` for each element.
     fn until(
         &mut self,
         close: &'static str,
@@ -168,7 +169,7 @@ impl Parser {
         while !self.sign(close) {
             read(self)?;
             if !self.is_sign(close) && !self.sign(",") {
-                // It is easier to see that the bracket is open than that a comma is missing.
+                // Report a missing bracket, which is easier to understand than a missing comma.
                 return self.expect_sign(close);
             }
         }

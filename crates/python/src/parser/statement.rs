@@ -1,4 +1,4 @@
-//! Statements and blocks of them.
+//! Parses statements and blocks.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -8,7 +8,8 @@ use crate::ast::{At, Def, Expr, ExprKind, For, Operator, Read, Stmt, StmtKind, w
 use crate::compiler::suggest::with_guess;
 use crate::lexer::Token;
 
-/// `retrun 1` and `fro node in nodes:` begin with a name that nobody meant.
+/// Adds a keyword suggestion to an error if the statement is a bare name, as happens for `retrun 1`
+/// or `fro node in nodes:`.
 fn mistyped(stmt: Option<&Stmt>, why: Say) -> Say {
     match stmt.map(|stmt| &stmt.kind) {
         Some(StmtKind::Expr(Expr {
@@ -33,7 +34,7 @@ const UPDATES: [(&str, Operator); 10] = [
 ];
 
 impl Parser {
-    /// Reads a line, or several where it begins a block.
+    /// Parses one compound statement, or one line of simple statements.
     pub(super) fn statement(&mut self, into: &mut Vec<Stmt>) -> Read<()> {
         self.links = 0;
         let at = self.at();
@@ -58,7 +59,7 @@ impl Parser {
         Ok(())
     }
 
-    /// Python has these words, and there is nothing here that they could do.
+    /// Returns a specific error if `word` is an unsupported or misplaced Python keyword.
     fn refuse(&self, word: &str, at: At) -> Read<()> {
         let why = match word {
             "try" | "except" | "raise" | "finally" => say!("script.no_errors", word = word),
@@ -105,7 +106,7 @@ impl Parser {
         Ok(StmtKind::If(cases, self.otherwise()?))
     }
 
-    /// The block of an `else`, if there is one.
+    /// Parses an optional `else` block.
     fn otherwise(&mut self) -> Read<Vec<Stmt>> {
         if !self.word("else") {
             return Ok(Vec::new());
@@ -131,7 +132,7 @@ impl Parser {
         })))
     }
 
-    /// `class Node:`. What stands in brackets after the name makes no difference.
+    /// Parses a class definition. Base classes are accepted and ignored.
     fn class(&mut self) -> Read<StmtKind> {
         self.advance();
         let name = self.name()?;
@@ -141,7 +142,7 @@ impl Parser {
         Ok(StmtKind::Class(name, self.block()?))
     }
 
-    /// Types may be written, and nobody looks at them.
+    /// Parses a function definition. Type annotations are accepted and ignored.
     fn function(&mut self) -> Read<Def> {
         self.advance();
         let at = self.at();
@@ -175,7 +176,7 @@ impl Parser {
         })
     }
 
-    /// Statements that need no block, up to the end of the line.
+    /// Parses a line of simple statements separated by semicolons.
     fn line(&mut self, into: &mut Vec<Stmt>) -> Read<()> {
         loop {
             let at = self.at();
@@ -230,7 +231,7 @@ impl Parser {
         Ok(kind)
     }
 
-    /// `a = b`, `a += b`, `a: int = b`, or only an expression.
+    /// Parses `a = b`, `a += b`, `a: int = b` or an expression statement.
     fn assignment(&mut self) -> Read<StmtKind> {
         let first = self.expressions()?;
         if self.sign(":") {

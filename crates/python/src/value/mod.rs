@@ -1,7 +1,7 @@
-//! What programs deal with. All of it is plain data that can be cloned, compared and hashed.
+//! Runtime values. All of them are plain data that can be cloned, compared and hashed.
 //!
-//! Whatever can change lies in a heap, and a value names its place there. Equal heaps have equal places:
-//! see `machine/sweep.rs`.
+//! Immutable values are stored inline or behind an `Rc`. Mutable objects live in a heap and are
+//! referred to by address; [`crate::vm::gc`] keeps these addresses canonical.
 
 pub mod repr;
 
@@ -14,10 +14,10 @@ use crate::ast::Name;
 use crate::builtins::Function;
 pub use repr::{Shown, show, shown};
 
-/// How many things a list, dict or set may hold, and how many bytes a text.
+/// The maximum number of items in a list, dict or set, and of bytes in a string.
 pub const SIZE_MAX: usize = 10_000;
 
-/// A float that is a number and not minus zero, so that equal ones have equal bits.
+/// A finite float other than negative zero, so that equal values have equal bits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Real(u64);
 
@@ -34,7 +34,7 @@ impl Real {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Val {
-    /// What a name has before it gets a value.
+    /// The contents of a variable that has not been assigned, or that is dead.
     Gone,
     #[default]
     None,
@@ -43,59 +43,66 @@ pub enum Val {
     Float(Real),
     Text(Rc<str>),
     Tuple(Rc<[Val]>),
-    /// A place in the heap.
+    /// The address of an [`Obj`] in the heap.
     Ref(u32),
+    /// A node, by its 0-based index.
     Node(u8),
-    /// From, to and step.
+    /// Start, stop and step.
     Range(i64, i64, i64),
-    /// `random(150, 300)`: a time between the two, which chance chooses.
+    /// The result of `random(min, max)`: a range from which the simulator samples a delay.
     Between(i64, i64),
-    /// A function of the program, by its place among the codes.
+    /// A user-defined function, by its index in the program.
     Func(u16),
-    /// The same, with the values that it has caught.
+    /// A function index and the values that the lambda captured.
     Lambda(Rc<(u16, Vec<Val>)>),
     Native(Function),
-    /// `votes.get`: a method that is not called yet.
+    /// A method bound to its receiver, such as `votes.get`.
     Bound(Rc<(Val, Name)>),
-    /// `ask(others)`: whom, and for how long.
+    /// The result of `ask(…)`: the target nodes, and the range of the timeout in milliseconds.
     Asked(Rc<[u8]>, Option<(i64, i64)>),
-    /// The client shall ask again later.
+    /// The `busy` response, which tells the client to retry later.
     Busy,
 }
 
-/// What can change, and so lies in a heap.
+/// A mutable heap object.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Obj {
+    /// A placeholder for an object that has been moved.
     #[default]
     Free,
     List(Vec<Val>),
-    /// In the order in which the keys came.
+    /// Entries in insertion order.
     Dict(Vec<(Val, Val)>),
-    /// In the order of the values, as nobody shall see in which they came.
+    /// Sorted, so that insertion order cannot be observed.
     Set(Vec<Val>),
     Answers(Answers),
 }
 
-/// What comes back from other nodes. To a program it is a list that fills.
+/// The replies to an RPC. A program sees them as a list that grows as they arrive.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Answers {
     pub call: u32,
     pub method: Name,
-    /// Who has not answered, who said something true, who `None`, and who anything else: a bit each.
+    /// Bit mask of the nodes whose reply is still awaited.
     pub open: u128,
+    /// Bit mask of the nodes that replied with a truthy value.
     pub yes: u128,
+    /// Bit mask of the nodes that replied with `None`.
     pub silent: u128,
+    /// Bit mask of the nodes that replied with any other falsy value.
     pub no: u128,
+    /// The replies in order of arrival.
     pub came: Vec<Val>,
-    /// `node.store(…)`: there is one answer, and it takes the place of this.
+    /// Whether this is a call to one node, such as `node.store(…)`, which evaluates to the reply
+    /// itself.
     pub single: bool,
-    /// A loop takes the answers out, as nobody else can look at them.
+    /// Whether a loop has the only reference and removes replies as it reads them.
     pub taken: bool,
-    /// There is a timer after which nobody waits any more.
+    /// Whether a timeout is pending for this call.
     pub timed: bool,
 }
 
-/// Values on their way to another node, with all that they reach.
+/// Values in transit to another node, with a copy of every object that they reference.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Packet {
     pub heap: Vec<Obj>,
@@ -103,7 +110,7 @@ pub struct Packet {
 }
 
 impl Obj {
-    /// What is in it, one after the other; the keys of a dict are no list.
+    /// Returns the elements of a list, set or reply list, or `None` for a dict.
     pub fn items(&self) -> Option<&[Val]> {
         match self {
             Obj::List(all) | Obj::Set(all) => Some(all),
@@ -123,7 +130,7 @@ impl Obj {
         self.len() == 0
     }
 
-    /// All values in it, to be changed.
+    /// Calls `change` on every value that the object directly contains, including dict keys.
     pub fn each(&mut self, mut change: impl FnMut(&mut Val)) {
         match self {
             Obj::Free => {}
@@ -143,7 +150,7 @@ pub fn text(text: &str) -> Val {
     Val::Text(text.into())
 }
 
-/// A whole number; `True` is one, too.
+/// Returns the value of an integer or a boolean.
 pub fn int(val: &Val) -> Option<i64> {
     match val {
         Val::Bool(yes) => Some(i64::from(*yes)),
@@ -152,6 +159,7 @@ pub fn int(val: &Val) -> Option<i64> {
     }
 }
 
+/// Returns the value of a float, an integer or a boolean.
 pub fn number(val: &Val) -> Option<f64> {
     match val {
         Val::Float(number) => Some(number.get()),
@@ -159,7 +167,7 @@ pub fn number(val: &Val) -> Option<f64> {
     }
 }
 
-/// Whether an `if` takes it for true.
+/// Returns the value's truthiness under Python's rules.
 pub fn truth(heap: &[Obj], val: &Val) -> bool {
     match val {
         Val::None | Val::Gone => false,
@@ -170,7 +178,7 @@ pub fn truth(heap: &[Obj], val: &Val) -> bool {
     }
 }
 
-/// How many there are, if there can be several.
+/// Returns `len(val)`, or `None` if the value is not a collection or string.
 pub fn length(heap: &[Obj], val: &Val) -> Option<i64> {
     let length = match val {
         Val::Text(text) => text.chars().count(),
@@ -182,12 +190,12 @@ pub fn length(heap: &[Obj], val: &Val) -> Option<i64> {
     Some(length as i64)
 }
 
-/// What a range has in this place. The way there may be longer than a number can say; the end never is.
+/// Returns element `place` of a range. The product may overflow, but wrapping still gives the right
+/// result for any element within the range.
 pub fn step_to(from: i64, step: i64, place: i64) -> i64 {
     from.wrapping_add(place.wrapping_mul(step))
 }
 
-/// How many steps it takes to get there.
 fn steps(from: i64, to: i64, step: i64) -> i64 {
     let [from, to, step] = [from, to, step].map(i128::from);
     let far = if step > 0 { to - from } else { from - to };
@@ -195,7 +203,7 @@ fn steps(from: i64, to: i64, step: i64) -> i64 {
     steps.clamp(0, i64::MAX.into()) as i64
 }
 
-/// What a value is, for people.
+/// Returns the localized name of the value's type, for error messages.
 pub fn kind(heap: &[Obj], val: &Val) -> Say {
     match val {
         Val::Gone | Val::None => say!("script.kind.none"),
@@ -221,8 +229,11 @@ pub fn kind(heap: &[Obj], val: &Val) -> Say {
     }
 }
 
-/// How many values hang on this one, together with it, as far as `most`. What cannot change is cloned, hashed
-/// and dropped as a whole, so there is a bound on it, and on how deep it is.
+/// Returns the number of values nested in `val`, including itself, capped at `most`. Strings also
+/// count one per 16 bytes, and references are not followed.
+///
+/// Immutable values are compared, hashed and dropped recursively, so their depth has to be limited
+/// too: nesting deeper than 20 levels returns the cap.
 pub fn weight(val: &Val, most: usize) -> usize {
     fn add(val: &Val, depth: u8, left: &mut usize) {
         let parts = match val {

@@ -1,23 +1,23 @@
-//! Values as Python writes them.
+//! Formats values like Python's `str` and `repr`.
 
 use std::fmt::Write as _;
 
 use super::{Obj, Val};
 
-/// Whoever looks at a node sees the beginning of what is longer.
+/// Values displayed in the UI are truncated after this many bytes.
 const SHOWN_MAX: usize = 500;
 
-/// Lists can be in themselves.
+/// Limits recursion, since a list can contain itself.
 const DEPTH_MAX: u8 = 30;
 
-/// As `str(…)`.
+/// Returns `str(val)`, truncated for display.
 pub fn shown(heap: &[Obj], val: &Val) -> String {
     let mut text = String::new();
     show(heap, val, false, &mut text);
     text
 }
 
-/// The same behind another text, with quotation marks around texts if `quoted`.
+/// Appends `repr(val)` if `quoted` is set and `str(val)` otherwise, truncated for display.
 pub fn show(heap: &[Obj], val: &Val, quoted: bool, text: &mut String) {
     let mut shown = Shown::new(heap, SHOWN_MAX);
     shown.push(val, quoted);
@@ -27,7 +27,7 @@ pub fn show(heap: &[Obj], val: &Val, quoted: bool, text: &mut String) {
     }
 }
 
-/// A text that grows up to a bound.
+/// A formatter that stops writing once its output exceeds a length limit.
 pub struct Shown<'a> {
     heap: &'a [Obj],
     most: usize,
@@ -45,10 +45,12 @@ impl<'a> Shown<'a> {
         }
     }
 
+    /// Returns whether the output has exceeded the limit.
     pub fn is_full(&self) -> bool {
         self.text.len() > self.most
     }
 
+    /// Appends `repr(val)` if `quoted` is set, and `str(val)` otherwise.
     pub fn push(&mut self, val: &Val, quoted: bool) {
         if self.depth == DEPTH_MAX {
             return self.text.push('…');
@@ -65,7 +67,7 @@ impl<'a> Shown<'a> {
             _ => self.push_small(val),
         }
         self.depth -= 1;
-        // Whoever is full has all that will be shown.
+        // Keep one character beyond the limit, so that truncation remains detectable.
         let mut end = self.text.len().min(self.most + 1);
         while !self.text.is_char_boundary(end) {
             end += 1;
@@ -145,7 +147,8 @@ impl<'a> Shown<'a> {
     }
 }
 
-/// As Python: the shortest digits that mean this number, with a power of ten where it is far from 1.
+/// Formats a float like Python: the shortest digits that round-trip, in scientific notation if the
+/// magnitude is very large or small.
 fn float(number: f64) -> String {
     if number == 0.0 || (1e-4..1e16).contains(&number.abs()) {
         return format!("{number:?}");

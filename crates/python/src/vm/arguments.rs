@@ -1,4 +1,4 @@
-//! Calls within a node: which function, and which value for which name.
+//! Call dispatch, and the binding of arguments to parameters.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -11,7 +11,7 @@ use crate::bytecode::Code;
 use crate::value::Val;
 
 impl Machine<'_> {
-    /// Calls a value. The last arguments have these names.
+    /// Calls a function value. `names` are the keywords of the trailing arguments.
     pub(super) fn enter(&mut self, function: Val, args: Vec<Val>, names: &[Name]) -> Checked<Flow> {
         let (code, caught) = match &function {
             Val::Func(code) => (*code, &[][..]),
@@ -24,7 +24,8 @@ impl Machine<'_> {
         Ok(Flow::Into(self.frame(code, args, caught)))
     }
 
-    /// Calls a method: of this node, of others, or of a list, a text and so on.
+    /// Calls a method of this node, of remote nodes, or of a built-in type. If `is_told` is set, no
+    /// replies are requested.
     pub(super) fn method(
         &mut self,
         of: Val,
@@ -51,7 +52,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Puts each argument where it belongs, and the usual values where there is none.
+    /// Returns the arguments in parameter order, with defaults filled in.
     pub(super) fn arranged(
         &self,
         code: &Code,
@@ -81,6 +82,7 @@ impl Machine<'_> {
         Ok(args)
     }
 
+    /// Returns the error for a call that does not match the function's parameters.
     fn takes(&self, code: &Code, have: usize) -> Say {
         let name = code.name.map_or("", |name| self.program.name(name));
         let names: Vec<&str> = code.takes.iter().map(|it| self.program.name(*it)).collect();
@@ -96,7 +98,7 @@ impl Machine<'_> {
         }
     }
 
-    /// A function that is about to begin, with all its arguments.
+    /// Creates the frame for a call with the given bound arguments and captured values.
     pub(super) fn frame(&self, code: u16, args: Vec<Val>, caught: &[Val]) -> Frame {
         let it = self.program.code(code);
         let mut vals = Vec::with_capacity(it.slots.len() + 4);

@@ -1,7 +1,8 @@
-//! Whether values are the same, and which comes first.
+//! Equality and ordering of values.
 //!
-//! Lists can be in themselves, and a small program can make them huge. So whoever compares counts what that costs,
-//! and stops when it is too much: the task ends with the next instruction then.
+//! Lists can be cyclic or huge, so comparisons have a depth limit and are charged to the work
+//! budget. Beyond either limit, values compare as equal. If the budget is exhausted, the coroutine
+//! then fails at its next instruction.
 
 use std::cmp::Ordering;
 
@@ -13,7 +14,7 @@ use crate::value::{Obj, Val, int, number};
 const DEPTH_MAX: u8 = 60;
 
 impl Machine<'_> {
-    /// `a == b`
+    /// Evaluates `a == b`.
     pub fn same(&self, a: &Val, b: &Val) -> bool {
         self.same_within(a, b, DEPTH_MAX)
     }
@@ -57,7 +58,7 @@ impl Machine<'_> {
         all.iter().any(|it| self.same(it, val))
     }
 
-    /// Which comes first, or why neither does.
+    /// Orders two values, or returns an error if their types cannot be compared.
     pub fn order(&self, a: &Val, b: &Val) -> Checked<Ordering> {
         self.order_within(a, b, DEPTH_MAX)
     }
@@ -72,7 +73,7 @@ impl Machine<'_> {
         if let (Some(a), Some(b)) = (number(a), number(b)) {
             return Ok(a.total_cmp(&b));
         }
-        // The first that differ decide.
+        // Sequences are ordered lexicographically.
         let lists = |a: &[Val], b: &[Val]| {
             let differ = a.iter().zip(b).find(|(a, b)| !self.same(a, b));
             match differ {

@@ -1,7 +1,8 @@
-//! Puts the objects in the order in which they are reached, those on disk first, and drops the others.
+//! Garbage collection, using Cheney's copying algorithm.
 //!
-//! So nothing that is no longer used stays, and two nodes that remember the same are equal to the bit, however they
-//! came there. A search needs that to see that it has been somewhere before.
+//! Reachable objects are copied in breadth-first order, durable ones first. This also makes the
+//! heap canonical: nodes with the same logical state have identical representations, regardless of
+//! allocation history. The model checker relies on that to recognize visited states.
 
 use std::rc::Rc;
 
@@ -9,6 +10,8 @@ use super::{Machine, Timer};
 use crate::value::{Obj, Val};
 
 impl Machine<'_> {
+    /// Compacts the heap and cancels timeouts that are no longer needed. Everything reachable from
+    /// `self.disk` (address 0) becomes durable.
     pub(super) fn sweep(&mut self) {
         let timed = self.timed_calls();
         let mut old = std::mem::take(&mut self.heap);
@@ -22,7 +25,7 @@ impl Machine<'_> {
         self.cancel_timers(&timed);
     }
 
-    /// The questions with a timer.
+    /// Returns the ids of the RPCs that have a pending timeout.
     pub(super) fn timed_calls(&self) -> Vec<u32> {
         let timed = self.heap.iter().filter_map(|obj| match obj {
             Obj::Answers(answers) if answers.timed => Some(answers.call),
@@ -31,7 +34,7 @@ impl Machine<'_> {
         timed.collect()
     }
 
-    /// Nobody needs the timer of a question that all have answered, or that is forgotten.
+    /// Cancels the timeouts of those calls in `timed` that have completed or been collected.
     fn cancel_timers(&mut self, timed: &[u32]) {
         for obj in &mut self.heap {
             if let Obj::Answers(answers) = obj {
@@ -45,10 +48,11 @@ impl Machine<'_> {
     }
 }
 
-/// Gives objects new places, in the order in which they are reached.
+/// Copies objects to a new heap, in the order in which they are reached.
 pub(super) struct Mover<F> {
+    /// Fetches the object at an old address.
     get: F,
-    /// For each old place the new one.
+    /// The new address for each old one.
     places: Vec<Option<u32>>,
     pub new: Vec<Obj>,
 }
@@ -62,6 +66,7 @@ impl<F: FnMut(u32) -> Obj> Mover<F> {
         }
     }
 
+    /// Returns the object's new address, copying it on the first visit.
     fn place(&mut self, old: u32) -> u32 {
         if let Some(place) = self.places[old as usize] {
             return place;
@@ -72,11 +77,12 @@ impl<F: FnMut(u32) -> Obj> Mover<F> {
         place
     }
 
+    /// Copies the objects that `val` refers to and updates its references.
     pub fn go(&mut self, val: &mut Val) {
         each_place(val, &mut |old| self.place(old));
     }
 
-    /// Reaches all that can be reached from the objects since this one.
+    /// Copies everything reachable from the new objects at index `first` and above.
     pub fn follow(&mut self, first: usize) {
         let mut next = first;
         while next < self.new.len() {
@@ -88,7 +94,7 @@ impl<F: FnMut(u32) -> Obj> Mover<F> {
     }
 }
 
-/// Whether a value means something only together with its heap.
+/// Returns whether `val` contains a heap reference.
 pub(super) fn names_place(val: &Val) -> bool {
     match val {
         Val::Ref(_) => true,
@@ -99,7 +105,7 @@ pub(super) fn names_place(val: &Val) -> bool {
     }
 }
 
-/// Changes every place that a value names. What is shared with others is copied before.
+/// Rewrites every heap address in `val`. Shared values are copied first.
 pub(super) fn each_place(val: &mut Val, change: &mut dyn FnMut(u32) -> u32) {
     if !names_place(val) {
         return;

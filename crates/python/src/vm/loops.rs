@@ -1,10 +1,10 @@
-//! Going through things one by one, and through answers as they come.
+//! Iteration over collections, and over RPC replies as they arrive.
 
 use super::{Checked, Frame, Machine};
 use crate::value::{Answers, Obj, Val, length, step_to};
 
 impl Machine<'_> {
-    /// Whether a loop has read all answers that there are, and more may come.
+    /// Returns whether a loop has read every reply received so far while more are outstanding.
     pub(super) fn is_next_missing(&self, frame: &Frame) -> bool {
         let Some(answers) = self.answers_below(frame, 1) else {
             return false;
@@ -16,12 +16,13 @@ impl Machine<'_> {
         answers.open != 0 && answers.came.len() <= read
     }
 
+    /// Returns whether the top of the stack is a call to a single node that has not replied yet.
     pub(super) fn is_single_missing(&self, frame: &Frame) -> bool {
         let answers = self.answers_below(frame, 0);
         answers.is_some_and(|it| it.single && it.open != 0)
     }
 
-    /// Puts the one answer in the place of the question. Whatever else is there stays.
+    /// If the top of the stack is a call to a single node, replaces it with the reply.
     pub(super) fn take_single(&mut self, frame: &mut Frame) {
         if let Some(answers) = self.answers_below(frame, 0)
             && answers.single
@@ -32,7 +33,8 @@ impl Machine<'_> {
         }
     }
 
-    /// Begins a loop: what it goes through, and how many it has read, stay on the stack.
+    /// Starts a loop, leaving the sequence and the position on the stack. Sets, dicts and strings
+    /// are copied to a list first.
     pub(super) fn iterate(&mut self, frame: &mut Frame, taken: bool) -> Checked<()> {
         let of = frame.pop();
         let stays = match &of {
@@ -59,10 +61,10 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// Puts the next value on the stack, or goes on behind the loop.
+    /// Pushes the loop's next item, or pops the loop state and jumps to `end`.
     pub(super) fn next(&mut self, frame: &mut Frame, end: u32) {
         let (Val::Int(read), of) = (frame.pop(), frame.pop()) else {
-            unreachable!("a loop counts what it has read");
+            unreachable!("a loop's position is an integer");
         };
         let place = read as usize;
         let (next, read) = match &of {
@@ -87,7 +89,8 @@ impl Machine<'_> {
         }
     }
 
-    /// The answers on top of the stack, below so many other values.
+    /// Returns the replies that lie below `below` other values on the stack, if the value there is
+    /// a reply list.
     fn answers_below<'a>(&'a self, frame: &Frame, below: usize) -> Option<&'a Answers> {
         let Val::Ref(at) = frame.top(below + 1)[0] else {
             return None;

@@ -1,4 +1,4 @@
-//! Makes values and looks into them, and keeps within bounds while it does.
+//! Allocation and inspection of values, and the limits on work and memory.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -6,19 +6,21 @@ use quorate_core::say;
 use super::{Checked, Effect, Machine};
 use crate::value::{self, Obj, SIZE_MAX, Shown, Val, int, step_to, text, weight};
 
-/// What may be done between an input and when everything waits again. Comparing two values is 1.
+/// The work budget for handling one input. Comparing two values costs one unit.
 const WORK_MAX: u32 = 2_000_000;
+/// Work units per instruction.
 const INSTRUCTION: u32 = 40;
+/// Work units per value or byte copied.
 const COPY: u32 = 10;
 
-/// How many values a node may remember.
+/// The maximum number of values in a node's state.
 const MEMORY_MAX: usize = 30_000;
 
-/// How many values may hang together that cannot change.
+/// The limit on the [`weight`] of an immutable value.
 const TUPLE_MAX: usize = 1_000;
 
 impl Machine<'_> {
-    /// Counts a little work, and says whether there may be more.
+    /// Charges one work unit and returns whether the budget still holds.
     pub(super) fn may_go_on(&self) -> bool {
         self.work.set(self.work.get().saturating_add(1));
         self.work.get() <= WORK_MAX
@@ -36,12 +38,11 @@ impl Machine<'_> {
         self.work(INSTRUCTION)
     }
 
-    /// Counts what it costs to make so many values, or letters.
+    /// Charges for creating `count` values or bytes.
     pub(crate) fn count_copies(&self, count: usize) -> Checked<()> {
         self.work((count as u32).saturating_mul(COPY))
     }
 
-    /// Refuses what is too large.
     pub(crate) fn check_size(&self, size: usize) -> Checked<()> {
         match size <= SIZE_MAX {
             true => Ok(()),
@@ -49,7 +50,7 @@ impl Machine<'_> {
         }
     }
 
-    /// The same, and counts what it costs to make something of this size.
+    /// Checks the size of a new collection or string and charges for creating it.
     pub(crate) fn make(&self, size: usize) -> Checked<()> {
         self.check_size(size)?;
         self.count_copies(size)
@@ -74,7 +75,7 @@ impl Machine<'_> {
         Ok(text(letters))
     }
 
-    /// A value that may have others in it, if it is not too large.
+    /// Charges for a compound immutable value, and returns it unless it is too large or too deep.
     pub(crate) fn bounded(&self, val: Val) -> Checked<Val> {
         let weight = weight(&val, TUPLE_MAX);
         self.count_copies(weight)?;
@@ -84,13 +85,13 @@ impl Machine<'_> {
         }
     }
 
-    /// An object that is about to change.
+    /// Returns an object for modification, marking the disk as changed if the object is durable.
     pub(crate) fn change(&mut self, at: u32) -> &mut Obj {
         self.disk_changed |= (at as usize) < self.on_disk;
         &mut self.heap[at as usize]
     }
 
-    /// What a value has in it, one after the other.
+    /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, of: &Val) -> Checked<Vec<Val>> {
         let Some(length) = value::length(&self.heap, of) else {
             return Err(say!("script.not_several", what = self.kind(of)));
@@ -105,7 +106,7 @@ impl Machine<'_> {
                 .map(|at| Val::Int(step_to(*from, *step, at)))
                 .collect(),
             Val::Tuple(all) => all.to_vec(),
-            Val::Ref(at) => match &self.heap[*at as usize] {
+            Val::Ref(address) => match &self.heap[*address as usize] {
                 Obj::Dict(pairs) => pairs.iter().map(|(key, _)| key.clone()).collect(),
                 obj => obj.items().unwrap_or_default().to_vec(),
             },
@@ -121,7 +122,7 @@ impl Machine<'_> {
         int(val).ok_or_else(|| say!("script.whole", what = self.kind(val)))
     }
 
-    /// As `str(…)`, or as `repr(…)` if `quoted`.
+    /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
     pub(crate) fn written(&self, val: &Val, quoted: bool) -> Checked<String> {
         let mut shown = Shown::new(&self.heap, SIZE_MAX);
         shown.push(val, quoted);
@@ -129,7 +130,7 @@ impl Machine<'_> {
         Ok(shown.text)
     }
 
-    /// Does something that others rely on.
+    /// Emits a client response, decision or leadership claim, and records its source position.
     pub(crate) fn effect(&mut self, effect: Effect) {
         self.memory.spoke = Some(self.at);
         self.effects.push(effect);
@@ -140,7 +141,7 @@ impl Machine<'_> {
         self.effects.push(Effect::Print(line));
     }
 
-    /// Whether the node remembers more than it may.
+    /// Returns whether the node's state has reached [`MEMORY_MAX`].
     pub(super) fn is_full(&mut self) -> bool {
         let mut left = MEMORY_MAX;
         let mut count = |val: &mut Val| left = left.saturating_sub(weight(val, TUPLE_MAX));
@@ -149,7 +150,8 @@ impl Machine<'_> {
         left.saturating_sub(self.heap.len()) == 0
     }
 
-    /// A node that remembers too much has to forget everything: the page could not go on.
+    /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too
+    /// large to simulate.
     pub(super) fn forget(&mut self) {
         self.blame(say!("script.full"));
         self.memory.own.clear();

@@ -1,7 +1,11 @@
-//! One node that runs a program, from one input until all its tasks wait.
+//! The stack-based virtual machine (VM) that runs a program on one node.
 //!
-//! A task is the functions that have called each other, as data. One that has to wait stays before the
-//! instruction that it could not carry out, and does it again when an answer has come.
+//! For each input, the caller creates a [`Machine`] from the node's state, delivers the input, and
+//! calls [`Machine::finish`] to get back the new state and the outputs. The VM runs until every
+//! coroutine is blocked.
+//!
+//! A coroutine is a stack of call frames stored as plain data. One that needs an outstanding reply
+//! stops before the blocking instruction and retries it whenever a reply arrives.
 
 pub mod arguments;
 pub mod compare;
@@ -25,38 +29,40 @@ use crate::value::{Obj, Packet, Val};
 pub(crate) use run::looks_at;
 pub use state::{Armed, Disk, Effect, Fault, Frame, From, Memory, Task, Timer, Wait};
 
-/// What can go wrong is said in words.
+/// The result of an operation that can raise a runtime error, given as a localized message.
 pub type Checked<T> = Result<T, Say>;
 
+/// The bytecode interpreter for one node, which exists while that node handles one input.
 pub struct Machine<'a> {
     pub(crate) program: &'a Program,
     pub(crate) me: u8,
     pub(crate) nodes: u8,
-    /// All objects, those on disk first. While the machine runs, disk and memory have none.
+    /// All objects, durable ones first. They are moved here out of `disk` and `memory` while the VM
+    /// runs.
     pub(crate) heap: Vec<Obj>,
-    /// How many of them are on disk.
+    /// The number of durable objects at the start of `heap`.
     on_disk: usize,
     disk_changed: bool,
     disk: Disk,
     memory: Memory,
     effects: Vec<Effect>,
-    /// What has been done since the input came: see `memory.rs`.
+    /// The work units spent on the current input. See [`memory`] for the costs.
     work: Cell<u32>,
-    /// How many functions are being carried out within others of the language, as in `max(…, key=f)`.
+    /// The nesting depth of callbacks from built-ins, as in `max(…, key=f)`.
     within: u32,
-    /// Where the present instruction comes from.
+    /// The source offset of the current instruction.
     at: At,
-    /// Whether what went wrong is an `assert`.
+    /// Whether the error being propagated is a failed `assert`.
     asserted: bool,
 }
 
 impl<'a> Machine<'a> {
-    /// A node that starts with what is on its disk.
+    /// Boots a node from its durable state, running the top-level code and then the start method.
     pub fn start(program: &'a Program, me: u8, nodes: u8, disk: &mut Disk) -> Machine<'a> {
         if disk.heap.is_empty() {
             disk.heap.push(Obj::Dict(Vec::new()));
         }
-        // What was still to come will not.
+        // RPCs that were pending before the restart will never complete.
         for obj in &mut disk.heap {
             if let Obj::Answers(answers) = obj {
                 *obj = Obj::List(std::mem::take(&mut answers.came));
@@ -75,7 +81,7 @@ impl<'a> Machine<'a> {
         machine
     }
 
-    /// A node that goes on.
+    /// Resumes a running node. Takes the contents of `disk`, which [`Self::finish`] restores.
     pub fn resume(
         program: &'a Program,
         me: u8,
@@ -104,7 +110,7 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Somebody calls a method of this node.
+    /// Handles an incoming call. Calls to unknown methods are ignored.
     pub fn call(&mut self, method: Name, with: Packet, from: From) {
         if let Some(code) = self.program.method(method) {
             let args = self.unpack(with);
@@ -124,7 +130,7 @@ impl<'a> Machine<'a> {
         self.run_all();
     }
 
-    /// Another node answers.
+    /// Handles a reply from another node. Late and duplicate replies are ignored.
     pub fn answer(&mut self, from: u8, call: u32, with: Packet) {
         if self.is_open(from, call) {
             let answer = self.unpack(with).pop().unwrap_or_default();
@@ -133,10 +139,11 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Time has passed.
+    /// Handles an expired timer.
     pub fn ring(&mut self, timer: Timer) {
         let armed = self.memory.timers.iter().find(|it| it.timer == timer);
-        // A search lets any timer go off. But on one clock, a second that began later is not over before 100 ms.
+        // The model checker may fire timers in any order, but a node's timers share one clock. If
+        // another timer must expire first, re-arm this one instead of firing it.
         if let Some(armed) = armed.filter(|it| !it.behind.is_empty()) {
             let again = Effect::Set(timer, armed.least, armed.most);
             return self.effects.push(again);
@@ -178,7 +185,8 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Puts everything back, and says what is to be done.
+    /// Collects garbage, writes the durable state back to `disk`, and returns the volatile state
+    /// and the outputs.
     pub fn finish(mut self, disk: &mut Disk) -> (Memory, Vec<Effect>) {
         self.sweep();
         if self.is_full() {

@@ -1,14 +1,14 @@
-//! What travels to other nodes: a copy, so that no two nodes ever share anything.
+//! Deep copying of values into and out of messages, so that nodes never share mutable objects.
 
 use super::gc::{Mover, each_place};
 use super::{Checked, Machine};
 use crate::value::{Obj, Packet, Val, weight};
 
 impl Machine<'_> {
-    /// Packs values for so many nodes.
+    /// Copies values and everything they reference into a packet, charging for `nodes` recipients.
     pub(super) fn pack(&self, mut vals: Vec<Val>, nodes: usize) -> Checked<Packet> {
         let mut mover = Mover::new(self.heap.len(), |at| match &self.heap[at as usize] {
-            // Whoever gets them can wait for no more.
+            // The recipient cannot wait for further replies, so send those received so far.
             Obj::Answers(answers) => Obj::List(answers.came.clone()),
             obj => obj.clone(),
         });
@@ -23,6 +23,7 @@ impl Machine<'_> {
         Ok(Packet { heap, vals })
     }
 
+    /// Moves a packet's objects into the heap and returns its values.
     pub(super) fn unpack(&mut self, packet: Packet) -> Vec<Val> {
         let Packet { mut heap, mut vals } = packet;
         let first = self.heap.len() as u32;

@@ -1,4 +1,4 @@
-//! Questions to other nodes, and their answers.
+//! Remote procedure calls (RPCs): sending requests and collecting replies.
 
 use quorate_core::say;
 
@@ -7,18 +7,19 @@ use super::{Checked, Effect, From, Machine, Timer, Wait};
 use crate::ast::Name;
 use crate::value::{Answers, Obj, Val, truth};
 
-/// How many messages a node may send before a client asks or time passes. Nodes that answer every message with
-/// several would fill the page.
+/// The maximum number of requests that a node may send between client requests or timeouts. This
+/// stops programs whose messages multiply without bound.
 const MESSAGES_MAX: u32 = 2_000;
 
 impl Machine<'_> {
-    /// Nobody will look at the answers.
+    /// Calls a method on `whom` without expecting replies, which is signaled by call id 0.
     pub(super) fn tell(&mut self, whom: &[u8], method: Name, args: Vec<Val>) -> Checked<Flow> {
         self.send(whom, 0, method, args)?;
         Ok(Flow::Back(Val::None))
     }
 
-    /// The value is a list that fills; or, if `single`, the one answer takes its place.
+    /// Calls a method on `whom` and returns the reply list, which fills as replies arrive. If
+    /// `single` is set, the list is later replaced by its only reply.
     pub(super) fn ask(
         &mut self,
         whom: &[u8],
@@ -28,6 +29,7 @@ impl Machine<'_> {
         single: bool,
     ) -> Checked<Flow> {
         self.memory.calls = (self.memory.calls + 1) & 0xffff;
+        // Including the start count keeps ids distinct across restarts.
         let call = self.disk.starts << 16 | self.memory.calls;
         self.send(whom, call, method, args)?;
         if let Some((least, most)) = within {
@@ -71,7 +73,7 @@ impl Machine<'_> {
         Ok(())
     }
 
-    /// The answers to a question, if this node has not answered it yet.
+    /// Returns the heap address of the call's replies, if a reply from this node is still awaited.
     fn open_answers(&mut self, from: u8, call: u32) -> Option<u32> {
         let is_open = |obj: &Obj| matches!(obj, Obj::Answers(it) if it.call == call && it.open >> from & 1 == 1);
         let place = self.heap.iter().position(is_open)?;
@@ -98,7 +100,7 @@ impl Machine<'_> {
         self.wake(Wait::Answers);
     }
 
-    /// The time is up.
+    /// Handles a call's timeout by giving up on its outstanding replies.
     pub(super) fn stop_waiting(&mut self, call: u32) {
         for place in 0..self.heap.len() as u32 {
             let is_it = matches!(&self.heap[place as usize], Obj::Answers(it) if it.call == call);

@@ -1,4 +1,4 @@
-//! Carries out a task, instruction by instruction.
+//! The interpreter loop, and the rules for when a coroutine blocks on replies.
 
 use quorate_core::say;
 
@@ -7,19 +7,20 @@ use crate::ast::Comparison;
 use crate::bytecode::Op;
 use crate::value::{Obj, Val};
 
-/// How deep functions may call each other.
+/// The maximum call depth.
 const FRAMES_MAX: usize = 60;
 
-/// How deep they may do so within functions of the language, which takes more of the stack.
+/// The maximum nesting of callbacks from built-ins. It is lower because these recurse on the native
+/// stack.
 const WITHIN_MAX: u32 = 5;
 
-/// What a task comes to.
+/// The reason a coroutine stopped running.
 pub(super) enum Came {
     Done(Val),
     Waits(Wait),
 }
 
-/// Where a task goes on after an instruction.
+/// The control flow after an instruction.
 pub(super) enum Flow {
     On,
     Into(Frame),
@@ -28,10 +29,13 @@ pub(super) enum Flow {
 }
 
 impl Machine<'_> {
+    /// Executes a coroutine until it returns from its outermost frame or blocks.
     pub(super) fn run(&mut self, frames: &mut Vec<Frame>) -> Checked<Came> {
         loop {
             let depth = frames.len();
-            let frame = frames.last_mut().expect("a task is in some function");
+            let frame = frames
+                .last_mut()
+                .expect("a coroutine has at least one frame");
             let code = self.program.code(frame.code);
             let op = code.ops[frame.next as usize];
             self.at = code.ats[frame.next as usize];
@@ -56,7 +60,8 @@ impl Machine<'_> {
         }
     }
 
-    /// Calls a function for another one, such as `max`, which cannot wait.
+    /// Calls a function on behalf of a built-in such as `max`. It is an error for the function to
+    /// block.
     pub(crate) fn call_now(&mut self, function: &Val, args: Vec<Val>) -> Checked<Val> {
         let frame = match self.enter(function.clone(), args, &[])? {
             Flow::Back(val) => return Ok(val),
@@ -75,7 +80,8 @@ impl Machine<'_> {
         }
     }
 
-    /// Whoever looks at answers as a whole waits until all are there, and a loop waits for the next one.
+    /// Returns whether `op` has to wait. A loop waits for the next reply, and any other use of a
+    /// reply list waits for all of them.
     fn wants_more_answers(&self, op: Op, frame: &Frame, is_outermost: bool) -> bool {
         let looked_at = match op {
             Op::Next(_) => return self.is_next_missing(frame),
@@ -92,7 +98,8 @@ impl Machine<'_> {
     }
 }
 
-/// How many of the topmost values an instruction looks into.
+/// Returns how many values at the top of the stack have their contents read by `op`. Merely moving
+/// a reference does not count.
 pub(crate) fn looks_at(op: Op, frame: &Frame, me: u8) -> usize {
     match op {
         Op::Compare(Comparison::Is | Comparison::IsNot) => 0,
@@ -108,7 +115,7 @@ pub(crate) fn looks_at(op: Op, frame: &Frame, me: u8) -> usize {
         }
         Op::Method(_, args, _) | Op::Tell(_, args, _) => {
             let all = usize::from(args) + 1;
-            // A method of this node can go through them itself.
+            // A local method receives the reply list as is and can iterate over it.
             let is_own = frame.top(all)[0] == Val::Node(me);
             if is_own { 0 } else { all }
         }

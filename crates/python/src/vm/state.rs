@@ -1,4 +1,4 @@
-//! What a node is between two inputs, and what it wants done.
+//! A node's state between inputs, and the outputs of the VM.
 
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
@@ -8,51 +8,54 @@ use quorate_core::localized::Say;
 use crate::ast::{At, Name};
 use crate::value::{Obj, Packet, Val};
 
-/// Why a program stopped, and where.
+/// A runtime error or a failed assertion.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Fault {
     pub at: At,
     pub why: Say,
-    /// An `assert` failed: a guarantee is broken, and the program may do just what it says.
+    /// Whether this is a failed `assert`, which indicates a violated property and does not stop the
+    /// node.
     pub asserted: bool,
 }
 
-/// What survives a crash.
+/// Durable state, which survives a crash.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Disk {
-    /// The first object is `self.disk`.
+    /// The durable objects. The first one is the dict that programs access as `self.disk`.
     pub heap: Vec<Obj>,
-    /// The first thing that went wrong.
+    /// The first error that occurred.
     pub fault: Option<Fault>,
-    /// A node whose program has a mistake does nothing any more.
+    /// Whether a runtime error has permanently stopped the node.
     pub stopped: bool,
-    /// How often the node has started. So no answer from before a crash is taken for one from after it.
+    /// The number of times the node has started. It is part of each call id, so that replies to
+    /// calls made before a crash are not mistaken for new ones.
     pub starts: u32,
 }
 
-/// What does not.
+/// Volatile state, lost in a crash. Equality and hashing ignore `sent`, `said` and `spoke`.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
-    /// Places go on after those of the disk.
+    /// The volatile objects. Their addresses follow those of the durable ones.
     pub heap: Vec<Obj>,
-    /// What is in `self`, sorted by name.
+    /// The attributes of `self`, sorted by symbol.
     pub own: Vec<(Name, Val)>,
     pub globals: Vec<Val>,
     pub tasks: Vec<Task>,
-    /// What it waits for by the clock, sorted.
+    /// The pending timers, sorted by id.
     pub timers: Vec<Armed>,
-    /// How many questions the node has asked since it started.
+    /// The number of RPCs made since the node started, modulo 2^16.
     pub calls: u32,
-    /// How many messages it has sent since a client asked or time passed: a bound, and no part of its state.
+    /// The number of requests sent since the last client request or timeout. Only used to enforce a
+    /// limit.
     pub sent: u32,
-    /// What was printed last. Nothing depends on it, so it makes no two states differ.
+    /// The last line printed, for display.
     pub said: Option<Rc<str>>,
-    /// Where a client was answered or a guarantee given last. Nothing depends on it, either.
+    /// The source position of the last client response, `decide` or `lead`, for display.
     pub spoke: Option<At>,
 }
 
 impl Memory {
-    /// All values that are not in an object, to be changed.
+    /// Visits every value outside the heap, which are the roots for garbage collection.
     pub(super) fn each(&mut self, change: &mut impl FnMut(&mut Val)) {
         self.own.iter_mut().for_each(|(_, val)| change(val));
         self.globals.iter_mut().for_each(&mut *change);
@@ -86,51 +89,55 @@ impl Hash for Memory {
     }
 }
 
-/// A timer that runs, for at least and at most so many milliseconds.
+/// A pending timer, with the range of its duration in milliseconds.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Armed {
     pub timer: Timer,
     pub least: i64,
     pub most: i64,
-    /// Those that must go off before it, as they began no later and are shorter.
+    /// The timers that must fire before this one, because they were set earlier and are shorter.
     pub behind: Vec<Timer>,
 }
 
-/// A method that is under way.
+/// A method invocation in progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Task {
     pub from: From,
-    /// The functions that have called each other, the innermost last.
+    /// The call stack, innermost frame last.
     pub frames: Vec<Frame>,
     pub wait: Wait,
 }
 
-/// Who gets what a method returns.
+/// The recipient of a method's return value.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum From {
-    /// A client, and the number of its request.
+    /// A client and its request id.
     Client(u8, u32),
-    /// Another node, and the number of its question; 0 if it does not wait.
+    /// Another node and its call id, which is 0 for a one-way call.
     Node(u8, u32),
-    /// The same, when a node asks itself.
+    /// This node, through an RPC to itself with the given call id.
     Me(u32),
+    /// The invocation is part of startup, and its result is discarded.
     Nobody,
 }
 
+/// The scheduling state of a coroutine.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Wait {
     Ready,
     Answers,
+    /// Waiting for the sleep timer with this id.
     Sleep(u16),
 }
 
-/// A function that is being carried out.
+/// The activation record of a function call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Frame {
     pub code: u16,
-    /// The next instruction. Whoever waits does the same one again.
+    /// The index of the next instruction. While blocked on replies, this is the instruction to
+    /// retry.
     pub next: u32,
-    /// The slots, and above them the stack.
+    /// The local variable slots, followed by the operand stack.
     pub vals: Vec<Val>,
 }
 
@@ -140,15 +147,17 @@ impl Frame {
     }
 
     pub(super) fn pop(&mut self) -> Val {
-        self.vals.pop().expect("the compiler counts")
+        self.vals
+            .pop()
+            .expect("compiled code never underflows the stack")
     }
 
-    /// The topmost values, from below.
+    /// Pops `count` values and returns them in the order in which they were pushed.
     pub(super) fn pop_many(&mut self, count: u16) -> Vec<Val> {
         self.vals.split_off(self.vals.len() - usize::from(count))
     }
 
-    /// The topmost values, left where they are.
+    /// Returns the top `count` values without popping them.
     pub(crate) fn top(&self, count: usize) -> &[Val] {
         &self.vals[self.vals.len() - count..]
     }
@@ -157,14 +166,15 @@ impl Frame {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     Sleep(u16),
-    /// Nobody waits any longer for the answers to this question.
+    /// The timeout of the RPC with this call id.
     Call(u32),
 }
 
-/// What a node wants done.
+/// An action that the VM asks its host to perform.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Effect {
-    /// The disk has changed. It comes before whatever depends on that.
+    /// The durable state has changed. Always the first output, so the write precedes any message
+    /// that depends on it.
     Persist,
     Call {
         to: u8,
@@ -182,12 +192,12 @@ pub enum Effect {
         request: u32,
         val: Val,
     },
-    /// After so many milliseconds, from the least to the most.
+    /// Sets a timer, with its minimum and maximum duration in milliseconds.
     Set(Timer, i64, i64),
     Cancel(Timer),
     Print(String),
-    /// `decide(about, value)`: whoever decides about the same thing decides the same.
+    /// `decide(subject, value)`: all decisions on the same subject must agree.
     Same(String, String),
-    /// `lead(term)`: nobody else ever leads in this term.
+    /// `lead(term)`: no other node may ever lead in this term.
     Lead(u32),
 }

@@ -1,4 +1,4 @@
-//! What each instruction does.
+//! The semantics of each bytecode instruction.
 
 use std::rc::Rc;
 
@@ -75,7 +75,7 @@ impl Machine<'_> {
         Ok(Flow::On)
     }
 
-    /// The instructions that make a value of others, or change one.
+    /// Executes the instructions that compute, build or modify values.
     fn work_out(&mut self, op: Op, frame: &mut Frame) -> Checked<()> {
         let val = match op {
             Op::Attribute(name) => self.attribute(frame.pop(), name)?,
@@ -149,16 +149,16 @@ impl Machine<'_> {
                 format::formatted(self, &frame.pop(), &how)?
             }
             Op::Join(count) => {
-                let mut all = String::new();
+                let mut joined = String::new();
                 for part in frame.pop_many(count) {
-                    all.push_str(&self.written(&part, false)?);
+                    joined.push_str(&self.written(&part, false)?);
                 }
-                self.new_text(&all)?
+                self.new_text(&joined)?
             }
             Op::Lambda(code, count) => {
                 self.bounded(Val::Lambda(Rc::new((code, frame.pop_many(count)))))?
             }
-            _ => unreachable!("{op:?} makes no value"),
+            _ => unreachable!("{op:?} is handled by the caller"),
         };
         frame.push(val);
         Ok(())
@@ -208,7 +208,7 @@ impl Machine<'_> {
         let is_free = |id: &u16| tasks.iter().all(|task| task.wait != Wait::Sleep(*id));
         let id = (0..u16::MAX)
             .find(is_free)
-            .expect("there are fewer tasks than that");
+            .expect("there are fewer coroutines than timer ids");
         if self.within > 0 {
             return Err(say!("script.cannot_wait"));
         }
@@ -217,7 +217,8 @@ impl Machine<'_> {
         Ok(Flow::Waits(Wait::Sleep(id)))
     }
 
-    /// Why an `assert` failed: in the program's words, or by what it says.
+    /// Returns the error for a failed `assert`: its message if it has one, and otherwise the source
+    /// text of its condition.
     fn failed(&mut self, frame: &mut Frame, has_words: bool) -> Checked<Say> {
         if has_words {
             let words = self.written(&frame.pop(), false)?;
@@ -233,7 +234,7 @@ impl Machine<'_> {
     }
 }
 
-/// What came at once is the value of the call.
+/// Pushes the result of a call that completed immediately. Any other control flow is passed on.
 fn on_with(frame: &mut Frame, flow: Flow) -> Flow {
     match flow {
         Flow::Back(val) => {
@@ -244,6 +245,7 @@ fn on_with(frame: &mut Frame, flow: Flow) -> Flow {
     }
 }
 
+/// Returns a variable's value, or an error if it is unbound.
 fn known(val: &Val) -> Checked<Val> {
     match val {
         Val::Gone => Err(say!("script.no_value")),

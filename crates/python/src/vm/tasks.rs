@@ -1,4 +1,4 @@
-//! Tasks: how they begin, take turns and end.
+//! Creation, scheduling and completion of coroutines.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -8,7 +8,7 @@ use super::run::Came;
 use super::{Effect, Fault, From, Machine, Task, Timer, Wait};
 use crate::value::{Packet, Val, shown, text};
 
-/// How many methods may be under way on a node.
+/// The maximum number of coroutines on a node.
 const TASKS_MAX: usize = 200;
 
 impl Machine<'_> {
@@ -26,8 +26,8 @@ impl Machine<'_> {
         }
     }
 
-    /// Only what went wrong first is kept: the rest may come of it. A mistake stops the node; an `assert` does not,
-    /// as the program may do just what it says.
+    /// Records an error. Only the first is kept, since later ones may be its consequences. Any
+    /// error other than a failed `assert` stops the node.
     pub(super) fn blame(&mut self, why: Say) {
         let asserted = std::mem::take(&mut self.asserted);
         let at = self.at;
@@ -36,7 +36,7 @@ impl Machine<'_> {
         self.disk_changed = true;
     }
 
-    /// Nothing is under way any more.
+    /// Drops all coroutines and cancels their sleep timers.
     pub(super) fn stop(&mut self) {
         for task in std::mem::take(&mut self.memory.tasks) {
             if let Wait::Sleep(id) = task.wait {
@@ -53,7 +53,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Lets every task go on until it waits.
+    /// Runs ready coroutines, oldest first, until all have finished or blocked.
     pub(super) fn run_all(&mut self) {
         let is_ready = |task: &Task| task.wait == Wait::Ready;
         while let Some(place) = self.memory.tasks.iter().position(is_ready)
@@ -79,7 +79,7 @@ impl Machine<'_> {
         }
     }
 
-    /// Names that nobody reads any more would only make equal states differ.
+    /// Clears dead local variables, which would otherwise make equivalent states compare unequal.
     fn drop_what_is_not_read(&self, frames: &mut [super::Frame]) {
         for frame in frames {
             let code = self.program.code(frame.code);
@@ -96,7 +96,7 @@ impl Machine<'_> {
         match from {
             From::Nobody | From::Node(_, 0) | From::Me(0) => {}
             From::Client(client, request) => {
-                // A client can say what a list looks like, but has none.
+                // Clients have no heap, so a value that contains references is sent as a string.
                 let val = match names_place(&val) {
                     true => text(&shown(&self.heap, &val)),
                     false => val,
@@ -107,7 +107,7 @@ impl Machine<'_> {
                     val,
                 });
             }
-            // A node that asks itself gets a copy, too.
+            // The result is copied even if the node called itself.
             From::Me(call) | From::Node(_, call) => match self.pack(vec![val], 1) {
                 Ok(with) => self.send_answer(from, call, with),
                 Err(why) => self.blame(why),
