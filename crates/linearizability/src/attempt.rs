@@ -1,28 +1,32 @@
-//! One question put to one key: can these operations be explained? The fast way if it applies, the
-//! search if not.
+//! A single linearizability query on one key. Uses the fast path in [`zones`] where it applies, and
+//! the general search otherwise.
 
 use crate::history::{History, INITIAL};
 use crate::problem::{After, NEVER, Problem, Rank, Span, Start};
 use crate::search::{End, Goal, Search};
 use crate::{witness, zones};
 
-/// Memory that one search may take.
+/// Memory limit of one search.
 pub const BYTES_MAX: usize = 512 << 20;
 
+/// The result of an [`Attempt`].
 pub enum Answer {
-    /// An order of the operations that had to be explained and some of those that need not.
+    /// A valid order of all required operations and some of the optional ones, as history indices.
     Yes(Vec<usize>),
     No,
-    /// Too much memory, or too many operations at once.
+    /// The memory limit or the limit on concurrent operations was exceeded.
     TooMuch,
 }
 
+/// A resumable query for a linearization of one key's operations.
 pub enum Attempt {
+    /// Decided without a search. `None` once the result has been taken.
     Answered(Option<Answer>),
     Searching(Box<Search>),
 }
 
 impl Attempt {
+    /// Starts a query from the model's initial value.
     pub fn new(history: &History, spans: &[Span]) -> Attempt {
         let start = Start {
             state: INITIAL,
@@ -31,6 +35,7 @@ impl Attempt {
         Attempt::from(history, spans, &[start])
     }
 
+    /// Starts a query that succeeds if the operations can be linearized from any of `starts`.
     pub fn from(history: &History, spans: &[Span], starts: &[Start]) -> Attempt {
         let strings = history.model == crate::Model::Kv;
         let (values, after) = (&history.values, After::Nothing);
@@ -47,11 +52,13 @@ impl Attempt {
         }
     }
 
-    /// Goes on for about this many steps, and takes them off; `None` if there is more to do. The
-    /// answer is given once.
+    /// Runs for roughly `steps` steps and subtracts the steps used. Returns `None` if unfinished.
+    /// Must not be called again after it has returned a result.
     pub fn run(&mut self, steps: &mut u64) -> Option<Answer> {
         match self {
-            Attempt::Answered(answer) => Some(answer.take().expect("the answer is given once")),
+            Attempt::Answered(answer) => {
+                Some(answer.take().expect("the result is taken only once"))
+            }
             Attempt::Searching(search) => Some(match search.run(steps)? {
                 End::Exhausted => Answer::No,
                 End::Full => Answer::TooMuch,
@@ -64,8 +71,8 @@ impl Attempt {
     }
 }
 
-/// The operations of one key with their places in time: a return and a call at one time touch, and
-/// neither operation precedes the other.
+/// Converts the operations of one key to spans, replacing timestamps with ranks. A call ranks
+/// before a return with the same timestamp, so the two operations count as concurrent.
 pub fn spans(history: &History, key: &[usize]) -> Vec<Span> {
     let mut events: Vec<(i64, bool, usize)> = Vec::with_capacity(2 * key.len());
     for (at, &index) in key.iter().enumerate() {
@@ -76,7 +83,7 @@ pub fn spans(history: &History, key: &[usize]) -> Vec<Span> {
     events.sort();
     assert!(
         events.len() < NEVER as usize / 2,
-        "ranks leave room at the end"
+        "too many events: the highest ranks are reserved"
     );
     let span = |&index: &usize| Span {
         index,
@@ -94,8 +101,8 @@ pub fn spans(history: &History, key: &[usize]) -> Vec<Span> {
     spans
 }
 
-/// What had happened when the first of them had returned: later calls are not there, and later returns are
-/// open.
+/// Returns the history as of rank `until`: later calls are dropped, and operations that return
+/// later become optional.
 pub fn prefix(spans: &[Span], until: Rank) -> Vec<Span> {
     let called = spans.iter().filter(|span| span.call <= until);
     let open = called.map(|span| Span {

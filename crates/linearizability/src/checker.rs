@@ -1,54 +1,57 @@
-//! The whole check: key by key, a little at a time, and on failure the search for what to show.
+//! The resumable checker for a whole history. It checks one key at a time and, on failure, locates
+//! and explains the first violation.
 
 use crate::attempt::{Answer, Attempt, prefix, spans};
 use crate::conflict::{Clash, clash};
 use crate::history::{Action, History};
 use crate::problem::{NEVER, Rank, Span};
 
-/// The answer to "is this history linearizable?".
+/// The result of a linearizability check.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum CheckResult {
-    /// Here is an order of all operations that explains every answer. Of those that never returned
-    /// it has the ones that took effect.
+    /// `order` is a valid linearization, as indices into the history. It includes an operation that
+    /// never returned only if that operation takes effect.
     Linearizable {
         order: Vec<usize>,
     },
     Broken(Broken),
-    /// Time or memory ran out.
+    /// The step budget or the memory limit was exhausted while checking `key`.
     Undecided {
         key: u32,
     },
 }
 
-/// Why a history is not linearizable.
+/// Evidence that a history is not linearizable.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Broken {
     pub key: u32,
-    /// The operation whose return no order explains, while all returns before it have an order.
+    /// The index of the first operation whose return makes the history non-linearizable.
     pub blocked: usize,
-    /// The longest order found, of operations of this key: it explains all that returned before
-    /// `blocked`, and more that had been called by then.
+    /// The longest partial linearization found for this key. It covers every operation that
+    /// returned before the failing one, and possibly others that had been called by then.
     pub longest: Vec<usize>,
     pub clash: Clash,
-    /// False if time ran out while looking for `blocked`: an earlier one may be to blame.
+    /// False if the budget ran out during bisection, in which case an earlier operation may already
+    /// fail.
     pub exact: bool,
 }
 
-/// Checks a history, resumably.
+/// A resumable linearizability check of one history.
 pub struct Checker {
     history: History,
     keys: Vec<Vec<usize>>,
-    /// Explained so far.
+    /// The linearization of each key checked so far; empty for an undecided key.
     orders: Vec<Vec<usize>>,
     undecided: Option<u32>,
     task: Option<Task>,
     verdict: Option<CheckResult>,
-    /// Steps left to decide with, and to explain with.
+    /// Remaining step budget for deciding linearizability.
     left: u64,
+    /// Remaining step budget for explaining a violation.
     explain_left: u64,
 }
 
-/// What is being done for a key.
+/// The work in progress on one key.
 struct Task {
     key: usize,
     spans: Vec<Span>,
@@ -58,7 +61,8 @@ struct Task {
 
 enum Doing {
     Deciding,
-    /// Halving: the first `good` returns are known to have an order, the first `bad` to have none.
+    /// Bisecting for the first failing return. The prefix with `good` returns is linearizable, and
+    /// the prefix with `bad` returns is not.
     Halving {
         returns: Vec<Rank>,
         good: usize,
@@ -67,22 +71,25 @@ enum Doing {
         longest: Vec<usize>,
         exact: bool,
     },
-    /// Adding open operations, one at a time, to what is explained.
+    /// Extending the partial linearization with open operations, one at a time.
     Stretching {
-        /// What is explained, as spans that must be.
+        /// The operations called before the failing return. Those with a return rank are required.
         base: Vec<Span>,
+        /// Indices into `base` of the open operations still to try.
         more: Vec<usize>,
+        /// The index into `base` of the operation being tried, or `usize::MAX` before the first.
         trying: usize,
         broken: Broken,
     },
 }
 
-/// How many open operations are tried in making the explanation longer.
+/// Maximum number of open operations tried when extending a partial linearization.
 const STRETCH_MAX: usize = 32;
 
 impl Checker {
-    /// `steps` bounds the work before the answer is "undecided"; a quarter more may go into
-    /// explaining. A step takes about a microsecond natively.
+    /// Creates a checker that gives up with [`CheckResult::Undecided`] after `steps` steps.
+    /// Explaining a violation may take a further quarter of that. A step takes about a microsecond
+    /// in a native build.
     pub fn new(history: History, steps: u64) -> Checker {
         Checker {
             keys: history.by_key(),
@@ -115,7 +122,7 @@ impl Checker {
         self.explain_left = 0;
     }
 
-    /// Goes on for about this many steps; the result once there is one.
+    /// Runs for roughly `steps` steps. Returns the result once the check has finished.
     pub fn run(&mut self, mut steps: u64) -> Option<&CheckResult> {
         while self.verdict.is_none() && steps > 0 {
             let Some(mut task) = self.task.take().or_else(|| self.next_task()) else {
@@ -129,7 +136,7 @@ impl Checker {
             let mut slice = steps.min(*left);
             let slice_before = slice;
             let answer = task.attempt.run(&mut slice);
-            // Compiling a question is work too.
+            // Charge for building the problem even if the search took no steps.
             let spent = (slice_before - slice).max(task.spans.len() as u64 / 8 + 1);
             *left = left.saturating_sub(spent);
             steps = steps.saturating_sub(spent);
@@ -181,7 +188,7 @@ impl Checker {
         let mut returns: Vec<Rank> = task.spans.iter().filter_map(|span| span.returned).collect();
         returns.sort();
         let bad = returns.len();
-        assert!(bad > 0, "what nobody was told cannot be wrong");
+        assert!(bad > 0, "a history without returns is always linearizable");
         let doing = Doing::Halving {
             returns,
             good: 0,
@@ -204,14 +211,17 @@ impl Checker {
             exact,
         } = &mut task.doing
         else {
-            unreachable!("only a halving goes on halving");
+            unreachable!("not in the bisection phase");
         };
         match answer {
             Answer::Yes(order) => (*good, *longest) = (*tried, order),
             Answer::No => *bad = *tried,
             Answer::TooMuch => *exact = false,
         }
-        assert!(*good < *bad, "a longer history is not easier to explain");
+        assert!(
+            *good < *bad,
+            "the linearizable prefix is shorter than the failing one"
+        );
         if *bad - *good > 1 && *exact {
             *tried = usize::midpoint(*good, *bad);
             let until = returns[*tried - 1];
@@ -225,7 +235,7 @@ impl Checker {
             .spans
             .iter()
             .find(is_blocked)
-            .expect("it returned then")
+            .expect("the rank belongs to a return")
             .index;
         let explained = good.checked_sub(1).map(|last| returns[last]);
         let order = std::mem::take(longest);
@@ -274,7 +284,7 @@ impl Checker {
             broken,
         } = &mut task.doing
         else {
-            unreachable!("only a stretching goes on stretching");
+            unreachable!("not in the extension phase");
         };
         match answer {
             Answer::Yes(order) => broken.longest = order,
@@ -286,30 +296,31 @@ impl Checker {
         }
         if let Some(next) = more.pop().filter(|_| self.explain_left > 0) {
             *trying = next;
-            // After all the others, so that it may stand anywhere after its call.
+            // Make it required but returning last, so it can be linearized anywhere after its call.
             base[next].returned = Some(NEVER - 1 - next as Rank);
             task.attempt = Attempt::new(&self.history, base);
             self.task = Some(task);
             return;
         }
         let objection = self.history.objection(&broken.longest, &[]);
-        assert_eq!(objection, None, "the longest explanation explains");
+        assert_eq!(objection, None, "the partial linearization is valid");
         self.verdict = Some(CheckResult::Broken(broken.clone()));
     }
 
-    /// Every order is played through before it is believed.
+    /// Panics unless replaying `order` shows it to be a valid linearization of `spans`.
     fn vouch(&self, order: &[usize], spans: &[Span]) {
         let returned = spans.iter().filter(|span| span.returned.is_some());
         let must: Vec<usize> = returned.map(|span| span.index).collect();
         let objection = self.history.objection(order, &must);
-        assert_eq!(objection, None, "an order explains what it is said to");
+        assert_eq!(objection, None, "the linearization is valid");
     }
 
     fn conclude(&self) -> CheckResult {
         if let Some(key) = self.undecided {
             return CheckResult::Undecided { key };
         }
-        // Each operation as early as the order of its key allows; that merges the keys.
+        // Merge the per-key orders by giving each operation the earliest linearization point that
+        // its key's order allows.
         let mut points: Vec<(i64, usize, usize, usize)> = Vec::new();
         for (key, order) in self.orders.iter().enumerate() {
             let mut latest = i64::MIN;

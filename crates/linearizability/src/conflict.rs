@@ -1,17 +1,19 @@
-//! What stands in the way of an operation, where two or three others say it in one sentence.
+//! Explains a linearizability violation in terms of a few operations, where a simple pattern such
+//! as a stale read applies.
 
 use crate::history::{Action, History, INITIAL, Operation, Value};
 
-/// Why an operation has no place. All numbers are indices of operations.
+/// The reason an operation cannot be linearized. Operations are given as history indices.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Clash {
-    /// Nobody ever wrote what it saw.
+    /// The observed value was never written.
     NeverWritten { value: Value },
-    /// It had returned before `write`, the first to write what it saw, was called.
+    /// The operation returned before `write`, the first write of the observed value, was called.
     NotYetWritten { value: Value, write: usize },
-    /// It saw `old`, after `seen` had returned, which saw or wrote `new`; and `new` cannot have been
-    /// overwritten by `old` in between, since `before` (of `old`) was over before `after` (of `new`)
-    /// began.
+    /// The operation observed `old` although `seen`, which read or wrote `new`, had already
+    /// returned. The old value cannot have been written in between, because `before` (which read or
+    /// wrote the old value) returned before `after` (which read or wrote the new one) was called.
+    /// If the old value is the initial one, the last two may be the same operation.
     Stale {
         old: Value,
         new: Value,
@@ -19,13 +21,15 @@ pub enum Clash {
         before: usize,
         after: usize,
     },
-    /// Both set the same value to another, and it was there once.
+    /// This operation and `other` both replaced `value` by compare-and-set, but the key held that
+    /// value only once.
     TakenTwice { value: Value, other: usize },
-    /// It takes more than two or three operations to see it: every order was tried.
+    /// No simple pattern applies; only the exhaustive search shows the violation.
     NoOrder,
 }
 
-/// Looks for the simplest reason, among the operations of one key.
+/// Returns the simplest explanation for the failure of operation `blocked`, given the indices of
+/// all operations on its key.
 pub fn clash(history: &History, key: &[usize], blocked: usize) -> Clash {
     let of = |index: &usize| &history.operations[*index];
     let operation = &history.operations[blocked];
@@ -50,7 +54,7 @@ pub fn clash(history: &History, key: &[usize], blocked: usize) -> Clash {
         _ => {}
     }
     if origins > 1 {
-        return Clash::NoOrder; // it may have been there more than once
+        return Clash::NoOrder; // The key may have held the value more than once.
     }
     if made(operation).is_some() {
         let took = |i: &&usize| **i != blocked && takes(of(i)) == Some(value);
@@ -61,7 +65,8 @@ pub fn clash(history: &History, key: &[usize], blocked: usize) -> Clash {
     stale(history, key, blocked, value, first).unwrap_or(Clash::NoOrder)
 }
 
-/// Two values, each of which was over before the other began.
+/// Looks for a stale read: two values, each written only once, that each must precede the other.
+/// `write` is the only write of `old`, or `None` for the initial value.
 fn stale(
     history: &History,
     key: &[usize],
@@ -87,7 +92,7 @@ fn stale(
             .copied()
             .filter(|&i| i != blocked && shows(i, old));
         let after = news.max_by_key(|&i| of(i).call)?;
-        let over = write.is_none().then_some(after); // the initial value is older than all
+        let over = write.is_none().then_some(after); // The initial value precedes everything.
         let before = olds
             .filter(|&i| of(i).precedes(of(after)))
             .min_by_key(|&i| of(i).returned);
@@ -104,7 +109,7 @@ fn stale(
     None
 }
 
-/// The value that must be there for the operation.
+/// Returns the value that the key must hold for the operation's response to be correct.
 fn needed(operation: &Operation) -> Option<Value> {
     match operation.as_known() {
         Action::Read(saw) => saw,
@@ -117,12 +122,12 @@ fn needed(operation: &Operation) -> Option<Value> {
     }
 }
 
-/// The value that a successful compare-and-set takes away.
+/// Returns the value that a successful compare-and-set replaces.
 fn takes(operation: &Operation) -> Option<Value> {
     made(operation).and(needed(operation))
 }
 
-/// The value that is there after the operation, if it had an effect.
+/// Returns the value that the operation stores if it takes effect.
 fn made(operation: &Operation) -> Option<Value> {
     match operation.as_known() {
         Action::Write(value) => Some(value),

@@ -1,20 +1,20 @@
-//! A history: what clients asked, what they were told, and when.
+//! Histories of client operations, and validation of a proposed linearization by replay.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What a key holds, and so what its operations mean.
+/// The sequential specification of a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Model {
-    /// Read and write. Starts as null.
+    /// Supports read and write. The initial value is `null`.
     Register,
-    /// Read, write, and compare-and-set. Starts as null.
+    /// Supports read, write and compare-and-set. The initial value is `null`.
     Cas,
-    /// Strings: read, write, append, and compare-and-set. Starts as "".
+    /// Holds a string and supports read, write, append and compare-and-set. Initially empty.
     Kv,
 }
 
 impl Model {
-    /// What is there before anybody wrote, as [`Values`] spells it.
+    /// Returns the text of the initial value, in the form used by [`Values`].
     pub fn initial(self) -> &'static str {
         match self {
             Model::Register | Model::Cas => "null",
@@ -23,15 +23,15 @@ impl Model {
     }
 }
 
-/// A value, by its number among the [`Values`] of its history.
+/// An interned value: an index into the history's [`Values`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Value(pub u32);
 
-/// What every key holds at first.
+/// The initial value of every key.
 pub const INITIAL: Value = Value(0);
 
-/// The values of a history, each once. Two values are equal when their spellings are: the text
-/// itself for strings of `kv`, canonical JSON elsewhere.
+/// The value interner of a history. Values are compared by their text, which is the string itself
+/// for [`Model::Kv`] and canonical JSON for the other models.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Values {
     spellings: Vec<String>,
@@ -53,7 +53,8 @@ impl Values {
         if let Some(&known) = self.ids.get(spelling) {
             return known;
         }
-        let number = u32::try_from(self.spellings.len()).expect("fewer values than memory holds");
+        let number =
+            u32::try_from(self.spellings.len()).expect("the number of values fits in a u32");
         self.spellings.push(spelling.to_owned());
         self.ids.insert(spelling.to_owned(), Value(number));
         Value(number)
@@ -64,13 +65,14 @@ impl Values {
     }
 }
 
-/// What a client asked, together with what it was told.
+/// A client request together with its response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Action {
-    /// `None` where the answer says nothing of the value.
+    /// The value read, or `None` if it is unknown.
     Read(Option<Value>),
     Write(Value),
-    /// Set to `to` if it is `from`. `worked` is `None` where the answer does not say.
+    /// Compare-and-set: stores `to` if the key holds `from`. `worked` is `None` if the result is
+    /// unknown.
     Cas {
         from: Value,
         to: Value,
@@ -79,15 +81,16 @@ pub enum Action {
     Append(Value),
 }
 
-/// One operation, from call to return. Both ends belong to it: one operation precedes another only
-/// when it returned strictly before the other was called.
+/// An operation with its call and return times. The interval is closed: an operation precedes
+/// another only if it returned strictly before the other was called.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Operation {
     pub client: u32,
     pub key: u32,
     pub action: Action,
     pub call: i64,
-    /// `None`: nobody knows. It may take effect at any time after the call, or never.
+    /// `None` if the operation is indeterminate: it may take effect at any time after its call, or
+    /// never.
     pub returned: Option<i64>,
 }
 
@@ -96,7 +99,7 @@ impl Operation {
         self.returned.is_some_and(|returned| returned < other.call)
     }
 
-    /// The action, without an answer that nobody got.
+    /// Returns the action, with its response cleared if the operation never returned.
     pub fn as_known(&self) -> Action {
         match (self.action, self.returned) {
             (Action::Read(_), None) => Action::Read(None),
@@ -110,7 +113,7 @@ impl Operation {
     }
 }
 
-/// Operations on any number of keys.
+/// A concurrent history of operations on any number of keys.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct History {
     pub model: Model,
@@ -127,8 +130,8 @@ impl History {
         }
     }
 
-    /// The operations of each key, by index. What holds for each key alone holds for all together
-    /// (Herlihy and Wing's locality), so keys are checked one by one.
+    /// Groups operation indices by key. Linearizability is a local property (Herlihy and Wing), so
+    /// each group can be checked separately.
     pub fn by_key(&self) -> Vec<Vec<usize>> {
         let mut keys: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
         for (index, operation) in self.operations.iter().enumerate() {
@@ -137,8 +140,8 @@ impl History {
         keys.into_values().collect()
     }
 
-    /// Why `order`, operations of one key, does not explain that key; `None` if it does. It may
-    /// leave out what is not in `must`.
+    /// Replays `order`, a sequence of operations on one key, and returns the first reason it is not
+    /// a valid linearization. Only the operations in `must` are required to appear.
     pub fn objection(&self, order: &[usize], must: &[usize]) -> Option<Objection> {
         let mut replay = Replay::new(self.model, &self.values);
         let mut latest_call = i64::MIN;
@@ -161,12 +164,12 @@ impl History {
     }
 }
 
-/// One key, played through operation by operation.
+/// A sequential execution of one key's operations.
 struct Replay<'a> {
     values: &'a Values,
     strings: bool,
     value: Value,
-    /// Instead of `value`, where values are strings.
+    /// The current value in the string model, where appends produce values that are not interned.
     text: String,
 }
 
@@ -193,7 +196,7 @@ impl Replay<'_> {
         self.text.push_str(self.values.spelling(value));
     }
 
-    /// False if the answer does not fit.
+    /// Applies `action` and returns whether its response matches the current value.
     fn step(&mut self, action: Action) -> bool {
         match action {
             Action::Read(saw) => return saw.is_none_or(|saw| self.holds(saw)),
@@ -213,13 +216,13 @@ impl Replay<'_> {
     }
 }
 
-/// What is wrong with an order, and at which operation.
+/// The reason an order is not a valid linearization, with the index of the offending operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Objection {
     Twice(usize),
-    /// It returned before one that stands ahead of it was called.
+    /// The operation returned before an operation earlier in the order was called.
     TooLate(usize),
-    /// Its answer does not follow from what stands ahead of it.
+    /// The response does not match the state left by the preceding operations.
     Untrue(usize),
     LeftOut(usize),
 }
@@ -247,7 +250,7 @@ mod tests {
         let check = |order: &[usize], expected| {
             assert_eq!(history.objection(order, &[0, 1, 2]), expected, "{order:?}");
         };
-        check(&[1, 0, 2], None); // they touch, so either may be first
+        check(&[1, 0, 2], None); // The writes overlap at time 10, so either may come first.
         check(&[0, 1, 2], Some(Objection::Untrue(2)));
         check(&[0, 2, 1], None);
         check(&[2, 0, 1], Some(Objection::Untrue(2)));

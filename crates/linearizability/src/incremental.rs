@@ -1,9 +1,10 @@
-//! Following operations as they happen.
+//! Online linearizability checking of operations as they complete.
 //!
-//! Each key is looked at again whenever one of its operations is answered, but only from its last
-//! *cut*: a moment at which nothing was open but what is given up on. All that matters of what was
-//! before a cut is the set of states it can have ended in, each with the given-up operations that it
-//! used. So a long run costs no more per answer than the busy stretch it is in.
+//! A key is rechecked on every response, but only from its last *cut*: a quiescent point at which
+//! all of its operations had either returned or been abandoned. The history before a cut is
+//! summarized as the set of possible final states, each with the abandoned operations that took
+//! effect. The cost of a response therefore depends on the current busy period, not on the length
+//! of the run.
 
 use std::collections::BTreeMap;
 
@@ -13,43 +14,45 @@ use crate::history::{Action, History, INITIAL, Model, Operation, Value};
 use crate::problem::{After, Problem, Start};
 use crate::search::{End, Goal, Search};
 
-/// An operation, by the number it got when it was called.
+/// An operation's index in the checker's history, assigned when it is called.
 pub type Ticket = usize;
 
-/// What can be said of a key so far.
+/// The result for one key so far.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum KeyState {
-    /// Some order explains all answers.
     Fine,
-    /// No order does, since this operation was answered.
-    Broken { blocked: Ticket, clash: Clash },
-    /// A check took too long, and this key is no longer followed.
+    /// The key has not been linearizable since the response to `blocked`.
+    Broken {
+        blocked: Ticket,
+        clash: Clash,
+    },
+    /// A check exceeded its limits, and the key is no longer tracked.
     Lost,
 }
 
-/// What is followed of one key.
 #[derive(Clone, Debug)]
 struct Followed {
-    /// Where things stood at the last cut.
+    /// The possible states at the last cut.
     starts: Vec<Start>,
-    /// What matters since, by ticket: called after the cut, or given up on before it.
+    /// Operations called after the last cut, and abandoned ones that may still take effect.
     operations: Vec<Ticket>,
-    /// Called, neither answered nor given up on.
+    /// The number of operations that have neither returned nor been abandoned.
     open: usize,
     standing: KeyState,
 }
 
-/// States at a cut beyond this many are not followed.
+/// A key with more possible states than this at a cut becomes undecided.
 const STARTS_MAX: usize = 4_096;
 
-/// Follows any number of keys. A plain value: it can be part of a snapshot.
+/// An online checker for any number of keys. It is plain data, so it can be part of a snapshot.
 #[derive(Clone, Debug)]
 pub struct Live {
-    /// All operations so far, by ticket. Times are counts of calls and answers.
+    /// All retained operations. Timestamps come from a logical clock that counts calls and
+    /// responses.
     history: History,
     keys: BTreeMap<u32, Followed>,
     now: i64,
-    /// Steps that one check may take.
+    /// The step budget of each check.
     steps: u64,
 }
 
@@ -63,17 +66,17 @@ impl Live {
         }
     }
 
-    /// A value by its spelling, for the actions below.
+    /// Interns a value for use in an [`Action`].
     pub fn value(&mut self, spelling: &str) -> Value {
         self.history.values.intern(spelling)
     }
 
-    /// What was seen so far, by ticket.
+    /// Returns the retained operations, indexed by [`Ticket`].
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// Somebody asks for something. What the action says of an answer is passed over.
+    /// Records a call. Any response in `action` is ignored.
     pub fn call(&mut self, client: u32, key: u32, action: Action) -> Ticket {
         let ticket = self.history.operations.len();
         self.now += 1;
@@ -98,34 +101,36 @@ impl Live {
         ticket
     }
 
-    /// The answer is there: `action` is what was asked for, with what it says.
+    /// Records a response and rechecks the key. `action` is the original request with its response
+    /// filled in.
     pub fn answer(&mut self, ticket: Ticket, action: Action) -> &KeyState {
         self.now += 1;
         let operation = &mut self.history.operations[ticket];
-        assert_eq!(operation.returned, None, "an operation is answered once");
+        assert_eq!(operation.returned, None, "an operation returns only once");
         operation.action = action;
         operation.returned = Some(self.now);
         let key = operation.key;
         self.close(key, Some(ticket))
     }
 
-    /// Nobody will ever know what became of it: it may take effect at any time, or never.
+    /// Marks an operation as indeterminate: it may take effect at any later time, or never.
     pub fn give_up(&mut self, ticket: Ticket) -> &KeyState {
         let operation = self.history.operations[ticket];
         assert_eq!(
             operation.returned, None,
-            "what is answered is not given up on"
+            "a completed operation cannot be abandoned"
         );
         self.close(operation.key, None)
     }
 
-    /// It turns out that it was never carried out, and never will be: whoever saw it is wrong.
+    /// Records that an operation definitely failed. Any read that observed its effect is a
+    /// violation.
     pub fn deny(&mut self, ticket: Ticket) -> &KeyState {
-        // An operation that says nothing and changes nothing fits everywhere.
+        // A read with an unknown result is a no-op that can be linearized anywhere.
         self.answer(ticket, Action::Read(None))
     }
 
-    /// What a later answer can depend on, by ticket.
+    /// Returns the operations that future checks can depend on.
     pub fn needed(&self) -> impl Iterator<Item = Ticket> {
         let keys = self.keys.values();
         keys.flat_map(|followed| {
@@ -134,8 +139,8 @@ impl Live {
         })
     }
 
-    /// Lets go of all operations but these, in ascending order, among them all that are needed.
-    /// Tickets are given out anew, in the same order.
+    /// Discards all operations except `kept` and renumbers those from zero, preserving their order.
+    /// `kept` must be sorted and include everything in [`Self::needed`].
     pub fn keep(&mut self, kept: &[Ticket]) {
         let empty = History::new(self.history.model);
         let old = std::mem::replace(&mut self.history, empty);
@@ -160,7 +165,7 @@ impl Live {
         }
         let new = |ticket: &mut Ticket| {
             let found = kept.binary_search(ticket);
-            *ticket = found.expect("what is followed is kept");
+            *ticket = found.expect("needed operations are retained");
         };
         for followed in self.keys.values_mut() {
             followed.operations.iter_mut().for_each(new);
@@ -169,7 +174,7 @@ impl Live {
                 start.used.iter_mut().for_each(new);
             }
             if let KeyState::Broken { .. } = followed.standing {
-                // Its reason has been told; the tickets in it mean nothing any more.
+                // The violation has already been reported, and the ids in it are now stale.
                 followed.operations.clear();
             }
         }
@@ -181,7 +186,7 @@ impl Live {
             .map_or(&KeyState::Fine, |followed| &followed.standing)
     }
 
-    /// How many operations a check of this key looks at.
+    /// Returns the number of operations that a check of `key` has to consider.
     pub fn stretch(&self, key: u32) -> usize {
         self.keys
             .get(&key)
@@ -189,8 +194,11 @@ impl Live {
     }
 
     fn close(&mut self, key: u32, answered: Option<Ticket>) -> &KeyState {
-        let followed = self.keys.get_mut(&key).expect("the key was called");
-        assert!(followed.open > 0, "what is closed was open");
+        let followed = self
+            .keys
+            .get_mut(&key)
+            .expect("the key has a recorded call");
+        assert!(followed.open > 0, "the key has an open operation");
         followed.open -= 1;
         if followed.standing == KeyState::Fine {
             if let Some(ticket) = answered {
@@ -205,7 +213,7 @@ impl Live {
 }
 
 impl Followed {
-    /// Whether there is still an order, with what is open left out or in as it fits.
+    /// Updates the status after a response. Operations that are still open are treated as optional.
     fn check(&mut self, history: &History, answered: Ticket, mut steps: u64) {
         let spans = spans(history, &self.operations);
         match Attempt::from(history, &spans, &self.starts).run(&mut steps) {
@@ -220,7 +228,8 @@ impl Followed {
         }
     }
 
-    /// Reasons are looked for in all that happened to the key, as a cut forgets who wrote what.
+    /// Explains a violation using the key's whole retained history, because a cut does not record
+    /// which operation wrote which value.
     fn reason(&self, history: &History, blocked: Ticket) -> Clash {
         let key = history.operations[blocked].key;
         let of_key = |&ticket: &Ticket| history.operations[ticket].key == key;
@@ -228,7 +237,8 @@ impl Followed {
         clash(history, &all, blocked)
     }
 
-    /// Nothing is open: keeps the states there can be, and forgets how they came about.
+    /// Replaces the completed operations with the set of states they can lead to. No operation may
+    /// be open.
     fn cut(&mut self, history: &mut History, mut steps: u64) {
         let spans = spans(history, &self.operations);
         let strings = history.model == Model::Kv;
@@ -242,7 +252,7 @@ impl Followed {
             return;
         }
         let ends = search.ends();
-        assert!(!ends.is_empty(), "what is fine can end somehow");
+        assert!(!ends.is_empty(), "a linearizable history has a final state");
         let end = |(state, used)| Start {
             state: search.problem.states.value(state, &mut history.values),
             used,
@@ -250,7 +260,7 @@ impl Followed {
         self.starts = ends.into_iter().map(end).collect();
         self.starts.sort();
         self.starts.dedup();
-        // What was given up on may still take effect.
+        // Abandoned updates may still take effect.
         self.operations.retain(|&ticket| {
             let operation = &history.operations[ticket];
             operation.returned.is_none() && !matches!(operation.action, Action::Read(_))

@@ -1,34 +1,35 @@
-//! What operations come down to for the search: what each needs of the state, and does to it.
+//! Operations in the form that the search uses: a precondition on the state and an effect on it.
 
 use crate::history::{Action, Values};
 use crate::problem::{NEVER, Rank, Span};
 use crate::states::{State, States, Tail};
 
-/// What an operation needs of the state and does to it.
+/// An operation's precondition and effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
-    /// Fits anywhere and changes nothing.
+    /// No precondition and no effect.
     Nothing,
-    /// Needs this state.
+    /// Requires this state.
     Observe(State),
-    /// Needs any other state.
+    /// Requires any other state (a failed compare-and-set).
     Differ(State),
-    /// Needs nothing: whatever stands right before it is never seen.
+    /// Overwrites the state unconditionally.
     Set(State),
-    /// Needs the first and leaves the second.
+    /// Requires the first state and replaces it with the second.
     Swap(State, State),
-    /// As `Swap` from that state, and nothing from any other.
+    /// Replaces the first state with the second, and has no effect in any other state.
     Try(State, State),
     Append(Tail),
 }
 
 impl Kind {
-    /// Whether it fits right before any `Set`, as nobody can tell.
+    /// Returns whether the operation has no precondition but may have an effect, so that it can be
+    /// linearized unobserved directly before any write.
     pub fn hides(self) -> bool {
         matches!(self, Kind::Set(_) | Kind::Try(..) | Kind::Append(_))
     }
 
-    /// The state it waits for, if it must have it.
+    /// Returns the single state that the operation requires, if there is one.
     pub fn wants(self) -> Option<State> {
         match self {
             Kind::Observe(state) | Kind::Swap(state, _) => Some(state),
@@ -36,7 +37,7 @@ impl Kind {
         }
     }
 
-    /// The state it can leave behind.
+    /// Returns the state that the operation can produce. `None` for appends, whose result varies.
     pub fn makes(self) -> Option<State> {
         match self {
             Kind::Set(state) | Kind::Swap(_, state) | Kind::Try(_, state) => Some(state),
@@ -45,24 +46,28 @@ impl Kind {
     }
 }
 
+/// An operation prepared for the search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Op {
+    /// The operation's index in the history.
     pub index: usize,
     pub kind: Kind,
     pub call: Rank,
-    /// `NEVER` if it may be left out.
+    /// [`NEVER`] if the operation is optional.
     pub returned: Rank,
-    /// Its bit among those that are open together; among the optional ones their order of calls.
+    /// The operation's bit position in a search state. Required operations reuse the positions of
+    /// those that have returned; optional ones are numbered separately, in call order.
     pub slot: u32,
 }
 
 impl Op {
+    /// Returns whether the operation may be omitted from the linearization.
     pub fn optional(&self) -> bool {
         self.returned == NEVER
     }
 }
 
-/// What the operation comes down to; `None` if it may be left out and does nothing.
+/// Classifies an operation. Returns `None` for an optional no-op, which can be dropped.
 pub fn kind(span: &Span, states: &mut States, values: &Values) -> Option<Kind> {
     let must = span.returned.is_some();
     let mut of = |value| states.of(value, values);

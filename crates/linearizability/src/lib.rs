@@ -1,43 +1,64 @@
-//! Is there an order? A history of reads and writes is *linearizable* if each operation can be given
-//! one point in time between its call and its return, so that in the order of these points every
-//! answer is what a single copy of the data would have said (Herlihy and Wing, 1990).
+//! A linearizability checker for histories of read, write, append and compare-and-set operations.
 //!
-//! # How others do it
+//! A history is *linearizable* if every operation can be assigned a linearization point between its
+//! call and its return, such that executing the operations in that order on a single copy of the
+//! data produces the observed responses (Herlihy and Wing, 1990).
 //!
-//! Wing and Gong (1993) try the orders one operation at a time and go back where an answer does not
-//! fit. Lowe (2017) remembers which sets of operations in which state have been tried, and places
-//! operations only when one of them must return ("just in time"); Porcupine (2017) is the same on
-//! (set, state), key by key, since a history is linearizable if each key's is. Gibbons and Korach
-//! (1997) show that the question is hard in general and easy where every write has a value of its
-//! own.
+//! # Example
 //!
-//! # How it is done here
+//! ```
+//! use quorate_linearizability::{Action, CheckResult, History, Model, Operation, check};
 //!
-//! [`zones`] answers the easy case in n log n. [`search`] goes through the rest return by return. A
-//! [`place`] in it is the next return to explain, the state, and what has become of the operations
-//! that are open: each is *owing* its point, *done*, or *free*. Everything that returned earlier is
-//! forgotten, so a place is a few words, and no place is visited twice. Beyond just-in-time:
+//! let mut history = History::new(Model::Register);
+//! let value = history.values.intern("1");
+//! // The read is called first but overlaps the write, so it may return the new value.
+//! history.operations = vec![
+//!     Operation { client: 0, key: 0, action: Action::Read(Some(value)), call: 0, returned: Some(20) },
+//!     Operation { client: 1, key: 0, action: Action::Write(value), call: 10, returned: Some(30) },
+//! ];
+//! let (_, result) = check(history, 1_000);
+//! assert_eq!(result, CheckResult::Linearizable { order: vec![1, 0] });
+//! ```
 //!
-//! - **What fits and changes nothing counts as placed at once.** A read of what is there, a
-//!   compare-and-set that fails, a write of the same value again.
-//! - **A write that nobody sees is free.** Right before a write, any other open write, append or
-//!   uncertain compare-and-set may stand unseen. All of them become free at once: counted as placed
-//!   when they return, or still seen later if that is of use. So the orders of unseen writes are
-//!   never gone through, nor which of the operations of unknown outcome took effect.
-//! - **Values nobody will look at are one value** ([`states`]), from the return of the last who
-//!   does. For strings: beginnings of something that will be read.
-//! - **A write waits** until there is an open operation that could make something of its value, or
-//!   until it must return.
-//! - **Of twins the one that must return sooner goes first**: an order with the other way round can
-//!   have them exchanged.
-//! - **No state is left that is still needed.** If someone must still see it, and nobody is left
-//!   who could bring it back in time, that branch ends ([`outlook`]).
+//! # Prior work
 //!
-//! What is found is turned into an order of all operations ([`witness`]) and played through before
-//! it is believed. If there is none, the first return that cannot be explained is found by halving
-//! ([`checker`]): a history that can be explained can be explained up to any moment. Everything is
-//! bounded by steps and memory, and can be done a little at a time. [`live`] follows operations as
-//! they happen, and [`sequential`] asks the weaker question that forgets about time.
+//! Wing and Gong (1993) search for an order by backtracking. Lowe (2017) memoizes pairs of
+//! (linearized set, state) and linearizes operations only when one of them is about to return
+//! (just-in-time linearization). Porcupine (2017) uses the same memoization and checks each key
+//! separately, since a history is linearizable if every per-key subhistory is. Gibbons and Korach
+//! (1997) show that the problem is NP-complete in general, but easy if all written values are
+//! distinct.
+//!
+//! # Algorithm
+//!
+//! [`zones`] decides the distinct-values case in O(n log n). All other histories go to [`search`],
+//! a depth-first search that processes returns in time order. A [`search_state`] consists of the
+//! next return, the key's state, and the status of each open (called but not yet returned)
+//! operation: *pending*, *flexible* or *linearized*. Operations that have already returned are not
+//! part of it, so it fits in a few machine words, and no search state is expanded twice. These
+//! reductions are applied on top of just-in-time linearization:
+//!
+//! - **No-ops are linearized eagerly.** This covers a read of the current value, a failing
+//!   compare-and-set, and a write of the current value.
+//! - **Overwritten operations become flexible.** Any open write, append or compare-and-set with an
+//!   unknown result can be *hidden* directly before a write, where its effect is never observed.
+//!   Linearizing a write makes all of them flexible: each either counts as hidden when it returns,
+//!   or is linearized later if that helps. The search therefore never enumerates the orders of
+//!   unobserved writes, nor the subsets of indeterminate operations that took effect.
+//! - **Unobserved values are merged** into a single state once their last observer has returned
+//!   ([`states`]). A string stays distinct while it is a prefix of a value that will be read.
+//! - **Writes are deferred** until an open operation can use the value, or until they return.
+//! - **Of two equivalent operations, the one that returns first goes first.** Swapping them in any
+//!   other valid order yields a valid order.
+//! - **Dead ends are pruned early.** A branch is abandoned if a state must still be observed and no
+//!   remaining operation can produce it in time ([`lookahead`]).
+//!
+//! A successful search is expanded into a total order ([`witness`]), which is validated by
+//! replaying it. After a failed search, [`checker`] bisects for the first return that cannot be
+//! linearized; this works because every prefix of a linearizable history is linearizable. Checks
+//! are resumable and have step and memory budgets. [`incremental`] checks operations as they
+//! complete, and [`sequential`] checks sequential consistency, which ignores real-time order
+//! between clients.
 
 pub mod attempt;
 pub mod checker;
@@ -61,7 +82,7 @@ pub use checker::{Broken, CheckResult, Checker};
 pub use conflict::Clash;
 pub use history::{Action, History, Model, Operation, Value, Values};
 
-/// Checks in one go, with at most this many steps.
+/// Checks `history` to completion within a budget of `steps`, and returns it with the result.
 pub fn check(history: History, steps: u64) -> (History, CheckResult) {
     let mut checker = Checker::new(history, steps);
     loop {

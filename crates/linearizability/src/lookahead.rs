@@ -1,12 +1,15 @@
-//! Looking ahead: whether what must still be seen can be. A branch of the search in which a read
-//! will find nobody left to write what it saw is given up at once, not when the read returns.
+//! Lookahead pruning. A branch in which no remaining write can produce the value of a future read
+//! is abandoned immediately, instead of when that read returns.
 
 use crate::problem::{Problem, Rank};
 use crate::search_state::Place;
 use crate::states::State;
 
-/// Whether those who must still see a state can, now that `gone` has been left or one who made
-/// it has closed; it may say yes too often, and never no.
+/// Returns `false` if the next operation that requires state `gone` can no longer be satisfied.
+/// Call it after that state has been overwritten, or after an operation that could have produced it
+/// has returned.
+///
+/// The test is conservative: it may accept a dead end, but never rejects a feasible branch.
 pub fn has_future(problem: &Problem, place: &Place, gone: State) -> bool {
     let Some(layer) = problem.layers.get(place.layer) else {
         return true;
@@ -18,19 +21,20 @@ pub fn has_future(problem: &Problem, place: &Place, gone: State) -> bool {
             op.call > layer.rank || !place.is_done(op)
         })
     };
-    let gone = still(problem.observers(gone, layer.rank));
+    let next_of_state = still(problem.observers(gone, layer.rank));
     let next = match problem.states.strings() {
         true => still(problem.all_observers(layer.rank)),
         false => None,
     };
-    let mut waiting = gone.into_iter().chain(next);
+    let mut waiting = next_of_state.into_iter().chain(next);
     waiting.all(|op| can_be_seen(problem, place, op, layer.rank))
 }
 
-/// Whether an operation that waits for a state can get it.
+/// Returns whether the state required by operation `waiting` is current or can still be produced
+/// before that operation returns.
 fn can_be_seen(problem: &Problem, place: &Place, waiting: u32, now: Rank) -> bool {
     let op = problem.op(waiting);
-    let wanted = op.kind.wants().expect("observers want a state");
+    let wanted = op.kind.wants().expect("an observer requires a state");
     let strings = problem.states.strings();
     let leads =
         |state: State| state == wanted || strings && problem.states.starts_with(wanted, state);

@@ -1,32 +1,33 @@
-//! Strings that somebody will look at, and what they start with.
+//! A prefix index over the strings that a history observes.
 //!
-//! The strings are sorted, so those that start in one way stand side by side: a beginning is a
-//! stretch of them and a length. Appending narrows the stretch, and nothing is ever copied, however
-//! long the strings are.
+//! The strings are sorted, so those with a common prefix are adjacent, and a prefix can be
+//! represented as an index range and a length. Appending to a prefix narrows the range without
+//! copying any string data.
 
 use crate::problem::Rank;
 
-/// A beginning of some of the strings.
+/// A prefix, represented by the half-open range of indexed strings that start with it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Stretch {
     from: u32,
     to: u32,
-    /// In bytes.
+    /// The length of the prefix in bytes.
     length: u32,
 }
 
 impl Stretch {
-    /// Whether `start` is a beginning of this.
+    /// Returns whether `start` is a prefix of `self`.
     pub fn starts_with(self, start: Stretch) -> bool {
         start.length <= self.length && start.from <= self.from && self.to <= start.to
     }
 }
 
+/// The sorted observed strings, each with the rank of the last return that observes it.
 #[derive(Clone, Debug, Default)]
 pub struct Stretches {
     texts: Vec<String>,
-    /// A tree over the last returns that look at each: the leaves are the second half, and each
-    /// node is the later of its two children.
+    /// A segment tree for range-maximum queries over the ranks. The second half holds the leaves,
+    /// and node `i` is the maximum of nodes `2 * i` and `2 * i + 1`.
     latest: Vec<Rank>,
 }
 
@@ -43,7 +44,7 @@ impl Stretches {
         Stretches { texts, latest }
     }
 
-    /// All of them: they start with nothing.
+    /// Returns the empty prefix, or `None` if the index has no strings.
     pub fn all(&self) -> Option<Stretch> {
         let whole = Stretch {
             from: 0,
@@ -53,7 +54,7 @@ impl Stretches {
         (whole.to > 0).then_some(whole)
     }
 
-    /// The strings that go on like this after that beginning, if there are any.
+    /// Appends `tail` to a prefix. Returns `None` if no indexed string starts with the result.
     pub fn join(&self, start: Stretch, tail: &str) -> Option<Stretch> {
         let texts = &self.texts[start.from as usize..start.to as usize];
         let (skip, tail) = (start.length as usize, tail.as_bytes());
@@ -68,9 +69,9 @@ impl Stretches {
         (count > 0).then_some(joined)
     }
 
-    /// The last return that looks at something that starts so.
+    /// Returns the rank of the last return that observes a string with this prefix.
     pub fn until(&self, start: Stretch) -> Rank {
-        assert!(start.from < start.to, "a stretch has a string in it");
+        assert!(start.from < start.to, "a prefix range is never empty");
         let count = self.texts.len();
         let (mut from, mut to) = (start.from as usize + count, start.to as usize + count);
         let mut latest = 0;
@@ -104,7 +105,7 @@ mod tests {
             ("ba", 4),
         ];
         let stretches = Stretches::new(texts.map(|(t, r)| (t.to_owned(), r)).to_vec());
-        let all = stretches.all().expect("there are some");
+        let all = stretches.all().expect("the index is not empty");
         let check = |parts: [&str; 2], expected| {
             let start = stretches.join(all, parts[0]);
             let joined = start.and_then(|start| stretches.join(start, parts[1]));
@@ -120,8 +121,8 @@ mod tests {
         check(["ab", "cd"], None);
         check(["", "b"], Some(4));
         check(["c", "a"], None);
-        let ab = stretches.join(all, "ab").expect("it is there");
-        let abc = stretches.join(ab, "c").expect("it is there");
+        let ab = stretches.join(all, "ab").expect("ab is an indexed prefix");
+        let abc = stretches.join(ab, "c").expect("abc is an indexed prefix");
         assert!(abc.starts_with(ab) && abc.starts_with(abc) && !ab.starts_with(abc));
     }
 

@@ -1,5 +1,5 @@
-//! One key's operations, made ready for the search: what each needs and does, the order of returns,
-//! and who could still see or make a value.
+//! Preprocessing of one key's operations for the search: classifies them, orders their returns, and
+//! indexes the operations that observe or produce each state.
 
 use std::collections::BTreeMap;
 
@@ -8,75 +8,82 @@ use crate::kind::{Kind, Op, kind};
 use crate::states::{Seen, State, States};
 use crate::visited::NONE;
 
-/// Places in time: calls and returns in one order, calls before returns where times are equal.
+/// A position in the total order of calls and returns. At equal timestamps, calls come first.
 pub type Rank = u32;
 
-/// After everything.
+/// A rank later than every event.
 pub const NEVER: Rank = Rank::MAX;
 
-/// One operation of the key, with its place in time.
+/// An operation whose timestamps have been replaced with ranks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Span {
-    /// What the caller knows it by.
+    /// The operation's index in the history.
     pub index: usize,
     pub action: Action,
     pub call: Rank,
-    /// `None` if it may be left out.
+    /// `None` if the operation is optional, that is, it may be omitted from the linearization.
     pub returned: Option<Rank>,
 }
 
-/// A state to start from, with the optional operations (by [`Span::index`]) that are used up.
+/// A state that the search may start from.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Start {
     pub state: Value,
+    /// The optional operations that have already taken effect, by [`Span::index`].
     pub used: Vec<usize>,
 }
 
-/// What comes after the operations given.
+/// Whether further operations may follow the given ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum After {
-    /// Nothing, so a value that nobody reads is like any other such.
+    /// The history is complete, so all unobserved values are equivalent.
     Nothing,
-    /// More may come, and all values and optional operations stay of interest.
+    /// More operations may follow, so every value and optional operation has to be kept.
     More,
 }
 
-/// A step of time for the search: a return that must be explained.
+/// One level of the search, corresponding to the return of one required operation.
 #[derive(Clone, Copy, Debug)]
 pub struct Layer {
+    /// The operation that returns, as an index into [`Problem::ops`].
     pub target: u32,
     pub rank: Rank,
-    /// The operations open at this return that must be explained sooner or later.
+    /// The range of `Problem::open` that lists the required operations open at this return.
     open: (u32, u32),
-    /// How many of the optional ones have been called.
+    /// The number of optional operations called before this return.
     pub optional: u32,
 }
 
+/// The input of a search. Operations are identified by their `u32` index into `ops`.
 pub struct Problem {
+    /// Sorted by call.
     pub ops: Vec<Op>,
     pub states: States,
     pub layers: Vec<Layer>,
+    /// The open required operations of all layers, concatenated.
     open: Vec<u32>,
-    /// Optional operations by call.
+    /// The optional operations, in call order.
     pub optional: Vec<u32>,
+    /// The initial states, each with the optional operations that have already taken effect.
     pub starts: Vec<(State, Vec<u32>)>,
-    /// Bits that open operations need.
+    /// The maximum number of required operations open at once, which is the size of their bit sets.
     pub width: usize,
-    /// Whether some answer is that the state was *not* something: then even a value nobody reads
-    /// is good for something.
+    /// Whether some response may depend on the state *not* having a given value. If so, even
+    /// writing an unobserved value can be useful.
     pub differs: bool,
-    /// Who must see a state, by return; and the calls of those who can make one.
+    /// For each state, the required operations that depend on it, in return order.
     observers: BTreeMap<State, Vec<u32>>,
+    /// For each state, the sorted call ranks of the operations that can produce it.
     makers: BTreeMap<State, Vec<Rank>>,
-    /// All of `observers`, by return.
+    /// The observers of all states, in return order.
     all_observers: Vec<u32>,
 }
 
-/// More open operations than this, summed over all returns, are not taken on.
+/// Limit on the number of open operations, summed over all layers.
 const OPEN_MAX: usize = 1 << 25;
 
 impl Problem {
-    /// `None` if there are too many operations at once.
+    /// Returns `None` if too many operations are concurrent.
     pub fn new(
         spans: &[Span],
         starts: &[Start],
@@ -97,7 +104,7 @@ impl Problem {
             let idle = |made: State| states.fades(made) <= span.call && !differs;
             let optional = span.returned.is_none();
             if optional && after == After::Nothing && kind.makes().is_some_and(idle) {
-                continue; // nobody would see what it did
+                continue; // Its effect could never be observed.
             }
             ops.push(Op {
                 index: span.index,
@@ -135,7 +142,7 @@ impl Problem {
         })
     }
 
-    /// The most operations that are open at once.
+    /// Returns an upper bound on the number of operations open at once, including optional ones.
     pub fn breadth(&self) -> usize {
         self.width + self.optional.len()
     }
@@ -144,13 +151,14 @@ impl Problem {
         &self.ops[op as usize]
     }
 
-    /// The operations open at a return that must be explained, by their call.
+    /// Returns the required operations that are open at `layer`, in call order.
     pub fn open(&self, layer: usize) -> &[u32] {
         let (from, to) = self.layers[layer].open;
         &self.open[from as usize..to as usize]
     }
 
-    /// Orders the returns, and gives each operation its bit. False if there are too many at once.
+    /// Builds the layers and assigns each operation its bit. Returns `false` if [`OPEN_MAX`] is
+    /// exceeded.
     fn lay_out(&mut self) -> bool {
         let mut returns: Vec<u32> = Vec::new();
         for (number, op) in self.ops.iter_mut().enumerate() {
@@ -194,7 +202,7 @@ impl Problem {
             open.retain(|&op| op != target);
             free_slots.push(self.op(target).slot);
         }
-        assert!(open.is_empty(), "what was called and must return returns");
+        assert!(open.is_empty(), "every required operation has returned");
         true
     }
 
@@ -215,13 +223,13 @@ impl Problem {
         }
     }
 
-    /// Who must see this state and returns at this rank or later, soonest first.
+    /// Returns the operations that require `state` and return at or after `from`, in return order.
     pub fn observers(&self, state: State, from: Rank) -> &[u32] {
         let all = self.observers.get(&state).map_or(&[][..], Vec::as_slice);
         self.returning(all, from)
     }
 
-    /// The same for all states.
+    /// Like [`Self::observers`], for all states.
     pub fn all_observers(&self, from: Rank) -> &[u32] {
         self.returning(&self.all_observers, from)
     }
@@ -231,7 +239,7 @@ impl Problem {
         &ops[first..]
     }
 
-    /// Whether something called between the two can make this state.
+    /// Returns whether an operation called in `from..to` can produce `state`.
     pub fn made_between(&self, state: State, from: Rank, to: Rank) -> bool {
         let between = |calls: &Vec<Rank>| {
             let first = calls.partition_point(|&call| call < from);
@@ -240,14 +248,14 @@ impl Problem {
         if !self.states.strings() {
             return self.makers.get(&state).is_some_and(between);
         }
-        // A string may also be reached from any string it starts with.
+        // A string can also be reached by appending to any of its prefixes.
         let leads = |made: State| self.states.starts_with(state, made);
         let mut makers = self.makers.iter();
         makers.any(|(&made, calls)| leads(made) && between(calls))
     }
 }
 
-/// Whether the answer depends on what the state is *not*.
+/// Returns whether the operation is a completed compare-and-set that failed or may have failed.
 fn cares_for_absence(span: &Span) -> bool {
     match span.action {
         Action::Cas { worked, .. } => worked != Some(true) && span.returned.is_some(),
@@ -255,7 +263,7 @@ fn cares_for_absence(span: &Span) -> bool {
     }
 }
 
-/// Which values somebody looks at, and until when.
+/// Collects the observed values, each with the rank of the last return that observes it.
 fn seen(spans: &[Span], after: After) -> Seen {
     if after == After::More {
         return Seen::All;

@@ -1,4 +1,5 @@
-//! The search for an order, return by return: see the essay in the parent module.
+//! The depth-first search for a linearization, one return (layer) at a time. The crate
+//! documentation describes the algorithm and its reductions.
 
 use crate::kind::Kind;
 use crate::lookahead;
@@ -7,31 +8,32 @@ use crate::search_state::{OpState, Place, layer_of};
 use crate::states::{State, UNSEEN};
 use crate::visited::{NONE, NodeId, Nodes};
 
-/// How a search ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum End {
-    /// There is an order.
+    /// A linearization was found.
     Found,
-    /// There is none, or all that were asked for have been found.
+    /// The search space is exhausted. With [`Goal::First`], this means that no linearization
+    /// exists.
     Exhausted,
-    /// It would take more memory than it may have.
+    /// The memory limit was exceeded.
     Full,
 }
 
-/// What to look for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Goal {
+    /// Stop at the first linearization.
     First,
-    /// Every state that an order can end in.
+    /// Find every state that a linearization can end in.
     All,
 }
 
+/// A resumable search over one [`Problem`].
 pub struct Search {
     pub problem: Problem,
     goal: Goal,
     nodes: Nodes,
     stack: Vec<NodeId>,
-    /// Where an order is complete.
+    /// The nodes at which a linearization is complete.
     ends: Vec<NodeId>,
     bytes_max: usize,
     scratch: Vec<u64>,
@@ -60,7 +62,7 @@ impl Search {
         search
     }
 
-    /// Goes on for about this many steps, and takes them off; `None` if there is more to do.
+    /// Runs for roughly `steps` steps and subtracts the steps used. Returns `None` if unfinished.
     pub fn run(&mut self, steps: &mut u64) -> Option<End> {
         loop {
             if self.goal == Goal::First && !self.ends.is_empty() {
@@ -76,7 +78,7 @@ impl Search {
             let before = self.nodes.count();
             self.expand(node);
             let added = (self.nodes.count() - before) as u64;
-            // Many open operations make a step longer.
+            // The cost of a node grows with the number of open operations.
             let breadth = self.problem.breadth() as u64 / 32;
             *steps = steps.saturating_sub((1 + added) * (1 + breadth));
             if self.nodes.bytes() + self.problem.states.bytes() > self.bytes_max {
@@ -85,12 +87,13 @@ impl Search {
         }
     }
 
-    /// Places looked at so far.
+    /// Returns the number of search states visited so far.
     pub fn places(&self) -> usize {
         self.nodes.count()
     }
 
-    /// Where complete orders end: the state, and which optional operations were used.
+    /// Returns the final state of each complete linearization, with the history indices of the
+    /// optional operations that took effect.
     pub fn ends(&self) -> Vec<(State, Vec<usize>)> {
         let place = |&node: &NodeId| Place::read(self.nodes.words(node), self.problem.width);
         let end = |place: Place| {
@@ -102,11 +105,11 @@ impl Search {
         self.ends.iter().map(place).map(end).collect()
     }
 
-    /// Where the first order found starts, and the operations that are seen in it, each with the
-    /// layer it stands in.
+    /// Returns the initial state of the first linearization found, and its explicitly linearized
+    /// operations as `(layer, operation)` pairs. [`crate::witness`] fills in the others.
     pub fn chain(&self) -> (State, Vec<(usize, u32)>) {
         let mut chain = Vec::new();
-        let mut node = *self.ends.first().expect("an order was found");
+        let mut node = *self.ends.first().expect("a linearization was found");
         loop {
             let (from, by) = self.nodes.came(node);
             if by != NONE {
@@ -144,14 +147,15 @@ impl Search {
             OpState::Done => self.advance(node, &place),
             OpState::Free if !place.show => {
                 let made = target.kind.makes().map(|made| self.now(&place, made));
-                // What is added last is tried first.
+                // The stack is LIFO, so the branch that hides the target is tried first.
                 if made != Some(UNSEEN) || self.problem.differs {
                     let mut shown = place.clone();
                     shown.show = true;
                     self.add(&shown, node, NONE);
                 }
                 if made == Some(place.state) && matches!(target.kind, Kind::Set(_)) {
-                    // Seen, it changes nothing, and others may hide before it.
+                    // Linearizing this write leaves the state unchanged and lets other operations
+                    // be hidden before it, so it is at least as good as hiding it.
                     self.apply(node, &place, layer.target);
                 } else {
                     self.advance(node, &place);
@@ -161,14 +165,17 @@ impl Search {
         }
     }
 
-    /// Passes the return that was next.
+    /// Moves past the current layer's return.
     fn advance(&mut self, node: NodeId, place: &Place) {
         let layer = self.problem.layers[place.layer];
         let target = *self.problem.op(layer.target);
         let was_free = place.state_of(&target) == OpState::Free;
-        assert!(!place.show || !was_free, "it was to be seen, and was not");
+        assert!(
+            !place.show || !was_free,
+            "a target that must be visible cannot be hidden"
+        );
         let mut next = place.clone();
-        next.set(&target, OpState::Owing); // its bits are for the next to come
+        next.set(&target, OpState::Owing); // Clear its bits for the slot's next operation.
         next.layer += 1;
         (next.show, next.idle) = (false, false);
         self.arrive(&mut next);
@@ -178,7 +185,8 @@ impl Search {
         }
     }
 
-    /// Takes in what is new at the place's layer.
+    /// Accounts for the states that have expired and the operations that have been called by the
+    /// current layer.
     fn arrive(&mut self, place: &mut Place) {
         if place.layer < self.problem.layers.len() {
             place.state = self.now(place, place.state);
@@ -186,7 +194,7 @@ impl Search {
         }
     }
 
-    /// Places an operation that is seen, in each way that may be worth it.
+    /// Adds a successor for each operation that is worth linearizing next.
     fn act(&mut self, node: NodeId, place: &Place) {
         let layer = self.problem.layers[place.layer];
         let mut candidates: Vec<(u8, u32)> = Vec::new();
@@ -202,7 +210,7 @@ impl Search {
         }
     }
 
-    /// How likely the operation is to be the right one next.
+    /// Ranks candidates heuristically. Higher values are tried first.
     fn promise(&self, target: u32, op: u32) -> u8 {
         let (wanted, kind) = (
             self.problem.op(target).kind.wants(),
@@ -240,7 +248,8 @@ impl Search {
         }
     }
 
-    /// Whether others owe a point that could be hidden before this one.
+    /// Returns whether linearizing `setter` would let another pending operation be hidden before
+    /// it.
     fn frees_others(&self, place: &Place, setter: u32) -> bool {
         self.problem.open(place.layer).iter().any(|&other| {
             let op = self.problem.op(other);
@@ -248,8 +257,8 @@ impl Search {
         })
     }
 
-    /// Whether an open operation could make something of this state. If none does, then setting it
-    /// can wait: until somebody is there to look, or until its own return.
+    /// Returns whether another open operation can use the state that `setter` produces. If none
+    /// can, the write can be deferred until one is called or until the write itself returns.
     fn is_waited_for(&self, place: &Place, setter: u32, made: State) -> bool {
         let layer = self.problem.layers[place.layer];
         let optional = &self.problem.optional[..layer.optional as usize];
@@ -268,8 +277,8 @@ impl Search {
         })
     }
 
-    /// Whether an operation that does just the same must be over sooner: it is no worse to take
-    /// that one, and to keep the other for later.
+    /// Returns whether an equivalent operation that returns earlier is still available. Linearizing
+    /// that one first is never worse.
     fn has_earlier_twin(&self, place: &Place, number: u32) -> bool {
         let op = self.problem.op(number);
         let layer = self.problem.layers[place.layer];
@@ -283,26 +292,30 @@ impl Search {
             };
             same && (other.returned, other_number) < (op.returned, number)
                 && !place.is_done(other)
-                // The one that still owes is the one to take, unless placing either settles both.
+                // Never prefer a flexible operation to a pending one, except among writes, where
+                // linearizing either makes the other flexible.
                 && (matches!(op.kind, Kind::Set(_))
                     || place.state_of(other) == OpState::Owing
                     || place.state_of(op) == OpState::Free)
         })
     }
 
+    /// Linearizes an operation and adds the resulting search state, unless it is pruned.
     fn apply(&mut self, node: NodeId, place: &Place, number: u32) {
         let op = *self.problem.op(number);
         let left = place.state;
         let made = match op.kind {
             Kind::Append(tail) => self.problem.states.join(left, tail),
-            kind => kind.makes().expect("the others change nothing"),
+            kind => kind
+                .makes()
+                .expect("only state-changing operations are applied"),
         };
         let mut next = place.clone();
         next.state = self.now(place, made);
         let is_target = self.problem.layers[place.layer].target == number;
         let unseen = next.state == UNSEEN && !self.problem.differs;
         if matches!(op.kind, Kind::Append(_)) && unseen && !is_target {
-            return; // nobody would see it
+            return; // The result could never be observed.
         }
         next.set(&op, OpState::Done);
         if is_target {
@@ -323,8 +336,8 @@ impl Search {
         }
     }
 
-    /// Gives their point to all that fit the state as it is and do not change it. Whether anybody
-    /// looked at the state.
+    /// Resolves the pending operations that are no-ops in the current state: observers become
+    /// linearized, and updates become flexible. Returns whether the state was observed.
     fn settle(&self, place: &mut Place) -> bool {
         let mut looked_at = false;
         for &op in self.problem.open(place.layer) {
@@ -352,7 +365,7 @@ impl Search {
         looked_at
     }
 
-    /// The state as it counts in the place's layer.
+    /// Returns `state`, or [`UNSEEN`] if it has expired by the current layer.
     fn now(&self, place: &Place, state: State) -> State {
         let layer = self.problem.layers.get(place.layer);
         layer.map_or(state, |layer| self.problem.states.at(state, layer.rank))

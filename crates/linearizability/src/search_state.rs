@@ -1,5 +1,4 @@
-//! A place in the search: which return is next to be explained, the state, and what has become of
-//! the operations that are open.
+//! A node of the linearization search, and its packed encoding as `u64` words.
 
 use smallvec::SmallVec;
 
@@ -8,36 +7,41 @@ use crate::states::State;
 
 type Bits = SmallVec<[u64; 2]>;
 
-/// What has become of an open operation.
+/// The status of an open operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OpState {
-    /// It has no point in the order yet, and needs one before it returns.
+    /// Not linearized yet; it must be before it returns.
     Owing,
-    /// It may be counted as having had its point unseen, or have it later.
+    /// May either count as already linearized with no visible effect, or be linearized later.
+    /// Unused optional operations always have this status.
     Free,
-    /// It had its point, and is used up.
     Done,
 }
 
+/// The next return to process, the key's state, and the status of every open operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Place {
     pub layer: usize,
     pub state: State,
-    /// The next to return was free, and this is the branch in which it is seen nevertheless.
+    /// The returning operation is flexible, and this branch linearizes it explicitly instead of
+    /// hiding it.
     pub show: bool,
-    /// What was placed last could as well have been hidden, unless somebody looks at it.
+    /// The last linearized operation has not been observed. Overwriting it now would be equivalent
+    /// to hiding it, so this branch does not try writes.
     pub idle: bool,
     done: Bits,
     free: Bits,
-    /// Of the optional operations.
+    /// The optional operations that have taken effect.
     used: Bits,
 }
 
+// Flags in the first encoded word, which also holds the layer (from bit 32) and the state.
 const SHOW: u64 = 1 << 63;
 const IDLE: u64 = 1 << 62;
 
 impl Place {
-    /// Before anything, with room for this many open and optional operations.
+    /// Creates the initial search state, with room for `width` required and `optional` optional
+    /// operations.
     pub fn new(state: State, width: usize, optional: usize) -> Place {
         Place {
             layer: 0,
@@ -50,14 +54,14 @@ impl Place {
         }
     }
 
-    /// Words that a place takes when written down.
+    /// Returns the number of words in the encoding.
     pub fn stride(width: usize, optional: usize) -> usize {
         1 + 2 * width.div_ceil(64) + optional.div_ceil(64)
     }
 
     pub fn write(&self, words: &mut Vec<u64>) {
         let head = (self.layer as u64) << 32 | u64::from(self.state.0);
-        assert!(head < IDLE, "there are fewer layers than operations");
+        assert!(head < IDLE, "the layer overlaps the flag bits");
         let show = if self.show { SHOW } else { 0 };
         let idle = if self.idle { IDLE } else { 0 };
         words.clear();
@@ -67,9 +71,9 @@ impl Place {
         }
     }
 
-    /// The reverse of [`Place::write`].
+    /// The inverse of [`Place::write`].
     pub fn read(words: &[u64], width: usize) -> Place {
-        let (head, rest) = words.split_first().expect("a place has a head");
+        let (head, rest) = words.split_first().expect("the encoding has a header word");
         let (done, rest) = rest.split_at(width.div_ceil(64));
         let (free, used) = rest.split_at(width.div_ceil(64));
         Place {
@@ -112,7 +116,7 @@ impl Place {
     }
 }
 
-/// The layer of a place that is written down.
+/// Extracts the layer from an encoded search state.
 pub fn layer_of(words: &[u64]) -> usize {
     ((words[0] & !(SHOW | IDLE)) >> 32) as usize
 }

@@ -1,28 +1,27 @@
-//! The weaker question: is there an order in which each client's operations stand as that client
-//! did them, whatever the time of others? That is *sequential consistency* (Lamport, 1979).
+//! A checker for sequential consistency (Lamport, 1979): the order must respect each client's
+//! program order, but not the real-time order between clients.
 //!
-//! It does not hold key by key, and is hard even for small histories, so this is for small ones: the
-//! search goes over how far each client has come, with the state of all keys.
+//! Sequential consistency cannot be checked key by key, so the search state combines every client's
+//! position with every key's value. This is only practical for small histories.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::history::{Action, History};
 
-/// The answer.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Sequential {
-    /// Here is an order.
+    /// A valid order, as history indices.
     Consistent(Vec<usize>),
     Inconsistent,
-    /// There were more places to look at than allowed.
+    /// The limit on search states was reached.
     Undecided,
 }
 
-/// How far each client has come, and what each key holds.
+/// The position of each client in its operations, and the value of each key that has been written.
 type Place = (Vec<usize>, BTreeMap<u32, String>);
 
-/// Looks at this many places at most. A client's operations are in the order of their calls, even
-/// where they overlap.
+/// Checks `history`, visiting at most `places_max` states. Program order is call order, even where
+/// a client's operations overlap.
 pub fn check(history: &History, places_max: usize) -> Sequential {
     let mut clients: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {
@@ -43,6 +42,7 @@ pub fn check(history: &History, places_max: usize) -> Sequential {
 
 struct Search<'a> {
     history: &'a History,
+    /// Each client's operations, in program order.
     clients: Vec<Vec<usize>>,
     tried: BTreeSet<Place>,
     places_max: usize,
@@ -74,7 +74,7 @@ impl Search<'_> {
         self.clients[client].get(place.0[client]).copied()
     }
 
-    /// What never returned need not be there.
+    /// Returns whether all remaining operations are indeterminate and can therefore be omitted.
     fn is_complete(&self, place: &Place) -> bool {
         self.clients.iter().zip(&place.0).all(|(operations, &at)| {
             let mut left = operations[at..].iter();
@@ -82,7 +82,8 @@ impl Search<'_> {
         })
     }
 
-    /// Places what fits and can never change anything: no order is spoilt by that.
+    /// Eagerly orders read-only operations that match the current state, which never rules out a
+    /// valid order.
     fn settle(&self, place: &mut Place, order: &mut Vec<usize>) {
         let mut moved = true;
         while moved {
@@ -107,7 +108,8 @@ impl Search<'_> {
         }
     }
 
-    /// The client's next operation, placed, and left out if nobody knows of it.
+    /// Returns the successors in which the client's next operation is applied or, if it never
+    /// returned, skipped.
     fn branches(&self, place: &Place, order: &[usize], client: usize) -> Vec<(Place, Vec<usize>)> {
         let mut branches = Vec::new();
         let Some(index) = self.next(place, client) else {
@@ -126,11 +128,14 @@ impl Search<'_> {
         branches
     }
 
+    /// Returns the current value of the key that operation `index` accesses.
     fn state(&self, place: &Place, index: usize) -> String {
         let held = place.1.get(&self.history.operations[index].key);
         held.map_or_else(|| self.history.model.initial().to_owned(), String::clone)
     }
 
+    /// Returns the value after applying operation `index` to `state`, or `None` if its response
+    /// does not match.
     fn after(&self, index: usize, state: &str) -> Option<String> {
         let text = |value| self.history.values.spelling(value);
         match self.history.operations[index].as_known() {

@@ -1,7 +1,8 @@
-//! The states of one key as the search sees them. A value that nobody will look at any more is like
-//! any other such value, so the search knows them as one; that alone folds most of the orders of
-//! writes that nobody reads into one. For strings, what counts is whether anybody will look at
-//! something that starts with it, since more may be appended.
+//! Interned states of one key, as used by the search.
+//!
+//! All values that will not be observed again are merged into one state, which collapses most
+//! orderings of unread writes. A string stays distinct while it is a prefix of a string that will
+//! be observed, because appends can still complete it.
 
 use std::collections::BTreeMap;
 
@@ -9,35 +10,37 @@ use crate::history::{Value, Values};
 use crate::prefix_ranges::{Stretch, Stretches};
 use crate::problem::{NEVER, Rank};
 
-/// A state by its number.
+/// An index into [`States`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct State(pub u32);
 
-/// Something that nobody will look at.
+/// The state that represents every value that will not be observed.
 pub const UNSEEN: State = State(0);
 
-/// Which values are looked at, and the last return that does.
+/// The values that the search has to distinguish.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Seen {
+    /// Every value, because more operations may follow.
     All,
+    /// Only these values, each until the rank of the last return that observes it.
     Until(BTreeMap<Value, Rank>),
 }
 
-/// What is appended, by its number.
+/// The interned argument of an append.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tail(pub u32);
 
-/// What a state is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Form {
     Unseen,
     Value(Value),
-    /// A string, where all strings matter.
+    /// A full string, used with [`Seen::All`].
     Text(String),
-    /// A beginning of strings that are looked at, where only those matter.
+    /// A prefix of an observed string, used with [`Seen::Until`].
     Start(Stretch),
 }
 
+/// The interner for states and append suffixes.
 #[derive(Clone, Debug)]
 pub struct States {
     strings: bool,
@@ -45,10 +48,11 @@ pub struct States {
     stretches: Stretches,
     forms: Vec<Form>,
     numbers: BTreeMap<Form, State>,
-    /// By state: the last return at which it matters.
+    /// For each state, the rank of the last return that can observe it.
     fades: Vec<Rank>,
     tails: Vec<String>,
     tail_numbers: BTreeMap<Value, Tail>,
+    /// Memoized results of appends, by state and suffix.
     joined: BTreeMap<(State, u32), State>,
     text_bytes: usize,
 }
@@ -75,7 +79,7 @@ impl States {
             text_bytes: 0,
         };
         let first = states.number(Form::Unseen, 0);
-        assert_eq!(first, UNSEEN, "the first state is the unseen one");
+        assert_eq!(first, UNSEEN, "the unobserved state is interned first");
         states
     }
 
@@ -83,7 +87,7 @@ impl States {
         self.strings
     }
 
-    /// The state of holding this value.
+    /// Returns the state in which the key holds `value`.
     pub fn of(&mut self, value: Value, values: &Values) -> State {
         match (&self.seen, self.strings) {
             (Seen::All, false) => self.number(Form::Value(value), NEVER),
@@ -120,7 +124,7 @@ impl States {
         state
     }
 
-    /// The state as it counts at this return: itself, or unseen from here on.
+    /// Returns `state`, or [`UNSEEN`] if its last observer returns before `rank`.
     pub fn at(&self, state: State, rank: Rank) -> State {
         match self.fades(state) < rank {
             true => UNSEEN,
@@ -128,7 +132,7 @@ impl States {
         }
     }
 
-    /// The last return at which the state matters.
+    /// Returns the rank of the last return that can observe `state`.
     pub fn fades(&self, state: State) -> Rank {
         self.fades[state.0 as usize]
     }
@@ -141,7 +145,7 @@ impl States {
         })
     }
 
-    /// The state after appending.
+    /// Returns the state that results from appending `tail`.
     pub fn join(&mut self, state: State, tail: Tail) -> State {
         if let Some(&known) = self.joined.get(&(state, tail.0)) {
             return known;
@@ -154,13 +158,13 @@ impl States {
                 self.number(Form::Text(text), NEVER)
             }
             Form::Start(stretch) => self.start(self.stretches.join(*stretch, added)),
-            Form::Value(_) => unreachable!("only strings are appended to"),
+            Form::Value(_) => unreachable!("only string states support append"),
         };
         self.joined.insert((state, tail.0), joined);
         joined
     }
 
-    /// Whether appending to `start` could give `state`.
+    /// Returns whether `start` is a prefix of `state`.
     pub fn starts_with(&self, state: State, start: State) -> bool {
         match (&self.forms[state.0 as usize], &self.forms[start.0 as usize]) {
             (Form::Text(text), Form::Text(start)) => text.starts_with(start.as_str()),
@@ -169,16 +173,18 @@ impl States {
         }
     }
 
-    /// The value of a state, where all values matter.
+    /// Converts a state back to a value. Requires [`Seen::All`].
     pub fn value(&self, state: State, values: &mut Values) -> Value {
         match &self.forms[state.0 as usize] {
             Form::Value(value) => *value,
             Form::Text(text) => values.intern(text),
-            Form::Unseen | Form::Start(_) => unreachable!("where all matter, none is unseen"),
+            Form::Unseen | Form::Start(_) => {
+                unreachable!("states are not merged when all values are observed")
+            }
         }
     }
 
-    /// Memory in use, roughly, by what grows while searching.
+    /// Estimates the memory used by the tables that grow during a search.
     pub fn bytes(&self) -> usize {
         (self.forms.len() + self.joined.len()) * 96 + self.text_bytes
     }

@@ -1,27 +1,28 @@
-//! The places a search has been to: each a few words, each kept once, found by comparing all of it.
+//! The set of visited search states, each stored once as a fixed number of words.
 
-/// A place by its number.
+/// An index into [`Nodes`].
 pub type NodeId = u32;
 
-/// No place, or no operation.
+/// Sentinel for an absent node or operation.
 pub const NONE: u32 = u32::MAX;
 
-/// An arena and a table over it. The table is never walked, only asked, so its order cannot matter,
-/// and a hash that two places share costs time and never an answer.
+/// An arena of encoded search states with a hash table over it. The table is never iterated and
+/// lookups compare whole states, so results do not depend on the hash function.
 #[derive(Clone, Debug)]
 pub struct Nodes {
-    /// Words a place takes.
+    /// Words per state.
     stride: usize,
     words: Vec<u64>,
-    /// How each place was come to: from where, and by which operation.
+    /// For each node, its parent and the operation linearized on the way from it.
     came: Vec<(NodeId, u32)>,
-    /// Open addressing; `NONE` where free. Its length is a power of two, at most half of it used.
+    /// Open addressing with linear probing; [`NONE`] marks an empty slot. The length is a power of
+    /// two, and the load factor is at most one half.
     table: Vec<u32>,
 }
 
 impl Nodes {
     pub fn new(stride: usize) -> Nodes {
-        assert!(stride > 0, "a place takes at least one word");
+        assert!(stride > 0, "a state has at least one word");
         Nodes {
             stride,
             words: Vec::new(),
@@ -34,7 +35,7 @@ impl Nodes {
         self.came.len()
     }
 
-    /// Memory in use, roughly.
+    /// Estimates the memory used, in bytes.
     pub fn bytes(&self) -> usize {
         8 * self.words.len() + 8 * self.came.len() + 4 * self.table.len()
     }
@@ -44,20 +45,21 @@ impl Nodes {
         &self.words[at..at + self.stride]
     }
 
-    /// From where and by which operation the place was first come to.
+    /// Returns the parent and the operation through which `node` was first reached. Either may be
+    /// [`NONE`].
     pub fn came(&self, node: NodeId) -> (NodeId, u32) {
         self.came[node as usize]
     }
 
-    /// Adds a place; `None` if it was there.
+    /// Inserts a state. Returns `None` if it was already present.
     pub fn add(&mut self, words: &[u64], from: NodeId, by: u32) -> Option<NodeId> {
-        assert_eq!(words.len(), self.stride, "all places are of one size");
+        assert_eq!(words.len(), self.stride, "all states have the same size");
         let slot = self.find(words);
         if self.table[slot] != NONE {
             return None;
         }
-        let node = u32::try_from(self.came.len()).expect("memory ends before numbers do");
-        assert_ne!(node, NONE, "the last number means no place");
+        let node = u32::try_from(self.came.len()).expect("the node count fits in a u32");
+        assert_ne!(node, NONE, "the largest id is reserved");
         self.words.extend_from_slice(words);
         self.came.push((from, by));
         self.table[slot] = node;
@@ -67,7 +69,7 @@ impl Nodes {
         Some(node)
     }
 
-    /// Where in the table these words are, or would be.
+    /// Returns the table slot that holds `words`, or the empty slot where they belong.
     fn find(&self, words: &[u64]) -> usize {
         let mask = self.table.len() - 1;
         let mut slot = hash(words) as usize & mask;

@@ -1,12 +1,14 @@
-//! From what a search found to an order that can be shown: where the unseen operations go.
+//! Expands the path found by a search into a complete linearization, by inserting the operations
+//! that the search handled implicitly.
 
 use crate::kind::{Kind, Op};
 use crate::problem::{Problem, Rank};
 use crate::states::{State, States, UNSEEN};
 
-/// The whole order, by [`crate::problem::Span::index`], of a chain of seen operations. Those that
-/// must have a point and are not in the chain take the first place where they do not show: as soon
-/// as the state is one that they leave as it is, or right before an operation that sets it.
+/// Returns the full linearization for a search path, as history indices.
+///
+/// Each required operation that is not on the path is inserted at the first position where it has
+/// no visible effect: in a state that it leaves unchanged, or directly before a write.
 pub fn order(problem: &mut Problem, chain: &[(usize, u32)], start: State) -> Vec<usize> {
     let mut in_chain = vec![false; problem.ops.len()];
     for &(_, op) in chain {
@@ -23,7 +25,7 @@ pub fn order(problem: &mut Problem, chain: &[(usize, u32)], start: State) -> Vec
     let mut chain = chain.iter().peekable();
     for layer in 0..problem.layers.len() {
         let rank = problem.layers[layer].rank;
-        // States fade as a layer begins, before the calls in it are looked at.
+        // As in the search, states expire at the start of a layer, before its calls are considered.
         sim.state = problem.states.at(sim.state, rank);
         sim.pass(problem, rank);
         while let Some(&op) = calls
@@ -38,9 +40,12 @@ pub fn order(problem: &mut Problem, chain: &[(usize, u32)], start: State) -> Vec
             sim.place(problem, op, rank);
         }
         let late = |op: &u32| problem.ops[*op as usize].returned <= rank;
-        assert!(!sim.waiting.iter().any(late), "an operation had no place");
+        assert!(
+            !sim.waiting.iter().any(late),
+            "an operation returned without being linearized"
+        );
     }
-    // What is left fits anywhere.
+    // Only no-ops remain, and they are valid at any position.
     sim.waiting.extend(calls);
     let rest = sim.waiting.iter().map(|&op| problem.ops[op as usize].index);
     sim.order.extend(rest);
@@ -49,20 +54,20 @@ pub fn order(problem: &mut Problem, chain: &[(usize, u32)], start: State) -> Vec
 
 struct Placing {
     state: State,
-    /// Called, without a place so far, by call.
+    /// Operations that have been called but are not in the order yet, in call order.
     waiting: Vec<u32>,
     order: Vec<usize>,
 }
 
 impl Placing {
-    /// Places those that leave the state as it is.
+    /// Emits the waiting operations that are no-ops in the current state.
     fn pass(&mut self, problem: &Problem, rank: Rank) {
         let state = self.state;
         let unseen = |op: u32| leaves(&problem.states, problem.op(op).kind, state, rank);
         self.take(problem, unseen);
     }
 
-    /// Places one of the chain, and what hides before it.
+    /// Emits an operation of the search path, preceded by the operations that it hides.
     fn place(&mut self, problem: &mut Problem, op: u32, rank: Rank) {
         let Op { kind, index, .. } = *problem.op(op);
         if matches!(kind, Kind::Set(_)) {
@@ -71,12 +76,15 @@ impl Placing {
         self.order.push(index);
         let made = match kind {
             Kind::Append(tail) => problem.states.join(self.state, tail),
-            kind => kind.makes().expect("what is seen changes the state"),
+            kind => kind
+                .makes()
+                .expect("operations on the path change the state"),
         };
         self.state = problem.states.at(made, rank);
         self.pass(problem, rank);
     }
 
+    /// Moves the waiting operations that satisfy `fits` to the order.
     fn take(&mut self, problem: &Problem, fits: impl Fn(u32) -> bool) {
         let order = &mut self.order;
         self.waiting.retain(|&op| {
@@ -89,6 +97,7 @@ impl Placing {
     }
 }
 
+/// Returns whether an operation of this kind is valid in `state` and leaves it unchanged.
 fn leaves(states: &States, kind: Kind, state: State, rank: Rank) -> bool {
     match kind {
         Kind::Nothing => true,

@@ -1,12 +1,14 @@
-//! The fast way for registers in which every write has a value of its own (Gibbons and Korach,
-//! "Testing Shared Memories", 1997).
+//! The O(n log n) check for registers in which every write has a distinct value (Gibbons and
+//! Korach, "Testing Shared Memories", 1997).
 //!
-//! A read then says which write it saw. A write and its reads make a *cluster*, which some order
-//! must keep together. Let `first` be the earliest return in a cluster and `last` its latest call.
-//! If A's `first` is before B's `last`, something of A was over before something of B began, and A
-//! stands before B. An order exists if and only if no two clusters stand before each other. Sorting
-//! by `first + last` then gives one: if A stands before B and not the reverse, `first(A) < last(B)`
-//! and `last(A) <= first(B)`, so A's sum is smaller. One pass over the sorted clusters finds out.
+//! With distinct values, each read identifies the write that it observed. A write and its reads
+//! form a *cluster*, which must be contiguous in any linearization. Let `ret(A)` be the earliest
+//! return in cluster A, and `call(A)` its latest call. If `ret(A) < call(B)`, then A must precede
+//! B. A linearization exists if and only if no two clusters must each precede the other.
+//!
+//! Sorting by `ret + call` finds it: if A must precede B but not the reverse, then `ret(A) <
+//! call(B)` and `call(A) <= ret(B)`, so A has the smaller sum. A single pass over the sorted
+//! clusters verifies the order.
 
 use std::collections::BTreeMap;
 
@@ -14,15 +16,16 @@ use crate::kind::Kind;
 use crate::problem::{NEVER, Problem};
 use crate::states::{State, UNSEEN};
 
-/// A write and the reads that saw it. Ranks as numbers that can be added.
+/// A write and the reads that observed it. Ranks are widened to `i64` so that they can be added.
 struct Cluster {
+    /// `None` for the initial value.
     write: Option<u32>,
     reads: Vec<u32>,
     first: i64,
     last: i64,
 }
 
-/// Whether the register can be explained, if this way can tell: the order if it can.
+/// Returns a linearization, `Err` if there is none, or `None` if this algorithm does not apply.
 pub fn check(problem: &Problem) -> Option<Result<Vec<usize>, ()>> {
     let [(start, used)] = problem.starts.as_slice() else {
         return None;
@@ -36,8 +39,10 @@ pub fn check(problem: &Problem) -> Option<Result<Vec<usize>, ()>> {
     }
 }
 
-/// The outer `None` if a value has two origins or an operation is of another kind, the inner one if
-/// a read saw what nobody can have written by then.
+/// Groups the operations into clusters.
+///
+/// Returns `None` if an observed value has two sources, or if an operation is not a plain read or
+/// write. Returns `Some(None)` if a read observed a value that cannot have been written yet.
 fn clusters(problem: &Problem, start: State) -> Option<Option<Vec<Cluster>>> {
     let before_all = Cluster {
         write: None,
@@ -51,7 +56,7 @@ fn clusters(problem: &Problem, start: State) -> Option<Option<Vec<Cluster>>> {
         let Kind::Set(made) = op.kind else {
             continue;
         };
-        // A value that nobody reads needs no one origin.
+        // Unobserved values need not be distinct.
         let known = of.insert(made, clusters.len());
         if known.is_some() && made != UNSEEN {
             return None;
@@ -81,7 +86,7 @@ fn clusters(problem: &Problem, start: State) -> Option<Option<Vec<Cluster>>> {
             Kind::Differ(_) | Kind::Swap(..) | Kind::Try(..) | Kind::Append(_) => return None,
         }
     }
-    // What may be left out and was not seen is left out.
+    // Drop the optional writes that no read observed.
     let seen = |cluster: &Cluster| {
         let optional = cluster
             .write
@@ -103,7 +108,7 @@ fn in_order(problem: &Problem, clusters: &mut [Cluster]) -> Result<Vec<usize>, (
     }
     let mut order: Vec<u32> = Vec::new();
     for cluster in clusters {
-        // Reads are in order of their calls, as all operations are.
+        // The reads are in call order, like `problem.ops`.
         order.extend(cluster.write.iter().chain(&cluster.reads));
     }
     let idle = problem
@@ -114,7 +119,7 @@ fn in_order(problem: &Problem, clusters: &mut [Cluster]) -> Result<Vec<usize>, (
     Ok(weave(problem, seen, idle.map(|op| op.index).collect()))
 }
 
-/// Puts operations that fit anywhere, by call, where their time allows.
+/// Merges no-ops, given in call order, into `order` at positions that respect real-time order.
 fn weave(problem: &Problem, order: Vec<usize>, idle: Vec<usize>) -> Vec<usize> {
     if idle.is_empty() {
         return order;
