@@ -1,7 +1,6 @@
 //! The speaker's window: what to say, what comes next and the time gone, beside the run on the wall. It
 //! is the same page with `?speaker`; the two talk through a channel of the browser, without a network.
 
-use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
@@ -15,8 +14,9 @@ use quorate_core::{key, say};
 use quorate_course::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{Beat, Lesson};
+use quorate_run::Run;
 use quorate_session::course::position::{Learning, SavedLearning};
-use quorate_session::{Intent, LearnIntent, Selection, SharedRun, Shown, Theme};
+use quorate_session::{Intent, LearnIntent, Selection, Shown, Theme};
 use quorate_sim::scenario::{Scenario, parse};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsCast as _;
@@ -144,7 +144,7 @@ pub struct Speaker {
     /// The content from the last [`Script`].
     lesson: Option<Content<Lesson>>,
     lecture: Option<Rc<Lecture>>,
-    player: Option<SharedRun>,
+    player: Option<Run>,
     stage: StageHandle,
     _listeners: (EventListener, Interval),
 }
@@ -213,7 +213,7 @@ impl Component for Speaker {
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
         if let Some(player) = &self.player {
-            self.stage.paint(&player.borrow());
+            self.stage.paint(player);
         }
     }
 }
@@ -222,8 +222,7 @@ impl Speaker {
     fn learn(&mut self, script: Script) {
         self.lecture = script.lecture.map(Rc::new);
         self.lesson = script.lesson.map(Rc::new).map(Content::Loaded);
-        let player = quorate_run::open(&script.run).ok();
-        self.player = player.map(|player| Rc::new(RefCell::new(player)));
+        self.player = quorate_run::open(&script.run).ok();
     }
 
     /// Shows what is on the wall: the same run at the same time.
@@ -232,8 +231,8 @@ impl Speaker {
             self.lang = here.lang;
             prefs::apply(self.lang, Theme::Dark);
         }
-        if let Some(player) = &self.player {
-            player.borrow_mut().come_to(here.at);
+        if let Some(player) = &mut self.player {
+            player.come_to(here.at);
         }
         self.here = Some(here);
     }
@@ -287,7 +286,7 @@ impl Speaker {
         if let Some(lines) = &self.here.as_ref()?.instead {
             return Some(html! { for line in lines { <p>{ rich(line) }</p> } });
         }
-        let shown = Shown::of(&self.player.as_ref()?.borrow(), None);
+        let shown = Shown::of(self.player.as_ref()?, None);
         let moment = learning.of_lecture();
         let layout = moment.and_then(|moment| moment.layout).unwrap_or_default();
         Some(html! {

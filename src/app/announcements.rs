@@ -15,7 +15,7 @@ impl App {
         match news {
             News::Choice => self.choice(),
             News::Event => {
-                let event = self.session.stage.run.borrow().last_event();
+                let event = self.session.stage.run().last_event();
                 event.map_or(String::new(), |event| headline(&event.what, lang))
             }
             News::Words(key) => t(lang, key).to_owned(),
@@ -35,7 +35,7 @@ impl App {
                 let client = stage.clients.get(id.index());
                 client.map(|client| client_name(client, lang))
             }
-            Selection::Message(no) => looked_at.run.borrow().message(no).map(|detail| {
+            Selection::Message(no) => looked_at.run().message(no).map(|detail| {
                 let (from, to) = (detail.key.from, detail.key.to);
                 let label = render(&detail.face.label, lang);
                 let (from, to) = (peer_name(from, lang), peer_name(to, lang));

@@ -65,7 +65,7 @@ impl App {
     pub(super) fn sheets(&self) -> Html {
         let session = &self.session;
         let tree = session.sheets.branches;
-        let tree = tree.map(|sheet| Tree::of(&session.stage.run.borrow(), sheet));
+        let tree = tree.map(|sheet| Tree::of(session.stage.run(), sheet));
         let (lectures, page) = (&session.lectures, self.page());
         let own = match session.sheets.library {
             true => lectures.all().to_vec(),

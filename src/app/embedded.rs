@@ -168,7 +168,7 @@ impl App {
         let session = &self.session;
         let now_ms = web_now();
         let (moment, end, next) = {
-            let run = session.stage.run.borrow();
+            let run = session.stage.run();
             (run.moment(), run.end(), run.next_event_at())
         };
         let (shown, playing) = (&session.stage.shown, session.stage.playing);

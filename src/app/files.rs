@@ -3,10 +3,8 @@
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document_element;
 use quorate_core::i18n::{Lang, TextKey, either, render, t};
-use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_core::localized::Say;
-use quorate_render::diagram::timescale::Window;
 use quorate_render::export::options::Setting;
 use quorate_render::picture;
 use quorate_session::files::{FilesIntent, Opened};
@@ -18,41 +16,36 @@ use yew::prelude::*;
 
 use super::{App, Msg};
 use crate::browser::{crash, file_io, prefs};
-use crate::files::dialog::{FilesSheet, Run};
+use crate::files::dialog::FilesSheet;
 
 impl App {
-    pub(super) fn files_sheet(&self) -> Html {
+    /// Brings the export preview up to date. Called before every render.
+    pub(super) fn refresh_export(&mut self) {
         let session = &self.session;
-        let open = session.sheets.files.open;
-        let (what, times) = session.sheets.files.wanted;
-        let looked_at = session.looked_at();
+        if !session.sheets.files.open {
+            return self.exporter.clear();
+        }
         let setting = Setting {
             lang: session.lang,
-            theme: if open && self.is_dark() {
+            theme: if self.is_dark() {
                 picture::Theme::Dark
             } else {
                 picture::Theme::Light
             },
             layout: session.stage.layout,
-            window: match open {
-                true => self.timeline.window(),
-                false => Window::new(Micros::ZERO, 0),
-            },
+            window: self.timeline.window(),
             asks: session.asks_at(),
         };
-        let run = Run {
-            player: looked_at.run.clone(),
-            // Closed, it is not drawn anew with every event.
-            revision: if open { looked_at.shown.revision } else { 0 },
-        };
-        let captions = match open {
-            true => session.film_captions(),
-            false => [].into(),
-        };
+        self.exporter.refresh(session, setting);
+    }
+
+    pub(super) fn files_sheet(&self) -> Html {
+        let session = &self.session;
+        let (_, request) = session.sheets.files.wanted;
         html! {
             <>
-                <FilesSheet key={times} {what} {open} {setting} {captions} refused={session.sheets.files.refused.clone()}
-                    opened={session.opened_file().cloned()} player={run} />
+                <FilesSheet key={request} export={self.exporter.current()} on_choice={self.on_export_choice.clone()}
+                    refused={session.sheets.files.refused.clone()} />
                 <div class="files-held" data-testid="drop-here" hidden={!session.sheets.files.held_over}>
                     <p>{ t(session.lang, key!("export.drop_here")) }</p>
                 </div>

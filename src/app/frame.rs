@@ -82,15 +82,15 @@ impl App {
         self.report();
         self.tell_speaker();
         let session = &self.session;
-        let run = session.stage.run.borrow();
-        self.stage.paint(&run);
+        let run = session.stage.run();
+        self.stage.paint(run);
         if let Some(beside) = &session.stage.beside {
-            self.second.paint(&beside.stage.run.borrow());
+            self.second.paint(beside.stage.run());
         }
         if session.sheets.diagram {
-            self.diagram.paint(&run);
+            self.diagram.paint(run);
         }
-        self.timeline.paint(&session.looked_at().run.borrow());
+        self.timeline.paint(session.looked_at().run());
         // New text means a new layout, so a running clock ticks less often than the canvas.
         let now_ms = web_now();
         if session.stage.playing && now_ms - self.clock_set_ms < CLOCK_MS {

@@ -19,6 +19,7 @@ use gloo::render::AnimationFrame;
 use gloo::utils::document;
 use quorate_core::i18n::t;
 use quorate_core::key;
+use quorate_render::export::options::Choice;
 use quorate_session::share::url::Address;
 use quorate_session::{Arrival, Effect, Intent, LearnIntent, Session};
 use wasm_bindgen::JsValue;
@@ -28,6 +29,7 @@ use yew::prelude::*;
 use crate::browser::file_io::Chooser;
 use crate::browser::{crash, prefs, url};
 use crate::diagram::DiagramHandle;
+use crate::files::export::Exporter;
 use crate::search::worker_handle::Line;
 use crate::shell;
 use crate::speaker::Word;
@@ -53,6 +55,8 @@ pub enum Msg {
     Wished(JsValue),
     /// The speaker's window says something.
     Heard(Word),
+    /// The options in the export dialog have changed.
+    ExportChoice(Choice),
     /// A canvas wants to be painted.
     Stale,
     /// The page fills the screen, or no longer does.
@@ -95,6 +99,8 @@ pub struct App {
     workers: Vec<(usize, Line)>,
     /// The browser's list of files, kept as long as somebody may choose from it.
     chooser: Option<Chooser>,
+    exporter: Exporter,
+    on_export_choice: Callback<Choice>,
 
     /// The frame asked for; dropping it cancels it.
     frame: Option<AnimationFrame>,
@@ -151,6 +157,8 @@ impl Component for App {
             around,
             workers: Vec::new(),
             chooser: None,
+            exporter: Exporter::default(),
+            on_export_choice: scope.callback(Msg::ExportChoice),
             frame: None,
             last_frame_ms: None,
             scope: scope.clone(),
@@ -173,30 +181,10 @@ impl Component for App {
         if crash::is_dead() {
             return false;
         }
-        let changed = match msg {
-            Msg::Do(intent) => self.want(intent),
-            Msg::Key(key, shift) => {
-                self.link_soon();
-                let effects = self.session.press(&key, shift);
-                self.done(effects)
-            }
-            Msg::Frame(now_ms) => return self.on_frame(now_ms),
-            Msg::Address => self.follow_address(),
-            Msg::Shrunk => {
-                let shrunk = document().fullscreen_element().is_none();
-                shrunk && self.want(Intent::Learn(LearnIntent::Stay))
-            }
-            Msg::Heard(word) => self.hear(word),
-            Msg::Stale => false,
-            Msg::Stirred(awake) => return self.stir(awake),
-            Msg::Wished(wish) => self.wished(&wish),
-            Msg::System => {
-                self.session.reduced_motion = prefs::is_asked(prefs::LESS_MOTION);
-                self.recolour();
-                true
-            }
-        };
-        self.wake();
+        let changed = self.handle(msg);
+        if changed {
+            self.refresh_export();
+        }
         changed
     }
 
@@ -220,6 +208,39 @@ impl Component for App {
 }
 
 impl App {
+    /// Handles a message. Returns `true` if the page must be rendered again.
+    fn handle(&mut self, msg: Msg) -> bool {
+        let changed = match msg {
+            Msg::Do(intent) => self.want(intent),
+            Msg::Key(key, shift) => {
+                self.link_soon();
+                let effects = self.session.press(&key, shift);
+                self.done(effects)
+            }
+            Msg::Frame(now_ms) => return self.on_frame(now_ms),
+            Msg::Address => self.follow_address(),
+            Msg::Shrunk => {
+                let shrunk = document().fullscreen_element().is_none();
+                shrunk && self.want(Intent::Learn(LearnIntent::Stay))
+            }
+            Msg::Heard(word) => self.hear(word),
+            Msg::ExportChoice(choice) => {
+                self.exporter.choose(choice);
+                true
+            }
+            Msg::Stale => false,
+            Msg::Stirred(awake) => return self.stir(awake),
+            Msg::Wished(wish) => self.wished(&wish),
+            Msg::System => {
+                self.session.reduced_motion = prefs::is_asked(prefs::LESS_MOTION);
+                self.recolour();
+                true
+            }
+        };
+        self.wake();
+        changed
+    }
+
     /// Has the parts of the page hear of what concerns them.
     fn connect(&self) {
         let stale = self.scope.callback(|()| Msg::Stale);

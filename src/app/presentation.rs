@@ -94,7 +94,7 @@ impl App {
             return;
         }
         told.at_ms = now_ms;
-        let run = session.stage.run.borrow();
+        let run = session.stage.run();
         let learning = &session.stage.learning;
         let is_loaded = learning.place().is_none();
         let script = Box::new(Script {

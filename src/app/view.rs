@@ -107,7 +107,7 @@ impl App {
 
     pub(super) fn facts(&self) -> RunFacts {
         let session = &self.session;
-        let player = session.stage.run.borrow();
+        let player = session.stage.run();
         let shown = &session.stage.shown;
         RunFacts {
             hash: format!("{:016x}", player.hash()),
@@ -297,7 +297,7 @@ impl App {
         let looked_at = session.looked_at();
         let shown = &looked_at.shown;
         let message = match session.stage.selection {
-            Selection::Message(no) => looked_at.run.borrow().message(no),
+            Selection::Message(no) => looked_at.run().message(no),
             _ => None,
         };
         let inspected = Inspected {

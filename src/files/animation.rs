@@ -10,7 +10,7 @@ use quorate_core::i18n::{Lang, either, render, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, say};
 use quorate_render::export::animation::{Film, Shot, shots};
-use quorate_render::export::options::{Choice, Setting};
+use quorate_render::export::options::Setting;
 use quorate_render::export::stage::{self, Kind};
 use quorate_run::probe::{Advice, Occasion, advice_on};
 use quorate_session::Intent;
@@ -22,15 +22,14 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
-use super::dialog::FilesSheetProps;
+use super::export::Export;
 use crate::browser::canvas::draw;
 use crate::browser::file_io;
 use crate::context::use_page;
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct FilmButtonProps {
-    pub sheet: FilesSheetProps,
-    pub choice: Choice,
+    pub export: Rc<Export>,
 }
 
 /// What a film is made of.
@@ -45,7 +44,6 @@ struct Job {
 pub fn FilmButton(props: &FilmButtonProps) -> Html {
     let page = use_page();
     let lang = page.lang;
-    let FilmButtonProps { sheet, choice } = props;
     let done = use_state(|| None::<(usize, usize)>);
     let stop = use_memo((), |()| Cell::new(false));
     {
@@ -53,24 +51,21 @@ pub fn FilmButton(props: &FilmButtonProps) -> Html {
         use_effect_with((), move |()| move || stop.set(true));
     }
     let make = {
-        let (sheet, choice, done, stop) = (sheet.clone(), *choice, done.setter(), stop.clone());
+        let (export, done, stop) = (props.export.clone(), done.setter(), stop.clone());
         move |_: MouseEvent| {
-            let (job, name) = {
-                let player = sheet.player.player.borrow();
-                let captions = match choice.tells {
-                    true => sheet.captions.clone(),
-                    false => [].into(),
-                };
-                let stops: Vec<Micros> = captions.iter().map(|caption| caption.at).collect();
-                let span = choice.span(&player, sheet.setting.window);
-                let job = Job {
-                    scenario: player.scenario(),
-                    shots: shots(span, choice.seconds, &stops),
-                    captions,
-                    setting: sheet.setting,
-                };
-                (job, choice.file_name(&player, "gif"))
+            let captions = if export.choice.tells {
+                export.captions.clone()
+            } else {
+                [].into()
             };
+            let stops: Vec<Micros> = captions.iter().map(|caption| caption.at).collect();
+            let job = Job {
+                scenario: export.scenario.clone(),
+                shots: shots(export.span, export.choice.seconds, &stops),
+                captions,
+                setting: export.setting,
+            };
+            let name = export.file_name("gif");
             stop.set(false);
             let (done, stop, page) = (done.clone(), stop.clone(), page.clone());
             spawn_local(async move {

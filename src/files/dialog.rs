@@ -5,16 +5,16 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::localized::Say;
 use quorate_core::{key, say};
-use quorate_render::export::options::{Choice, Setting, What};
+use quorate_render::export::options::{Choice, What};
 use quorate_render::export::svg;
+use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
-use quorate_session::{Intent, SharedRun};
-use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 use super::animation::FilmButton;
 use super::controls::{options, what_list};
+use super::export::Export;
 use super::preview::{Made, Preview};
 use crate::browser::{clipboard, file_io};
 use crate::context::{Button, use_page};
@@ -22,56 +22,27 @@ use crate::dialogs::help::Dialog;
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct FilesSheetProps {
-    pub open: bool,
-    /// What is made, until something else is chosen.
-    pub what: What,
-    pub setting: Setting,
-    /// Why the last file was refused.
+    /// The export to preview; `None` while the dialog is closed.
+    pub export: Option<Rc<Export>>,
+    pub on_choice: Callback<Choice>,
+    /// Why the last file was rejected.
     pub refused: Option<Say>,
-    pub opened: Option<Rc<ScenarioFile>>,
-    /// What there is to say about the run.
-    pub captions: Rc<[Caption]>,
-    /// The run, and what changes with what it shows.
-    pub player: Run,
-}
-
-/// The run as of one revision.
-#[derive(Clone)]
-pub struct Run {
-    pub player: SharedRun,
-    pub revision: u64,
-}
-
-impl PartialEq for Run {
-    fn eq(&self, other: &Run) -> bool {
-        Rc::ptr_eq(&self.player, &other.player) && self.revision == other.revision
-    }
 }
 
 #[component]
 pub fn FilesSheet(props: &FilesSheetProps) -> Html {
     let lang = use_page().lang;
-    let end = props.captions.last().map(|last| last.at);
-    let choice = use_state_eq(|| Choice::of(props.what, end));
-    let set = {
-        let choice = choice.setter();
-        Callback::from(move |chosen| choice.set(chosen))
-    };
-    let span = || {
-        let player = props.player.player.borrow();
-        choice.span(&player, props.setting.window)
-    };
     html! {
-        <Dialog id="files-sheet" open={props.open} title={t(lang, key!("export.title"))}
+        <Dialog id="files-sheet" open={props.export.is_some()} title={t(lang, key!("export.title"))}
             closes={Intent::Files(FilesIntent::Close)}>
-            if props.open {
+            if let Some(export) = &props.export {
                 <div class="files">
                     { head(props.refused.as_ref(), lang) }
                     <div class="files-body">
-                        { what_list(lang, *choice, &set) }
+                        { what_list(lang, export.choice, &props.on_choice) }
                         <div class="files-made">
-                            { options(lang, *choice, span(), &set) }
-                            <Output sheet={props.clone()} choice={*choice} />
+                            { options(lang, export.choice, export.span, &props.on_choice) }
+                            <Output export={export.clone()} />
                         </div>
                     </div>
                 </div>
@@ -99,38 +70,24 @@ fn head(refused: Option<&Say>, lang: Lang) -> Html {
 
 #[derive(Clone, PartialEq, Properties)]
 struct OutputProps {
-    sheet: FilesSheetProps,
-    choice: Choice,
+    export: Rc<Export>,
 }
 
-/// What is made of the run, and the buttons that save it. Made anew only when something changes.
+/// The preview and the buttons that save it.
 #[component]
 fn Output(props: &OutputProps) -> Html {
     let page = use_page();
-    let OutputProps { sheet, choice } = props;
-    let theme = sheet.setting.theme;
+    let export = &props.export;
+    let (choice, theme) = (export.choice, export.setting.theme);
     let canvas = use_node_ref();
-    let made = use_memo(props.clone(), |props| {
-        let OutputProps { sheet, choice } = props;
-        let player = sheet.player.player.borrow();
-        match choice.picture(&player, sheet.setting) {
-            Some(picture) => Made::Picture(Rc::new(picture)),
-            None => Made::Text(
-                choice
-                    .text(&player, sheet.opened.as_deref(), sheet.setting)
-                    .into(),
-            ),
-        }
-    });
     let failed = page.wants::<()>(Intent::Files(FilesIntent::Refused(say!("file.unsaved"))));
     // What is saved is what is seen.
     let save = {
-        let (player, choice) = (sheet.player.player.clone(), *choice);
-        let (made, failed) = (made.clone(), failed.clone());
+        let (export, failed) = (export.clone(), failed.clone());
         move |_: MouseEvent| {
             let (ending, kind) = choice.what.ending();
-            let name = choice.file_name(&player.borrow(), ending);
-            let saved = match &*made {
+            let name = export.file_name(ending);
+            let saved = match &export.content {
                 Made::Text(text) => file_io::save_text(&name, kind, text),
                 Made::Picture(picture) => {
                     file_io::save_text(&name, kind, &svg::write(picture, theme))
@@ -142,9 +99,9 @@ fn Output(props: &OutputProps) -> Html {
         }
     };
     let save_painted = {
-        let (player, choice, canvas) = (sheet.player.player.clone(), *choice, canvas.clone());
+        let (export, canvas) = (export.clone(), canvas.clone());
         move |_: MouseEvent| {
-            let name = choice.file_name(&player.borrow(), "png");
+            let name = export.file_name("png");
             let painted = canvas.cast::<HtmlCanvasElement>();
             let saved = painted.map(|canvas| file_io::save_canvas(name, &canvas, failed.clone()));
             if !matches!(saved, Some(Ok(()))) {
@@ -153,9 +110,9 @@ fn Output(props: &OutputProps) -> Html {
         }
     };
     let copy = {
-        let (made, page) = (made.clone(), page.clone());
+        let (export, page) = (export.clone(), page.clone());
         move |_: MouseEvent| {
-            if let Made::Text(text) = &*made {
+            if let Made::Text(text) = &export.content {
                 let page = page.clone();
                 clipboard::copy(text, move |done| {
                     page.want(Intent::Files(FilesIntent::Copied(done)));
@@ -165,9 +122,9 @@ fn Output(props: &OutputProps) -> Html {
     };
     html! {
         <>
-            <Preview made={(*made).clone()} {theme} {canvas} />
+            <Preview made={export.content.clone()} {theme} {canvas} />
             if choice.what == What::Film {
-                <FilmButton sheet={sheet.clone()} choice={*choice} />
+                <FilmButton export={export.clone()} />
             } else {
                 <div class="files-buttons">
                     if choice.what.is_picture() {

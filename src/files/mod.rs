@@ -3,4 +3,5 @@
 pub mod animation;
 pub mod controls;
 pub mod dialog;
+pub mod export;
 pub mod preview;

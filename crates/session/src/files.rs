@@ -104,7 +104,7 @@ impl Session {
         let captions = self.film_captions();
         // Do not simulate past an unanswered question.
         if let Some(last) = captions.last().filter(|_| self.asks_at().is_none()) {
-            let mut run = self.stage.run.borrow_mut();
+            let run = &mut self.stage.run;
             let now = run.moment();
             run.run_on(last.at);
             run.go_to_time(now.at);
@@ -146,13 +146,12 @@ impl Session {
             }
             FilesIntent::HeldOver(held) => files.held_over = held,
             FilesIntent::Save => {
-                let run = self.stage.run.borrow();
+                let run = &self.stage.run;
                 let opened = self.opened_file().map(|file| &**file);
                 let save = Effect::Save {
                     name: format!("quorate-{}.json", run.spec().id),
-                    text: scenario_text(&run, opened, self.stage.layout, true),
+                    text: scenario_text(run, opened, self.stage.layout, true),
                 };
-                drop(run);
                 self.effects.push(save);
             }
             FilesIntent::Saved(name, true) => {

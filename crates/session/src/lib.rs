@@ -27,7 +27,7 @@ use quorate_core::i18n::Lang;
 pub use active_run::branches::BranchSheet;
 use active_run::presets::Offers;
 use active_run::switch::Past;
-pub use active_run::{OnStage, SharedRun, Shown};
+pub use active_run::{OnStage, Shown};
 use course::lecture_store::Lectures;
 use course::progress::Progress;
 pub use effect::{Effect, News};

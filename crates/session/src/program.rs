@@ -129,7 +129,7 @@ impl Session {
             (Some(task), _) => task.run.clone(),
             // What was found in the old program is no part of the run.
             (None, Some(_)) => (*self.stage.base).clone(),
-            (None, None) => self.stage.run.borrow().scenario(),
+            (None, None) => self.stage.run.scenario(),
         };
         let text = ParamValue::Word(draft.text.to_string());
         scenario.params.insert(PROGRAM.to_owned(), text);

@@ -247,7 +247,7 @@ impl Session {
         if self.view == View::Present {
             self.begin_detour(actions);
         }
-        let result = self.stage.run.borrow_mut().act_together(actions);
+        let result = self.stage.run.act_together(actions);
         let done = result.is_ok();
         if done {
             self.past.after = None;
@@ -266,11 +266,10 @@ impl Session {
     /// Goes somewhere in time, and stays there.
     pub(crate) fn travel(&mut self, go: impl FnOnce(&mut Run)) {
         self.stage.playing = false;
-        let mut run = self.stage.run.borrow_mut();
-        go(&mut run);
+        let run = &mut self.stage.run;
+        go(run);
         let now = run.moment().at;
         self.stage.slow_now = now;
-        drop(run);
         let learning = &self.stage.learning;
         // A frame shows its question and the answer in one place: before the question nothing is answered.
         if self.embedded.is_some() && learning.beat().is_some_and(|beat| now < beat.ask_at) {
@@ -280,7 +279,7 @@ impl Session {
 
     fn show_answer(&mut self, client: ClientId, number: u32) {
         let found = {
-            let run = self.looked_at().run.borrow();
+            let run = &self.looked_at().run;
             let no = run.answer_to(client, number);
             no.and_then(|no| Some((no, run.message(no)?.due)))
         };
@@ -333,7 +332,7 @@ impl Session {
 
     /// Where the run is now, as an address.
     pub fn address(&self) -> Address {
-        let run = self.stage.run.borrow();
+        let run = &self.stage.run;
         let (ask, story) = self.words_for_link();
         Address {
             scenario: permalink::encode_run(&run.tree()),
@@ -364,7 +363,7 @@ impl Session {
     /// A rule is broken or kept: the same run again, with everything that was done in it, so that
     /// one sees what the rule alone changes.
     fn break_rule(&mut self, id: &'static str, broken: bool) {
-        let mut scenario = self.stage.run.borrow().scenario();
+        let mut scenario = self.stage.run.scenario();
         self.stage.shown.spec.forget_hidden(&mut scenario.params);
         scenario.broken_rules.retain(|rule| rule != id);
         if broken {

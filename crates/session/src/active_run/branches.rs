@@ -23,13 +23,13 @@ impl Session {
             LaneIntent::Naming(lane) => self.on_sheet(|sheet| sheet.renaming = lane),
             LaneIntent::Rename(lane, words) => {
                 self.on_sheet(|sheet| sheet.renaming = None);
-                let named = self.stage.run.borrow_mut().call_lane(lane, &words);
+                let named = self.stage.run.call_lane(lane, &words);
                 if let Err(why) = named {
                     self.toasts.add(ToastKind::Refused, why, None);
                 }
             }
             LaneIntent::Remove(lane) => {
-                let removed = self.stage.run.borrow_mut().remove_lane(lane);
+                let removed = self.stage.run.remove_lane(lane);
                 match removed {
                     Ok(()) => {
                         self.on_sheet(|sheet| sheet.deleted = true);
@@ -40,7 +40,7 @@ impl Session {
             }
             LaneIntent::BringBack => {
                 self.on_sheet(|sheet| sheet.deleted = false);
-                if self.stage.run.borrow_mut().bring_back_lane() {
+                if self.stage.run.bring_back_lane() {
                     self.end_comparing_lanes();
                 } else {
                     self.toasts
@@ -68,13 +68,13 @@ impl Session {
     /// Puts another branch beside the one shown, at the same time.
     fn compare_lane(&mut self, lane: BranchId) {
         let (tree, shown) = {
-            let run = self.stage.run.borrow();
+            let run = &self.stage.run;
             (run.tree(), run.lane())
         };
         if lane == shown || lane.0 as usize >= tree.branches.len() {
             return;
         }
-        let moment = parting(&self.stage.run.borrow().lanes(), lane, shown);
+        let moment = parting(&self.stage.run.lanes(), lane, shown);
         if self.put_beside(
             tree.scenario(lane.0 as usize),
             Some(Parted { lane, moment }),

@@ -49,7 +49,7 @@ impl Session {
         self.stage.side = Side::First;
         self.stage.beside = None;
         if on {
-            let setup = self.stage.run.borrow().scenario();
+            let setup = self.stage.run.scenario();
             let mut other = setup.clone();
             let nodes = self.stage.shown.stage.nodes.len() as u32 + 1;
             let nodes = ParamValue::Number(nodes);
@@ -66,7 +66,7 @@ impl Session {
             self.stage.bad = Some(bad.after_change(&self.setup().params, &setup.params));
             return;
         }
-        let scenario = under(setup, &self.stage.run.borrow().scenario());
+        let scenario = under(setup, &self.stage.run.scenario());
         if self.put_beside(scenario, None) {
             self.stage.bad = None;
         }
@@ -141,7 +141,7 @@ impl Session {
         let Some(beside) = &mut self.stage.beside else {
             return;
         };
-        let first = self.stage.run.borrow();
+        let first = &self.stage.run;
         let at = first.moment().at;
         if beside.parted.is_none() && beside.followed != first.revision() {
             beside.followed = first.revision();
@@ -152,7 +152,7 @@ impl Session {
                 beside.stage = OnStage::new(Rc::new(scenario), run, Learning::default());
             }
         }
-        beside.stage.run.borrow_mut().come_to(at);
+        beside.stage.run.come_to(at);
     }
 
     /// The run that the panels are about.
@@ -177,7 +177,7 @@ impl Session {
     pub(crate) fn set_up(&mut self, side: Side, intent: Intent) {
         match (side, intent) {
             (Side::Second, Intent::Reopen(scenario)) => {
-                let first = self.stage.run.borrow().scenario();
+                let first = self.stage.run.scenario();
                 let shared = under(&first, &scenario);
                 let same = (shared.seed, shared.network, shared.clients)
                     == (first.seed, first.network, first.clients);

@@ -6,7 +6,6 @@ pub mod compare;
 pub mod presets;
 pub mod switch;
 
-use std::cell::RefCell;
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
@@ -36,9 +35,6 @@ use crate::search::Watching;
 use crate::{Arm, Clock, Selection, Side};
 use compare::Beside;
 
-/// A run that is drawn while time passes: whoever draws it borrows it for the time of one drawing.
-pub type SharedRun = Rc<RefCell<Run>>;
-
 /// A part of a run, from one caption to another.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Leg {
@@ -47,7 +43,7 @@ pub(crate) struct Leg {
 }
 
 pub struct OnStage {
-    pub run: SharedRun,
+    pub(crate) run: Run,
     /// What it was opened from, without what was done by hand since.
     pub base: Rc<Scenario>,
     /// Where the visitor is in the course.
@@ -109,7 +105,7 @@ impl OnStage {
     pub fn new(base: Rc<Scenario>, run: Run, learning: Learning) -> OnStage {
         let shown = Shown::of(&run, None);
         let mut on_stage = OnStage {
-            run: Rc::new(RefCell::new(run)),
+            run,
             base,
             learning,
             opened: None,
@@ -140,6 +136,11 @@ impl OnStage {
         on_stage
     }
 
+    /// Returns the run, read-only. Only the session mutates it.
+    pub fn run(&self) -> &Run {
+        &self.run
+    }
+
     /// Gives way to another run, and may come back: it stands still, and nothing waits for a click.
     pub(crate) fn rest(&mut self) {
         self.playing = false;
@@ -150,12 +151,12 @@ impl OnStage {
 
     /// Whether anything was done to it by hand.
     pub fn is_touched(&self) -> bool {
-        self.run.borrow().plan().len() != self.base.plan.len()
+        self.run.plan().len() != self.base.plan.len()
     }
 
     /// One more than the largest value that was ever asked for.
     pub fn next_value(&self) -> u32 {
-        let run = self.run.borrow();
+        let run = &self.run;
         let seen = self.shown.history.iter().map(|seen| seen.command);
         let planned = run
             .plan()
@@ -173,14 +174,14 @@ impl OnStage {
 
     /// Whether there is more to find out about what is shown.
     pub fn is_probing(&self) -> bool {
-        self.adviser.is_busy(&self.run.borrow())
+        self.adviser.is_busy(&self.run)
     }
 
     /// Renews what is shown: what it was before, if anything is new.
     pub(crate) fn refresh(&mut self, clock: Clock) -> Option<Shown> {
-        let advice = self.adviser.advise(&self.run.borrow(), clock);
+        let advice = self.adviser.advise(&self.run, clock);
         let is_old = {
-            let (run, shown) = (self.run.borrow(), &self.shown);
+            let (run, shown) = (&self.run, &self.shown);
             let (now, before) = (run.moment().at, shown.moment.at);
             let moves = now > before && shown.stage.is_moving();
             run.revision() != shown.revision || advice != shown.advice || now < before || moves
@@ -190,7 +191,7 @@ impl OnStage {
 
     /// Shows the run as it is now; gives back what was shown.
     pub(crate) fn show_anew(&mut self, advice: Option<Rc<Advice>>) -> Shown {
-        let mut shown = Shown::of(&self.run.borrow(), advice);
+        let mut shown = Shown::of(&self.run, advice);
         if self.learning.task().is_some() && self.judged.judgement == Judgement::NotYet {
             shown.hide_what_can_fail();
         }
@@ -200,7 +201,7 @@ impl OnStage {
     }
 
     pub(crate) fn find_dots(&mut self) {
-        self.run.borrow().dots(&mut self.dots);
+        self.run.dots(&mut self.dots);
     }
 
     /// Whether what is selected exists in the run shown.

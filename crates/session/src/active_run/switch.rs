@@ -127,7 +127,7 @@ impl Session {
 
     /// Takes back what was done last in the run, or, when that was to begin it, the whole of it.
     pub(crate) fn undo(&mut self) {
-        let done = self.stage.run.borrow_mut().undo();
+        let done = self.stage.run.undo();
         let nothing = done == Err(say!("toast.nothing_to_undo"));
         if nothing && self.past.before.is_some() {
             return self.take_back_reopen();
@@ -139,7 +139,7 @@ impl Session {
             self.stage.judged = Judged::default();
             self.announce(News::Words(key!("transport.undo")));
             // It may have made a branch, which is no news to whoever takes something back.
-            self.stage.shown.lanes = Rc::new(self.stage.run.borrow().lanes());
+            self.stage.shown.lanes = Rc::new(self.stage.run.lanes());
         }
         self.tell_refusal(done);
     }
@@ -148,7 +148,7 @@ impl Session {
         // What was undone last comes first: here that is the run that was begun, unless something was
         // undone in this one since.
         let run_first = self.past.undone == 0 && self.past.after.is_some();
-        if !run_first && self.stage.run.borrow_mut().redo() {
+        if !run_first && self.stage.run.redo() {
             self.past.undone = self.past.undone.saturating_sub(1);
             return self.announce(News::Words(key!("transport.redo")));
         }

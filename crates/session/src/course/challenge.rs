@@ -64,7 +64,7 @@ impl Session {
             return false;
         };
         self.stage.judged = Judged {
-            judgement: task.judge(&self.stage.run.borrow()),
+            judgement: task.judge(&self.stage.run),
             revision: self.stage.shown.revision,
             at_ms: now_ms,
         };

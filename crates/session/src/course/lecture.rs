@@ -91,11 +91,7 @@ impl Session {
         let captions = self.captions();
         Moment {
             layout: Some(self.stage.layout),
-            ..Moment::kept(
-                &self.looked_at().run.borrow(),
-                title.unwrap_or_default(),
-                &captions,
-            )
+            ..Moment::kept(&self.looked_at().run, title.unwrap_or_default(), &captions)
         }
     }
 

@@ -66,7 +66,7 @@ impl Session {
         let stop = self
             .stop_at()
             .filter(|_| self.stage.learning.answer.is_none());
-        stop.is_some_and(|stop| self.stage.run.borrow().moment().at >= stop)
+        stop.is_some_and(|stop| self.stage.run.moment().at >= stop)
     }
 
     /// Stops where the lesson wants it; true when the card changes by that.
@@ -74,7 +74,7 @@ impl Session {
         let Some(stop) = self.stop_at() else {
             return false;
         };
-        if self.stage.run.borrow().moment().at < stop {
+        if self.stage.run.moment().at < stop {
             return false;
         }
         let was_playing = std::mem::take(&mut self.stage.playing);
@@ -105,8 +105,8 @@ impl Session {
             LearnIntent::Tell => self.answer(Answer::Told),
             LearnIntent::Skip => {
                 if let Some(stop) = self.stop_at() {
-                    self.stage.run.borrow_mut().run_on(stop);
-                    self.stage.run.borrow_mut().go_to_time(stop);
+                    self.stage.run.run_on(stop);
+                    self.stage.run.go_to_time(stop);
                     self.follow_lesson();
                 }
             }
@@ -203,7 +203,7 @@ impl Session {
 
     /// Whether the moment stands as it begins.
     fn is_as_prepared(&self) -> bool {
-        let at = self.stage.run.borrow().moment().at;
+        let at = self.stage.run.moment().at;
         let begins = self.beat().is_none_or(|beat| at <= beat.ask_at);
         begins && self.stage.learning.answer.is_none() && self.is_on_lesson()
     }
@@ -212,7 +212,7 @@ impl Session {
     fn forward(&self) -> Option<LearnIntent> {
         // Whoever has tried something out goes on from there.
         let beat = self.beat().filter(|_| self.is_on_lesson())?;
-        let at = self.stage.run.borrow().moment().at;
+        let at = self.stage.run.moment().at;
         let waits = beat.asks() && self.stage.learning.answer.is_none();
         if !waits && self.has_captions_left() {
             return Some(LearnIntent::Caption);
@@ -235,14 +235,14 @@ impl Session {
     }
 
     fn has_captions_left(&self) -> bool {
-        let at = self.stage.run.borrow().moment().at;
+        let at = self.stage.run.moment().at;
         self.captions().iter().any(|caption| caption.at > at)
     }
 
     /// Plays on to the next caption, or at once to where it is played to already; or goes back to the one
     /// before. A run without captions goes on and back event by event.
     fn go_to_caption(&mut self, on: bool) {
-        let now = self.stage.run.borrow().moment().at;
+        let now = self.stage.run.moment().at;
         let captions = self.captions();
         let mut times = captions.iter().map(|caption| caption.at);
         // What was just tried out needs no stop of its own.
@@ -264,7 +264,7 @@ impl Session {
                 self.stage.playing = true;
             }
             (Some(at), _) => {
-                self.stage.run.borrow_mut().run_on(at);
+                self.stage.run.run_on(at);
                 self.stage.leg = None;
                 self.travel(|run| run.go_to_time(at));
             }
@@ -277,7 +277,7 @@ impl Session {
 
     /// Whether there is a caption or a question that the run has not come to yet.
     pub fn has_more(&self) -> bool {
-        let now = self.stage.run.borrow().moment().at;
+        let now = self.stage.run.moment().at;
         let asks = self.beat().is_some_and(Beat::asks) && !self.stage.learning.seen;
         let asks = asks && !self.is_own_run() && self.is_on_lesson();
         asks || self.captions().last().is_some_and(|last| last.at > now)
@@ -285,7 +285,7 @@ impl Session {
 
     /// Whether a clicker can go back within the run.
     pub fn has_less(&self) -> bool {
-        let now = self.stage.run.borrow().moment().at;
+        let now = self.stage.run.moment().at;
         let asks = !self.is_own_run() && !self.is_as_prepared();
         asks || self.captions().first().is_some_and(|first| first.at < now)
     }

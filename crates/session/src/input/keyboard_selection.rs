@@ -32,7 +32,7 @@ impl Session {
     /// Chooses the next message that is on its way, and holds it there.
     pub(crate) fn choose_message(&mut self, back: bool) {
         let mut dots = Vec::new();
-        self.looked_at().run.borrow().dots(&mut dots);
+        self.looked_at().run.dots(&mut dots);
         dots.retain(|dot: &Dot| dot.lost.is_none());
         // Heartbeats come last: they are many, and seldom meant.
         dots.sort_by_key(|dot| (dot.background, dot.message));

@@ -130,7 +130,7 @@ impl Session {
         let trial = overlap.and_then(|overlap| overlap.groups.trial.clone());
         if let Some(trial) = trial {
             self.reopen(trial.scenario.clone());
-            self.stage.run.borrow_mut().run_on(trial::ASKED);
+            self.stage.run.run_on(trial::ASKED);
             self.travel(|run| run.go_to_time(trial::ASKED));
             self.stage.playing = true;
         }

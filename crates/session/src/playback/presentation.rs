@@ -72,7 +72,7 @@ impl Session {
         if !written && self.view != View::Present {
             return None;
         }
-        let mut now = self.stage.run.borrow().moment().at;
+        let mut now = self.stage.run.moment().at;
         if !written {
             // What is found stands a little after what has happened, so that all is in its place.
             now = now.plus(SETTLES);
@@ -87,7 +87,7 @@ impl Session {
 
     fn found(&self) -> Rc<[Caption]> {
         let stage = &self.stage;
-        let run = stage.run.borrow();
+        let run = &stage.run;
         let key = (run.lane(), run.plan().len());
         if let Some((known, captions)) = &*stage.found.0.borrow()
             && *known == key
@@ -141,7 +141,7 @@ impl Session {
         self.stage.selection = Selection::Nothing;
         let old = &self.stage;
         let (scenario, moment) = {
-            let run = old.run.borrow();
+            let run = &old.run;
             (run.scenario(), run.moment())
         };
         let Ok(mut run) = quorate_run::open(&scenario) else {

@@ -69,7 +69,7 @@ impl Session {
             self.shown_at_ms = now_ms;
             return true;
         }
-        let now = self.stage.run.borrow().moment().at;
+        let now = self.stage.run.moment().at;
         let moves = now > self.stage.slow_now && now_ms - self.shown_at_ms > SLOW_CLOCK_MS;
         if moves {
             self.stage.slow_now = now;
@@ -128,7 +128,7 @@ impl Session {
         let shown = self.stage.shown.moment;
         let gone_on = |it: &Moment| (it.at, it.step) < (shown.at, shown.step);
         if let Some(moment) = moment.filter(gone_on) {
-            self.stage.run.borrow_mut().go_to_break(moment);
+            self.stage.run.go_to_break(moment);
             self.stage.show_anew(None);
         }
     }
@@ -139,7 +139,7 @@ impl Session {
         let stop = self.stop_at().into_iter().chain(leg).min();
         let hurry = self.hurry(frame_ms);
         let sprints = self.pace.speed == Speed::Max;
-        let pace = self.hunt_pace(self.stage.run.borrow().moment().at);
+        let pace = self.hunt_pace(self.stage.run.moment().at);
         let clock = self.clock;
         let started = clock();
         let spent = || clock() - started > BUDGET_MS;
@@ -149,7 +149,7 @@ impl Session {
             .any(|dot| !dot.background && dot.lost.is_none())
             || self.stage.shown.stage.is_moving();
         let background = dots.len() > 0;
-        let mut run = self.stage.run.borrow_mut();
+        let run = &mut self.stage.run;
         for _ in 0..SPRINT_STEPS {
             let scenery = Scenery {
                 now: run.moment().at,
@@ -175,13 +175,12 @@ impl Session {
                 break;
             }
         }
-        drop(run);
         self.stage.find_dots();
     }
 
     /// Whoever goes from caption to caption has time to read each.
     fn stop_at_caption(&mut self) -> bool {
-        let now = self.stage.run.borrow().moment().at;
+        let now = self.stage.run.moment().at;
         let there = self.stage.leg.is_some_and(|leg| now >= leg.to);
         if there {
             self.stage.leg = None;

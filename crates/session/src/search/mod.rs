@@ -136,7 +136,7 @@ impl Session {
     fn set_up_hunt(&mut self) {
         self.end_line();
         let (scenario, from, lane) = {
-            let run = self.stage.run.borrow();
+            let run = &self.stage.run;
             (run.scenario(), run.moment().at, run.lane())
         };
         let done = self.hunting.desk_mut().set_up(scenario, from, lane);
@@ -226,10 +226,9 @@ impl Session {
         schedule: &Schedule,
         words: String,
     ) -> Result<(), Say> {
-        let mut run = self.stage.run.borrow_mut();
+        let run = &mut self.stage.run;
         run.graft((from, schedule.until), &schedule.plan, words)?;
-        self.stage.watching = Some(Watching::read(&run, finding, schedule));
-        drop(run);
+        self.stage.watching = Some(Watching::read(run, finding, schedule));
         // Nobody needs to be told of this branch.
         self.toasts.clear();
         self.stage.show_anew(None);
@@ -270,7 +269,7 @@ impl Session {
 
     /// A branch that was, until the hunt began, what the hunt is about.
     fn lane_of_hunted(&self, subject: &Subject) -> Option<BranchId> {
-        let tree = self.stage.run.borrow().tree();
+        let tree = self.stage.run.tree();
         let first = [subject.lane.0 as usize, tree.shown];
         let mut all = first.into_iter().chain(0..tree.branches.len());
         let found = all.find(|branch| {
@@ -286,7 +285,7 @@ impl Session {
     pub fn is_hunted(&self) -> bool {
         let subject = self.hunting.desk.subject.as_ref();
         subject.is_some_and(|subject| {
-            let scenario = self.stage.run.borrow().scenario();
+            let scenario = self.stage.run.scenario();
             scenario.is_same_until(subject.job.from, &subject.scenario)
         })
     }

@@ -101,7 +101,7 @@ impl Session {
             Wish::ToEnd => Intent::GoToEnd,
             Wish::GoToTime(at) => {
                 // What has not been run yet is run, for a second or two at most.
-                self.stage.run.borrow_mut().run_on(at);
+                self.stage.run.run_on(at);
                 Intent::GoToTime(at)
             }
             Wish::GoToStep(step) => Intent::GoToStep(step),

@@ -135,7 +135,7 @@ impl Session {
         }
         // A frame that shows the end has nothing left for a clicker.
         address.moment = address.moment.filter(|_| !slides || self.has_more());
-        let run = self.stage.run.borrow();
+        let run = &self.stage.run;
         let sharing = Sharing {
             address: Address {
                 lang: Some(self.lang),
@@ -154,7 +154,6 @@ impl Session {
             slides,
             copied: Copied::NotYet,
         };
-        drop(run);
         if !slides {
             self.effects.extend(sharing.copy());
         }

@@ -110,7 +110,7 @@ impl Session {
         };
         match selection {
             Selection::Link(from, to) => there(from) && there(to),
-            Selection::Message(no) => self.stage.run.borrow().message(no).is_some(),
+            Selection::Message(no) => self.stage.run.message(no).is_some(),
             selection => self.stage.has(selection),
         }
     }

@@ -107,13 +107,8 @@ fn a_task_is_done_undone_and_done_again() {
         assert_eq!(visitor.session.view, View::Explore);
         let task = lesson.task.as_ref().expect("it was looked for");
         for planned in &task.solution {
-            visitor.wants(Intent::GoToTime(planned.at));
-            visitor
-                .session
-                .stage
-                .run
-                .borrow_mut()
-                .advance_to(planned.at);
+            let reached = visitor.session.grant(Wish::GoToTime(planned.at));
+            reached.expect("any time can be reached");
             visitor.wants(Intent::Act(planned.action));
         }
         let done = |session: &Session| {
@@ -214,7 +209,7 @@ fn two_setups_are_compared_under_the_same_faults() {
         .expect("there are two");
     let down = beside.stage.shown.stage.nodes[3].condition;
     assert_eq!(down, Condition::Down);
-    assert_eq!(beside.stage.run.borrow().moment().at, visitor.at());
+    assert_eq!(beside.stage.run().moment().at, visitor.at());
     // The link has both; and so has the first run when it begins anew with other settings.
     let link = visitor.link();
     visitor.wants(Intent::BreakRule(
@@ -347,7 +342,7 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     let counts = |visitor: &mut Visitor, so: bool| {
         let (at, before) = (visitor.at(), number(&visitor.session));
         visitor.waits("two seconds", |session| {
-            session.stage.run.borrow().moment().at > at.plus(Micros::from_millis(700))
+            session.stage.run().moment().at > at.plus(Micros::from_millis(700))
         });
         let told = told(&visitor.session);
         assert_eq!(number(&visitor.session) > before, so, "{told}");
@@ -412,6 +407,6 @@ fn what_the_first_page_does_by_itself_ends_with_a_touch() {
     let at = visitor.at();
     visitor.waits("a long time", |session| {
         assert_eq!(down(session), 1);
-        session.stage.run.borrow().moment().at > at.plus(Micros::from_millis(3_000))
+        session.stage.run().moment().at > at.plus(Micros::from_millis(3_000))
     });
 }

@@ -71,12 +71,12 @@ fn pictures_answer_no_question_that_is_open() {
     let mut visitor = asked(&[("lesson", "split")]);
     visitor.waits("the question", Session::is_asking);
     let picture = |visitor: &Visitor, asks| {
-        let run = visitor.session.stage.run.borrow();
+        let run = visitor.session.stage.run();
         let options = Options {
             asks,
-            ..Options::all(&run, Lang::En)
+            ..Options::all(run, Lang::En)
         };
-        export(&run, Format::Stage, options)
+        export(run, Format::Stage, options)
     };
     let hidden = picture(&visitor, visitor.session.asks_at());
     assert!(hidden.contains("Your guess first."), "{hidden}");

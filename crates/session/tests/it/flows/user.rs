@@ -125,11 +125,11 @@ impl Visitor {
     }
 
     pub fn at(&self) -> Micros {
-        self.session.stage.run.borrow().moment().at
+        self.session.stage.run().moment().at
     }
 
     pub fn hash(&self) -> u64 {
-        self.session.stage.run.borrow().hash()
+        self.session.stage.run().hash()
     }
 
     pub fn link(&self) -> String {

@@ -42,7 +42,7 @@ impl Drawn {
         let able = advice.map(|advice| advice.can_go_on(stage.up()));
         let groups = picture(stage, &plan, &Net::of(stage, able), lang);
 
-        let run = on_stage.run.borrow();
+        let run = on_stage.run();
         let taken: Vec<Rect> = words(&groups).collect();
         let mut flight = Flight::default();
         let backdrop = Backdrop {
@@ -54,7 +54,7 @@ impl Drawn {
         };
         let areas = quorum_highlight::draw(&stage.gatherings, run.moment().at, backdrop);
         let taken: Vec<Rect> = taken.iter().copied().chain(areas.words()).collect();
-        flight.draw(&run, backdrop.over(&taken));
+        flight.draw(run, backdrop.over(&taken));
 
         let of_groups = groups.iter();
         let of_groups = of_groups.flat_map(|group| group.shapes.iter().map(|it| (group.owner, it)));

@@ -8,6 +8,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_course::lesson::{self, Beat};
 use quorate_course::real_systems::{SYSTEMS, Seen, USES};
+use quorate_session::share::embed::Wish;
 use quorate_session::startup::{Arrival, Query};
 use quorate_session::{Intent, LearnIntent, Session, Storage, Theme, View};
 use quorate_sim::scenario::Scenario;
@@ -142,7 +143,9 @@ fn library(look: Look) {
         session.update(Intent::Play(false));
         for ms in (200..=3_000).step_by(200) {
             let at = Micros::from_millis(ms);
-            session.stage.run.borrow_mut().advance_to(at);
+            session
+                .grant(Wish::GoToTime(at))
+                .expect("any time can be reached");
             settle(&mut session);
             let name = format!("system {}, at {ms} ms", system.id);
             look(&Sight {
