@@ -11,11 +11,11 @@ use crate::widgets::peer_name;
 
 impl App {
     pub(super) fn words_on(&self, news: News) -> String {
-        let lang = self.session.lang;
+        let lang = self.session.lang();
         match news {
             News::Choice => self.choice(),
             News::Event => {
-                let event = self.session.stage.run().last_event();
+                let event = self.session.stage().run().last_event();
                 event.map_or(String::new(), |event| headline(&event.what, lang))
             }
             News::Words(key) => t(lang, key).to_owned(),
@@ -23,8 +23,8 @@ impl App {
     }
 
     fn choice(&self) -> String {
-        let (lang, selection) = (self.session.lang, self.session.stage.selection);
-        let looked_at = self.session.looked_at();
+        let (lang, selection) = (self.session.lang(), self.session.stage().selection);
+        let looked_at = self.session.stage().focused();
         let stage = &looked_at.shown.stage;
         let words = match selection {
             Selection::Node(id) => {

@@ -13,8 +13,8 @@ use crate::dialogs::branches::name_of;
 impl App {
     /// What a side is called, if that says more than its setup.
     pub(super) fn side_name(&self, side: Side) -> Option<String> {
-        let first = &self.session.stage;
-        let second = &first.beside.as_ref()?.stage;
+        let first = self.session.stage();
+        let second = &first.comparison.second()?.stage;
         if first.program() == second.program() {
             return self.lane_name(side);
         }
@@ -22,36 +22,39 @@ impl App {
             Side::First => first.program()?,
             Side::Second => second.program()?,
         };
-        let example = self.session.offers.with_program(program)?;
-        Some(said(self.session.lang, &example.name).to_owned())
+        let example = self.session.offers().with_program(program)?;
+        Some(said(self.session.lang(), &example.name).to_owned())
     }
 
     /// The name of a side, when branches are compared.
     fn lane_name(&self, side: Side) -> Option<String> {
         let session = &self.session;
-        let parted = session.stage.beside.as_ref()?.parted.as_ref()?;
+        let parted = session.stage().comparison.second()?.fork.as_ref()?;
         let lane = match side {
-            Side::First => session.stage.shown.lane,
+            Side::First => session.stage().shown.lane,
             Side::Second => parted.lane,
         };
         let found = session
-            .stage
+            .stage()
             .shown
             .lanes
             .iter()
             .find(|other| other.id == lane);
-        found.map(|lane| name_of(lane, session.lang))
+        found.map(|lane| name_of(lane, session.lang()))
     }
 
     /// Where two branches part, and in what they differ now.
     pub(super) fn parting_words(&self) -> Option<String> {
         let session = &self.session;
-        let beside = session.stage.beside.as_ref()?;
-        let parted = beside.parted.as_ref()?;
-        let lang = session.lang;
+        let beside = session.stage().comparison.second()?;
+        let parted = beside.fork.as_ref()?;
+        let lang = session.lang();
         let mut words = render(&say!("branches.parted_words", at = parted.moment.at), lang);
         words.push(' ');
-        let (nodes, clients) = session.differing();
+        let (nodes, clients) = session
+            .stage()
+            .comparison
+            .differences(&session.stage().shown.stage);
         let mut what = Vec::new();
         if !nodes.is_empty() {
             what.push(render(&say!("branches.nodes", nodes = nodes), lang));

@@ -4,6 +4,7 @@
 use quorate_core::i18n::{headline, render, t};
 use quorate_core::{key, say};
 use quorate_session::Intent;
+use quorate_session::Modal;
 use quorate_session::search::state::Status;
 use quorate_session::search::{HuntIntent, labels};
 use yew::prelude::*;
@@ -25,13 +26,13 @@ use crate::stage::compare::OnSide;
 impl App {
     pub(super) fn has_diagram(&self) -> bool {
         let session = &self.session;
-        session.sheets.diagram
+        session.has_diagram()
     }
 
     /// The large diagram.
     pub(super) fn diagram(&self) -> Html {
         let session = &self.session;
-        let stage = &session.stage.shown.stage;
+        let stage = &session.stage().shown.stage;
         html! {
             <DiagramView handle={self.diagram.clone()} stage={self.stage.clone()}
                 nodes={stage.nodes.len()} clients={stage.clients.len()} />
@@ -41,22 +42,26 @@ impl App {
     /// Two groups of nodes in place of the stage.
     pub(super) fn overlap(&self) -> Html {
         let session = &self.session;
-        let open = session.stage.overlap.as_ref();
+        let open = session.stage().overlap.as_ref();
         open.map_or_else(Html::default, |overlap| {
-            let of_run = session.looked_at().shown.spec.overlaps.clone();
-            html! { <OverlapView groups={overlap.groups.clone()} {of_run} reduced_motion={session.reduced_motion}
-                is_first={session.stage.welcome.is_some()} /> }
+            let of_run = session.stage().focused().shown.spec.overlaps.clone();
+            html! { <OverlapView groups={overlap.groups().clone()} {of_run} reduced_motion={session.reduced_motion()}
+                is_first={session.stage().mode.intro().is_some()} /> }
         })
     }
 
     /// The settings of the run, or of one of two.
     pub(super) fn settings(&self) -> Html {
         let session = &self.session;
-        let side = session.stage.beside.as_ref().map(|_| session.stage.side);
-        let spec = session.looked_at().shown.spec.clone();
+        let side = session
+            .stage()
+            .comparison
+            .second()
+            .map(|_| session.stage().comparison.side());
+        let spec = session.stage().focused().shown.spec.clone();
         html! {
             <OnSide {side}>
-                <Settings scenario={session.setup()} {spec} bad={session.stage.bad.clone()} touched={session.stage.is_touched()} />
+                <Settings scenario={session.stage().focused().base.clone()} {spec} bad={session.stage().bad.clone()} touched={session.stage().is_touched()} />
             </OnSide>
         }
     }
@@ -64,26 +69,27 @@ impl App {
     /// The dialogs.
     pub(super) fn sheets(&self) -> Html {
         let session = &self.session;
-        let tree = session.sheets.branches;
-        let tree = tree.map(|sheet| Tree::of(session.stage.run(), sheet));
-        let (lectures, page) = (&session.lectures, self.page());
-        let own = match session.sheets.library {
+        let tree = session.modal().branches();
+        let tree = tree.map(|sheet| Tree::of(session.stage().run(), sheet));
+        let (lectures, page) = (session.lectures(), self.page());
+        let is_editing = *session.modal() == Modal::LectureEditor;
+        let own = match *session.modal() == Modal::Library {
             true => lectures.all().to_vec(),
             false => Vec::new(),
         };
         html! {
             <>
-                { help_sheet(session.sheets.help, session.lang) }
-                <ShareSheet sharing={session.sheets.share.clone()} />
+                { help_sheet(*session.modal() == Modal::Help, session.lang()) }
+                <ShareSheet sharing={session.modal().sharing().cloned()} />
                 <Branches {tree} />
                 { self.files_sheet() }
                 { self.hunt_sheet() }
-                { moments(session.sheets.moments, &session.stage.learning, &page) }
-                <Desk open={lectures.open} lecture={lectures.first().filter(|_| lectures.open).cloned()} moment={lectures.moment}
-                    can_undo={lectures.can_undo()} only_here={lectures.only_here}
-                    refused={session.sheets.files.refused.clone().filter(|_| lectures.open)} />
-                <Library open={session.sheets.library} {own} progress={session.progress.clone()}
-                    here={session.stage.learning.lesson.built_in_index()} offers={session.offers.clone()} />
+                { moments(*session.modal() == Modal::SlideList, &session.stage().learning, &page) }
+                <Desk open={is_editing} lecture={lectures.first().filter(|_| is_editing).cloned()} moment={lectures.slide()}
+                    can_undo={lectures.can_undo()} only_here={lectures.is_unsaved()}
+                    refused={session.files().error().cloned().filter(|_| is_editing)} />
+                <Library open={*session.modal() == Modal::Library} {own} progress={session.completed_lessons().clone()}
+                    here={session.stage().learning.lesson.built_in_index()} offers={session.offers().clone()} />
             </>
         }
     }
@@ -99,14 +105,14 @@ impl App {
         html! {
             <>
                 { card(session, &self.page()) }
-                { slips(key!("lesson.untrue"), session.untrue_in_lesson(), session.lang) }
+                { slips(key!("lesson.untrue"), session.stage().learning.unproven(), session.lang()) }
             </>
         }
     }
 
     fn task_caption(&self) -> Html {
         let session = &self.session;
-        let learning = &session.stage.learning;
+        let learning = &session.stage().learning;
         let (Some(task), Some(number)) = (learning.task(), learning.task) else {
             return Html::default();
         };
@@ -115,22 +121,23 @@ impl App {
 
     fn hunt_sheet(&self) -> Html {
         let session = &self.session;
-        let desk = &session.hunting.desk;
-        let here = !desk.open || session.is_hunted();
-        hunt_sheet(desk, here, &self.page())
+        let desk = session.search().state();
+        let open = *session.modal() == Modal::Search;
+        let here = !open || session.search().is_about(session.stage().run());
+        hunt_sheet(desk, open, here, &self.page())
     }
 
     /// What the step shown of a finding that is watched is.
     fn hunt_caption(&self) -> Html {
         let session = &self.session;
-        let Some(watching) = session.watched() else {
+        let Some(watching) = session.stage().counterexample() else {
             return self.hunt_going_on();
         };
-        let (head, what) = watching.caption(session.stage.shown.moment.at);
+        let (head, what) = watching.caption(session.stage().shown.moment.at);
         html! {
             <p class="files-caption hunt-caption" data-testid="hunt-caption">
-                <b>{ render(&head, session.lang) }</b>
-                <span>{ what.map(|what| headline(&what, session.lang)) }</span>
+                <b>{ render(&head, session.lang()) }</b>
+                <span>{ what.map(|what| headline(&what, session.lang())) }</span>
             </p>
         }
     }
@@ -138,18 +145,20 @@ impl App {
     /// That a search goes on while its sheet is closed.
     fn hunt_going_on(&self) -> Html {
         let session = &self.session;
-        let (lang, desk) = (session.lang, &session.hunting.desk);
+        let (lang, desk) = (session.lang(), session.search().state());
         let states = desk.progress.map_or(0, |progress| progress.all_states);
         let states = labels::grouped(states);
         let text = match desk.status {
             Status::Starting | Status::Searching => say!("hunt.running", states = &*states),
             Status::Paused => say!("hunt.running.paused", states = &*states),
             // Beside another run it would speak of that.
-            Status::Found if session.is_hunted() => say!("hunt.running.found"),
+            Status::Found if session.search().is_about(session.stage().run()) => {
+                say!("hunt.running.found")
+            }
             _ => return html! { <p hidden={true} /> },
         };
         html! {
-            <p class="files-caption hunt-caption" data-testid="hunt-going-on" hidden={desk.open || session.is_attacking()}>
+            <p class="files-caption hunt-caption" data-testid="hunt-going-on" hidden={*session.modal() == Modal::Search || session.search().verification().is_running()}>
                 <span>{ render(&text, lang) }</span>
                 <Button id="hunt-look" class="small" wants={Intent::Hunt(HuntIntent::Open)}>{ t(lang, key!("hunt.look")) }</Button>
             </p>

@@ -42,7 +42,7 @@ impl App {
             Effect::LeaveButton => focus::leave_for_the_page(),
             Effect::FullScreen(on) => full_screen(on),
             Effect::Restyle => {
-                prefs::apply(self.session.lang, self.session.theme);
+                prefs::apply(self.session.lang(), self.session.theme());
                 self.recolour();
             }
             Effect::NewRun => {

@@ -142,7 +142,7 @@ impl App {
                 self.keep_link();
             }
             Err(why) => {
-                let why = render(&why, self.session.lang);
+                let why = render(&why, self.session.lang());
                 let refused = [("do", name.into()), ("why", why.into())];
                 if let Some(around) = &self.around {
                     around.tell("refused", &refused);
@@ -168,13 +168,13 @@ impl App {
         let session = &self.session;
         let now_ms = web_now();
         let (moment, end, next) = {
-            let run = session.stage.run();
+            let run = session.stage().run();
             (run.moment(), run.end(), run.next_event_at())
         };
-        let (shown, playing) = (&session.stage.shown, session.stage.playing);
+        let (shown, playing) = (&session.stage().shown, session.stage().playing);
         let told = &around.told;
         let lanes = shown.lanes.len();
-        let more = session.has_more();
+        let more = session.narration().has_more();
         let moved = (moment, end, shown.lane.0, lanes, playing, more)
             != (
                 told.moment,
@@ -232,12 +232,12 @@ impl App {
 
     /// What can be said of the run now, and how each promise stands, when that has changed.
     fn report_verdict(&self, around: &mut Around) {
-        if around.told.revision == Some(self.session.stage.shown.revision) {
+        if around.told.revision == Some(self.session.stage().shown.revision) {
             return;
         }
-        around.told.revision = Some(self.session.stage.shown.revision);
-        let verdict = &self.session.stage.shown.stage.scene.verdict;
-        let promises = self.session.stage.shown.promises.iter();
+        around.told.revision = Some(self.session.stage().shown.revision);
+        let verdict = &self.session.stage().shown.stage.scene.verdict;
+        let promises = self.session.stage().shown.promises.iter();
         let standing = promises
             .clone()
             .map(|state| format!("{} {}", state.promise.id, state.standing.word()));
@@ -255,7 +255,7 @@ impl App {
             "verdict",
             &[
                 ("kind", kind_word(verdict.kind).into()),
-                ("says", headline(&verdict.head, self.session.lang).into()),
+                ("says", headline(&verdict.head, self.session.lang()).into()),
                 ("promises", of_promise.into()),
             ],
         );
@@ -266,14 +266,14 @@ impl App {
     pub(super) fn draw_embedded(&self) -> Html {
         let link = Address::without_query(&crash::kept_link());
         let (run, session) = (self.facts(), &self.session);
-        let asks = session.view != View::Explore && session.is_on_lesson();
+        let asks = session.view() != View::Explore && session.lesson().is_on_lesson();
         html! {
             <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-at={run.at}
-                data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage.playing { "yes" } else { "no" }}>
+                data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage().playing { "yes" } else { "no" }}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="ground" id="stage-area" tabindex="-1">
                     <div class="captions">
-                        if asks { { framed(&session.stage.learning, &self.page()) } }
+                        if asks { { framed(&session.stage().learning, &self.page()) } }
                         { self.caption() }
                     </div>
                     { self.stages() }
@@ -283,7 +283,7 @@ impl App {
                     <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                     <span class="embed-title" data-testid="embed-title" dir="auto">{ session.run_name() }</span>
                     <a class="embed-open" href={link} target="_blank" rel="noopener" data-testid="embed-open">
-                        { t(session.lang, key!("embed.open")) }
+                        { t(session.lang(), key!("embed.open")) }
                     </a>
                 </footer>
                 <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.spoken.text }</p>

@@ -7,6 +7,7 @@ use quorate_core::key;
 use quorate_core::localized::Say;
 use quorate_render::export::options::Setting;
 use quorate_render::picture;
+use quorate_session::Modal;
 use quorate_session::files::{FilesIntent, Opened};
 use quorate_session::{Intent, Theme};
 use wasm_bindgen::JsCast;
@@ -22,32 +23,32 @@ impl App {
     /// Brings the export preview up to date. Called before every render.
     pub(super) fn refresh_export(&mut self) {
         let session = &self.session;
-        if !session.sheets.files.open {
+        if *session.modal() != Modal::Files {
             return self.exporter.clear();
         }
         let setting = Setting {
-            lang: session.lang,
+            lang: session.lang(),
             theme: if self.is_dark() {
                 picture::Theme::Dark
             } else {
                 picture::Theme::Light
             },
-            layout: session.stage.layout,
+            layout: session.stage().layout,
             window: self.timeline.window(),
-            asks: session.asks_at(),
+            asks: session.lesson().asks_at(),
         };
         self.exporter.refresh(session, setting);
     }
 
     pub(super) fn files_sheet(&self) -> Html {
         let session = &self.session;
-        let (_, request) = session.sheets.files.wanted;
+        let (_, request) = session.files().export_request();
         html! {
             <>
                 <FilesSheet key={request} export={self.exporter.current()} on_choice={self.on_export_choice.clone()}
-                    refused={session.sheets.files.refused.clone()} />
-                <div class="files-held" data-testid="drop-here" hidden={!session.sheets.files.held_over}>
-                    <p>{ t(session.lang, key!("export.drop_here")) }</p>
+                    refused={session.files().error().cloned()} />
+                <div class="files-held" data-testid="drop-here" hidden={!session.files().is_dragging()}>
+                    <p>{ t(session.lang(), key!("export.drop_here")) }</p>
                 </div>
             </>
         }
@@ -57,10 +58,10 @@ impl App {
     /// beginning, so that the stage does not jump with the first caption.
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
-        let Some(caption) = session.caption() else {
+        let Some(caption) = session.narration().caption() else {
             return Html::default();
         };
-        let (words, lang) = either(session.lang, &caption.en, &caption.zh);
+        let (words, lang) = either(session.lang(), &caption.en, &caption.zh);
         html! {
             <p class="files-caption" dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ words }</p>
         }
@@ -69,33 +70,33 @@ impl App {
     /// What the run on the stage is about: in the words of its file, or of the library.
     pub(super) fn about(&self) -> Html {
         let session = &self.session;
-        let opened = session.stage.opened.as_ref();
-        let offer = session.offers.of(&session.stage.base);
+        let opened = session.stage().opened.as_ref();
+        let offer = session.offers().of(&session.stage().base);
         let (title, about) = match (opened, offer) {
             (Some(Opened { file, .. }), _) => (file.title.as_ref(), file.about.as_ref()),
             (None, Some(offer)) => (Some(&offer.name), Some(&offer.about)),
             (None, None) => (None, None),
         };
-        let own = (t(session.lang, key!("file.own")), session.lang);
-        let (title, lang) = title.map_or(own, |title| either(session.lang, &title.en, &title.zh));
-        let about = about.map(|about| either(session.lang, &about.en, &about.zh));
+        let own = (t(session.lang(), key!("file.own")), session.lang());
+        let (title, lang) = title.map_or(own, |title| either(session.lang(), &title.en, &title.zh));
+        let about = about.map(|about| either(session.lang(), &about.en, &about.zh));
         let unmet = opened.and_then(|opened| opened.unmet.as_ref());
         html! {
             <section class="about" data-testid="about">
                 <p class="eyebrow">
-                    { session.stage.system.map(|system| html! { <>{ system.in_lang(session.lang) }{ " · " }</> }) }
-                    { t(session.lang, session.stage.shown.spec.name) }
+                    { session.stage().system.map(|system| html! { <>{ system.in_lang(session.lang()) }{ " · " }</> }) }
+                    { t(session.lang(), session.stage().shown.spec.name) }
                 </p>
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>
                 { about.map(|(words, lang)| html! { <p dir="auto" lang={lang.tag()}>{ words }</p> }) }
-                { unmet.map(|unmet| verdict_on(unmet, session.lang)) }
-                { slips(key!("file.idle_head"), opened.map_or(&[][..], |opened| &opened.idle), session.lang) }
+                { unmet.map(|unmet| verdict_on(unmet, session.lang())) }
+                { slips(key!("file.idle_head"), opened.map_or(&[][..], |opened| &opened.idle), session.lang()) }
             </section>
         }
     }
 
     pub(super) fn is_dark(&self) -> bool {
-        match self.session.theme {
+        match self.session.theme() {
             Theme::Light => false,
             Theme::Dark => true,
             Theme::Auto => prefs::is_asked(prefs::DARK),

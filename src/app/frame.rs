@@ -55,7 +55,7 @@ impl App {
     /// Packs the crash card's link when it is old, and not too often. It comes before what happens in
     /// a frame: if that panics, all that was done by hand is in the link.
     fn renew_link(&mut self, now_ms: f64) -> bool {
-        self.link_is_old |= self.session.stage.playing;
+        self.link_is_old |= self.session.stage().playing;
         let due = self.link_is_old && now_ms - self.link_kept_ms >= LINK_MS;
         if due {
             self.keep_link();
@@ -82,23 +82,23 @@ impl App {
         self.report();
         self.tell_speaker();
         let session = &self.session;
-        let run = session.stage.run();
+        let run = session.stage().run();
         self.stage.paint(run);
-        if let Some(beside) = &session.stage.beside {
+        if let Some(beside) = session.stage().comparison.second() {
             self.second.paint(beside.stage.run());
         }
-        if session.sheets.diagram {
+        if session.has_diagram() {
             self.diagram.paint(run);
         }
-        self.timeline.paint(session.looked_at().run());
+        self.timeline.paint(session.stage().focused().run());
         // New text means a new layout, so a running clock ticks less often than the canvas.
         let now_ms = web_now();
-        if session.stage.playing && now_ms - self.clock_set_ms < CLOCK_MS {
+        if session.stage().playing && now_ms - self.clock_set_ms < CLOCK_MS {
             return;
         }
         self.clock_set_ms = now_ms;
         if let Some(clock) = self.clock.cast::<web_sys::Element>() {
-            clock.set_text_content(Some(&clock_text(run.moment().at, session.lang)));
+            clock.set_text_content(Some(&clock_text(run.moment().at, session.lang())));
         }
     }
 }

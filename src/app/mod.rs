@@ -142,7 +142,7 @@ impl Component for App {
             listeners.extend(files::listeners(scope));
         }
         let mut app = App {
-            wall: Wall::begin(session.view, scope),
+            wall: Wall::begin(session.view(), scope),
             session,
             stage: StageHandle::default(),
             second: StageHandle::default(),
@@ -167,7 +167,7 @@ impl Component for App {
             _listeners: listeners,
         };
         app.connect();
-        prefs::apply(app.session.lang, app.session.theme);
+        prefs::apply(app.session.lang(), app.session.theme());
         app.perform(effects);
         if let Some(began_ms) = began_ms {
             app.wall.began_ms = began_ms;
@@ -193,14 +193,17 @@ impl Component for App {
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
-        let (session, lang) = (&self.session, self.session.lang);
-        self.spoken.next = match session.is_asking() {
+        let (session, lang) = (&self.session, self.session.lang());
+        self.spoken.next = match session.lesson().is_asking() {
             true => t(lang, key!("verdict.guess")).to_owned(),
-            false => shell::spoken(&session.stage.shown.stage.scene, lang),
+            false => shell::spoken(&session.stage().shown.stage.scene, lang),
         };
         listen::settle_choices();
         self.focus.keep();
-        let (differing, _) = session.differing();
+        let (differing, _) = session
+            .stage()
+            .comparison
+            .differences(&session.stage().shown.stage);
         self.stage.mark(differing);
         self.second.mark(differing);
         self.paint();
@@ -232,7 +235,8 @@ impl App {
             Msg::Stirred(awake) => return self.stir(awake),
             Msg::Wished(wish) => self.wished(&wish),
             Msg::System => {
-                self.session.reduced_motion = prefs::is_asked(prefs::LESS_MOTION);
+                self.session
+                    .set_reduced_motion(prefs::is_asked(prefs::LESS_MOTION));
                 self.recolour();
                 true
             }
@@ -301,7 +305,7 @@ impl App {
 
     /// Keeps a link to what is shown, for the crash card.
     fn keep_link(&mut self) {
-        crash::remember(self.session.link(), self.session.lang);
+        crash::remember(self.session.link(), self.session.lang());
         self.link_is_old = false;
     }
 

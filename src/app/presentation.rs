@@ -52,7 +52,7 @@ impl Wall {
 
 /// What stands on the wall in place of a run.
 fn instead(session: &Session) -> Option<Vec<String>> {
-    let lang = session.lang;
+    let lang = session.lang();
     if let Some(lecture) = session.closing_lecture() {
         let lines = match lecture.closing.is_empty() {
             true => std::slice::from_ref(&lecture.title),
@@ -61,7 +61,7 @@ fn instead(session: &Session) -> Option<Vec<String>> {
         let lines = lines.iter().map(|words| words.in_lang(lang).to_owned());
         return Some(lines.collect());
     }
-    let told = session.stage.overlap.as_ref()?.groups.told();
+    let told = session.stage().overlap.as_ref()?.groups().told();
     let lines = [Some(told.head), told.text].into_iter().flatten();
     Some(lines.map(|say| render(&say, lang)).collect())
 }
@@ -69,13 +69,13 @@ fn instead(session: &Session) -> Option<Vec<String>> {
 impl App {
     /// Another view was entered.
     pub(super) fn enter(&mut self) {
-        self.wall = Wall::begin(self.session.view, &self.scope);
+        self.wall = Wall::begin(self.session.view(), &self.scope);
     }
 
     /// On a wall the controls show while the pointer moves, and a short while after.
     pub(super) fn stir(&mut self, awake: bool) -> bool {
         const REST_MS: u32 = 2_500;
-        if self.session.view != View::Present {
+        if self.session.view() != View::Present {
             return false;
         }
         let scope = self.scope.clone();
@@ -90,12 +90,12 @@ impl App {
             return;
         };
         let (session, now_ms) = (&self.session, web_now());
-        if session.stage.playing && now_ms - told.at_ms < SPEAKER_MS {
+        if session.stage().playing && now_ms - told.at_ms < SPEAKER_MS {
             return;
         }
         told.at_ms = now_ms;
-        let run = session.stage.run();
-        let learning = &session.stage.learning;
+        let run = session.stage().run();
+        let learning = &session.stage().learning;
         let is_loaded = learning.place().is_none();
         let script = Box::new(Script {
             lecture: learning.lecture().cloned(),
@@ -110,8 +110,8 @@ impl App {
             learning: learning.save(),
             instead: instead(session),
             at: run.moment().at,
-            black: session.black,
-            lang: session.lang,
+            black: session.presentation().is_black(),
+            lang: session.lang(),
             began_ms: self.wall.began_ms,
         };
         if told.here.as_ref() != Some(&here) {

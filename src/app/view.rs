@@ -41,7 +41,7 @@ impl App {
 
     pub(super) fn page(&self) -> Page {
         Page {
-            lang: self.session.lang,
+            lang: self.session.lang(),
             on_intent: self.on_intent.clone(),
         }
     }
@@ -49,16 +49,21 @@ impl App {
     fn draw_page(&self) -> Html {
         let session = &self.session;
         let run = self.facts();
-        let view = session.view;
-        let welcome = session.stage.welcomes();
+        let view = session.view();
+        let welcome = session.intro_prompt();
         let class = classes!(
             "app",
             self.is_tall().then_some("tall"),
-            session.stage.beside.is_some().then_some("comparing"),
+            session
+                .stage()
+                .comparison
+                .second()
+                .is_some()
+                .then_some("comparing"),
             self.has_diagram().then_some("with-diagram"),
             self.wall.awake.then_some("awake"),
-            session.black.then_some("black"),
-            session.stage.overlap.is_some().then_some("overlapping"),
+            session.presentation().is_black().then_some("black"),
+            session.stage().overlap.is_some().then_some("overlapping"),
             self.program().is_some().then_some("writing"),
             welcome.is_some().then_some("welcoming"),
             welcome
@@ -72,13 +77,13 @@ impl App {
         );
         html! {
             <div {class} data-view={view.word()} data-testid="run" data-hash={run.hash} data-step={run.step}
-                data-at={run.at} data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage.playing { "yes" } else { "no" }}>
+                data-at={run.at} data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage().playing { "yes" } else { "no" }}>
                 if view == View::Present {
                     { head(session, &self.page()) }
                 } else {
                     <header hidden={true} />
                 }
-                <Bar {view} theme={session.theme} promises={session.stage.shown.promises.clone()} secret={session.is_secret()} panel={session.panel} run={session.run_name()} plain={welcome.is_some()} />
+                <Bar {view} theme={session.theme()} promises={session.stage().shown.promises.clone()} secret={session.lesson().is_secret()} panel={session.panel()} run={session.run_name()} plain={welcome.is_some()} />
                 <main class="ground" id="stage-area" tabindex="-1">
                     <div class="captions">{ self.caption() }</div>
                     { self.stages() }
@@ -107,33 +112,33 @@ impl App {
 
     pub(super) fn facts(&self) -> RunFacts {
         let session = &self.session;
-        let player = session.stage.run();
-        let shown = &session.stage.shown;
+        let player = session.stage().run();
+        let shown = &session.stage().shown;
         RunFacts {
             hash: format!("{:016x}", player.hash()),
             step: shown.moment.step.to_string(),
             at: player.moment().at.0.to_string(),
             end: shown.end.step.to_string(),
-            in_flight: session.stage.dots.len().to_string(),
+            in_flight: session.stage().dots.len().to_string(),
         }
     }
 
     /// The stage, or two of them side by side.
     pub(super) fn stages(&self) -> Html {
         let session = &self.session;
-        let Some(beside) = &session.stage.beside else {
-            return self.stage_of(&session.stage.shown, &self.stage);
+        let Some(beside) = session.stage().comparison.second() else {
+            return self.stage_of(&session.stage().shown, &self.stage);
         };
         let column = |side, shown: &Shown, other: &Shown, handle| {
             let (first, second) = (
-                &session.stage.base.broken_rules[..],
+                &session.stage().base.broken_rules[..],
                 &beside.stage.base.broken_rules[..],
             );
             let (broken, kept) = match side {
                 Side::First => (first, second),
                 Side::Second => (second, first),
             };
-            let setup = || differences((&shown.spec, broken), (&other.spec, kept), session.lang);
+            let setup = || differences((&shown.spec, broken), (&other.spec, kept), session.lang());
             let name = self.side_name(side).unwrap_or_else(setup);
             let id = match side {
                 Side::First => "side-first",
@@ -143,7 +148,7 @@ impl App {
                 <OnSide side={Some(side)} key={id}>
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" wants={Intent::Select(Selection::Nothing)}
-                            hint={t(session.lang, key!("compare.side_hint"))} pressed={side == session.stage.side}>{ name }</Button>
+                            hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.stage().comparison.side()}>{ name }</Button>
                         { self.stage_of(shown, handle) }
                     </section>
                 </OnSide>
@@ -151,33 +156,36 @@ impl App {
         };
         html! {
             <div class="sides">
-                <p class="parting" data-testid="parting" hidden={beside.parted.is_none()}>{ self.parting_words() }</p>
-                { column(Side::First, &session.stage.shown, &beside.stage.shown, &self.stage) }
-                { column(Side::Second, &beside.stage.shown, &session.stage.shown, &self.second) }
+                <p class="parting" data-testid="parting" hidden={beside.fork.is_none()}>{ self.parting_words() }</p>
+                { column(Side::First, &session.stage().shown, &beside.stage.shown, &self.stage) }
+                { column(Side::Second, &beside.stage.shown, &session.stage().shown, &self.second) }
             </div>
         }
     }
 
     fn stage_of(&self, shown: &Shown, handle: &StageHandle) -> Html {
         let session = &self.session;
-        let advice = shown.advice.as_ref().filter(|_| !session.is_secret());
+        let advice = shown
+            .advice
+            .as_ref()
+            .filter(|_| !session.lesson().is_secret());
         let able = advice.map(|advice| advice.can_go_on(shown.stage.up()));
         html! {
-            <StageView {able} stage={shown.stage.clone()} handle={handle.clone()} layout={session.stage.layout} plain={session.stage.welcome.is_some()}
-                selection={session.stage.selection} splitting={session.stage.splitting} reduced_motion={session.reduced_motion}
-                stands_still={!session.stage.playing} />
+            <StageView {able} stage={shown.stage.clone()} handle={handle.clone()} layout={session.stage().layout} plain={session.stage().mode.intro().is_some()}
+                selection={session.stage().selection} splitting={session.stage().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
+                stands_still={!session.stage().playing} />
         }
     }
 
     /// The card of the lesson; where one is free to do anything, the tools.
     fn left(&self) -> Html {
         let session = &self.session;
-        let is_here = session.view == View::Learn;
+        let is_here = session.view() == View::Learn;
         // Whoever watches a trial of an exercise comes back to what they chose.
-        let is_kept = is_here || session.stage.learning.beat().is_none();
+        let is_kept = is_here || session.stage().learning.beat().is_none();
         html! {
             <>
-                <aside class="lesson-card float left" hidden={!is_here} aria-label={t(session.lang, key!("bar.learn"))}>
+                <aside class="lesson-card float left" hidden={!is_here} aria-label={t(session.lang(), key!("bar.learn"))}>
                     if is_kept { { self.card() } }
                 </aside>
                 { self.program().unwrap_or_default() }
@@ -189,9 +197,9 @@ impl App {
     /// The program that the nodes run, where somebody can change it.
     fn program(&self) -> Option<Html> {
         let session = &self.session;
-        let stage = &session.stage;
-        let runs = stage.program().filter(|_| session.view != View::Learn)?;
-        let draft = stage.draft.as_ref();
+        let stage = session.stage();
+        let runs = stage.program().filter(|_| session.view() != View::Learn)?;
+        let draft = stage.editor.draft();
         let text = draft.map_or(runs, |draft| &draft.text).to_owned();
         let nodes = stage.shown.stage.nodes.iter();
         let at = nodes.flat_map(|node| {
@@ -200,29 +208,29 @@ impl App {
                 .map(|(line, waits)| (node.id, *line, *waits))
         });
         let shelf = session
-            .offers
+            .offers()
             .shelves
             .iter()
             .find(|shelf| shelf.protocol == stage.shown.spec.id);
-        let offer = session.offers.of(&stage.base);
+        let offer = session.offers().of(&stage.base);
         let about = offer.filter(|offer| offer.id != stage.shown.spec.id);
-        let about = about.map(|offer| said(session.lang, &offer.about).to_owned());
+        let about = about.map(|offer| said(session.lang(), &offer.about).to_owned());
         Some(html! {
-            <Program {text} exercise={stage.exercise.clone()} solved={session.solved.clone()} about={about.map(AttrValue::from)} attack={session.attack_says()} attacking={session.is_attacking()} watching={session.watched().is_some()} mend={session.line_to_mend()} wrong={draft.and_then(|draft| draft.wrong.clone())} at={at.collect::<Vec<_>>()}
+            <Program {text} exercise={stage.mode.exercise().cloned()} solved={session.solved_exercises().clone()} about={about.map(AttrValue::from)} attack={session.search().verification().status(session.stage())} attacking={session.search().verification().is_running()} watching={session.stage().counterexample().is_some()} mend={session.search().verification().faulty_line(session.stage())} wrong={draft.and_then(|draft| draft.error.clone())} at={at.collect::<Vec<_>>()}
                 examples={shelf.map(|shelf| shelf.stories.clone()).unwrap_or_default()} />
         })
     }
 
     fn tools(&self) -> Html {
         let session = &self.session;
-        match session.view {
+        match session.view() {
             View::Learn => Html::default(),
             View::Explore => {
                 html! {
                     <>
                         { tools(session, &self.page()) }
-                        if session.stage.shown.stage.blocktree.is_none() {
-                            { layouts(session.stage.layout, session.stage.shown.stage.has_logs(), session.lang) }
+                        if session.stage().shown.stage.blocktree.is_none() {
+                            { layouts(session.stage().layout, session.stage().shown.stage.has_logs(), session.lang()) }
                         }
                         <div class="faults-here" data-testid="faults-here">
                             { faults(session) }
@@ -230,8 +238,8 @@ impl App {
                     </>
                 }
             }
-            View::Present if session.is_on_lesson() => {
-                letters(&session.stage.learning, session.lang)
+            View::Present if session.lesson().is_on_lesson() => {
+                letters(&session.stage().learning, session.lang())
             }
             View::Present => Html::default(),
         }
@@ -246,23 +254,24 @@ impl App {
         let height = height.and_then(|height| height.as_f64());
         let is_low = height.is_some_and(|height| height < LOW);
         // Beside numbers or a program there is none for it, either.
-        let numbers = matches!(session.panel, Some(Panel::Numbers(_)));
-        let writes = session.stage.program().is_some();
-        let usual = session.view == View::Explore && !is_low && !numbers && !writes;
-        session.pulled.unwrap_or(usual)
+        let numbers = matches!(session.panel(), Some(Panel::Numbers(_)));
+        let writes = session.stage().program().is_some();
+        let usual = session.view() == View::Explore && !is_low && !numbers && !writes;
+        session.timeline_expanded().unwrap_or(usual)
     }
 
     /// What is chosen, or what was opened beside the stage.
     fn right(&self) -> Html {
         let session = &self.session;
-        let lang = session.lang;
+        let lang = session.lang();
         let beside = |panel: &Panel| *panel != Panel::Menu;
-        let panel = session.panel.filter(beside);
+        let panel = session.panel().filter(beside);
         if panel.is_none()
-            && (session.stage.selection == Selection::Nothing || session.stage.splitting)
+            && (session.stage().selection == Selection::Nothing
+                || session.stage().pointer.is_partitioning())
         {
-            let heard = &session.stage.shown.stage.heard;
-            if heard.is_empty() || session.view == View::Present {
+            let heard = &session.stage().shown.stage.heard;
+            if heard.is_empty() || session.view() == View::Present {
                 return html! { <aside hidden={true} /> };
             }
             return html! {
@@ -294,31 +303,31 @@ impl App {
 
     fn inspector(&self) -> Html {
         let session = &self.session;
-        let looked_at = session.looked_at();
+        let looked_at = session.stage().focused();
         let shown = &looked_at.shown;
-        let message = match session.stage.selection {
+        let message = match session.stage().selection {
             Selection::Message(no) => looked_at.run().message(no),
             _ => None,
         };
         let inspected = Inspected {
-            selection: session.stage.selection,
+            selection: session.stage().selection,
             stage: shown.stage.clone(),
             spec: shown.spec.clone(),
             message,
-            now: session.stage.slow_now,
-            splitting: session.stage.splitting,
-            next_value: session.stage.next_value(),
+            now: session.stage().slow_now,
+            splitting: session.stage().pointer.is_partitioning(),
+            next_value: session.stage().next_value(),
         };
         inspector(&inspected, &self.page())
     }
 
     fn promises(&self) -> Html {
         let session = &self.session;
-        let shown = &session.looked_at().shown;
+        let shown = &session.stage().focused().shown;
         html! {
             <>
-                { properties::promises(&shown.promises, session.lang) }
-                { properties::history(&shown.history, shown.stage.clients.len() > 1, session.lang) }
+                { properties::promises(&shown.promises, session.lang()) }
+                { properties::history(&shown.history, shown.stage.clients.len() > 1, session.lang()) }
             </>
         }
     }
@@ -326,43 +335,53 @@ impl App {
     /// One sentence on what is happening, or one for each of two runs, and the controls of time.
     pub(super) fn verdict_line(&self) -> Html {
         let session = &self.session;
-        let wall = (session.view == View::Present).then(|| match session.options() {
-            0 => key!("wall.think"),
-            _ => key!("wall.hands"),
-        });
+        let wall =
+            (session.view() == View::Present).then(|| match session.lesson().option_count() {
+                0 => key!("wall.think"),
+                _ => key!("wall.hands"),
+            });
         let line = |shown: &Shown, notice, controls: Html| {
             // What cannot go on answers most questions before they are asked.
             let kind = shown.stage.scene.verdict.kind;
             let tells = matches!(kind, VerdictKind::Blocked | VerdictKind::Broken);
-            let guessed = session.stage.learning.answer.is_some();
-            let waits = session.is_asking() || session.is_secret() && !guessed && tells;
+            let guessed = session.stage().learning.answer.is_some();
+            let waits =
+                session.lesson().is_asking() || session.lesson().is_secret() && !guessed && tells;
             html! {
                 <Verdict scene={shown.stage.scene.clone()} spec={shown.spec.clone()} {waits}
-                    free={session.view == View::Explore} {wall} secret={session.is_secret()} {notice}>
+                    free={session.view() == View::Explore} {wall} secret={session.lesson().is_secret()} {notice}>
                     { controls }
                 </Verdict>
             }
         };
         let controls = controls(session, &self.page());
-        let notice = session.toasts.latest().cloned();
-        let lines = match &session.stage.beside {
-            None => line(&session.stage.shown, notice, controls),
+        let notice = session.toasts().latest().cloned();
+        let lines = match session.stage().comparison.second() {
+            None => line(&session.stage().shown, notice, controls),
             Some(beside) => html! {
                 <>
-                    { line(&session.stage.shown, notice, Html::default()) }
+                    { line(&session.stage().shown, notice, Html::default()) }
                     { controls }
                     { line(&beside.stage.shown, None, Html::default()) }
                 </>
             },
         };
-        let class = classes!("verdicts", session.stage.beside.is_some().then_some("two"));
-        html! { <section {class} aria-label={t(session.lang, key!("verdict.label"))}>{ lines }</section> }
+        let class = classes!(
+            "verdicts",
+            session
+                .stage()
+                .comparison
+                .second()
+                .is_some()
+                .then_some("two")
+        );
+        html! { <section {class} aria-label={t(session.lang(), key!("verdict.label"))}>{ lines }</section> }
     }
 
     /// The line of time, thin or pulled up.
     fn time(&self) -> Html {
         let session = &self.session;
-        let lang = session.lang;
+        let lang = session.lang();
         let tall = self.is_tall();
         let (icon, label) = match tall {
             true => (Sign::Down, key!("time.less")),
@@ -372,8 +391,8 @@ impl App {
             <footer class="time" aria-label={t(lang, key!("panel.time"))}>
                 <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                 { if tall { self.over_the_lines() } else { html! { <div hidden={true} /> } } }
-                <TimelineView handle={self.timeline.clone()} nodes={session.stage.shown.stage.nodes.len()}
-                    clients={session.stage.shown.stage.clients.len()} now={session.stage.shown.moment.at} end={session.stage.shown.end.at}
+                <TimelineView handle={self.timeline.clone()} nodes={session.stage().shown.stage.nodes.len()}
+                    clients={session.stage().shown.stage.clients.len()} now={session.stage().shown.moment.at} end={session.stage().shown.end.at}
                     thin={!tall} />
                 <Button id="pull" class="quiet square" wants={Intent::PullUp(!tall)} label={t(lang, label)} pressed={tall}>
                     { sign(icon) }
@@ -385,8 +404,8 @@ impl App {
     /// What happened last, and the ways back.
     fn over_the_lines(&self) -> Html {
         let session = &self.session;
-        let lang = session.lang;
-        let shown = &session.stage.shown;
+        let lang = session.lang();
+        let shown = &session.stage().shown;
         let count = say!(
             "transport.event",
             n = shown.moment.step,

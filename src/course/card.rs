@@ -17,10 +17,10 @@ use crate::widgets::icons::{Sign, sign};
 use crate::widgets::{rich, unbroken};
 
 pub fn card(session: &Session, page: &Page) -> Html {
-    let learning = &session.stage.learning;
+    let learning = &session.stage().learning;
     let lesson = &learning.lesson;
     let inside = match learning.beat() {
-        _ if !session.is_on_lesson() => astray(page),
+        _ if !session.lesson().is_on_lesson() => astray(page),
         Some(beat) if learning.seen => told(beat, lesson, learning, page),
         Some(beat) => asked(beat, session, page),
         None => html! { <End key={lesson.id.clone()} learning={learning.clone()} /> },
@@ -58,9 +58,9 @@ fn steps(lesson: &Lesson, here: usize) -> Html {
 
 fn asked(beat: &Beat, session: &Session, page: &Page) -> Html {
     let lang = page.lang;
-    let answer = session.stage.learning.answer;
+    let answer = session.stage().learning.answer;
     let aside = match answer {
-        None if session.is_asking() => {
+        None if session.lesson().is_asking() => {
             html! { <>{ page.t(key!("learn.waits")) }{ " " }{ link("learn-tell", LearnIntent::Tell, page.t(key!("learn.tell"))) }</> }
         }
         None => {

@@ -22,7 +22,10 @@ use crate::widgets::{rich, unbroken};
 
 /// The question, or what the run is called, and what can be done here.
 pub fn head(session: &Session, page: &Page) -> Html {
-    let learning = session.is_on_lesson().then_some(&session.stage.learning);
+    let learning = session
+        .lesson()
+        .is_on_lesson()
+        .then_some(&session.stage().learning);
     let beat = learning.and_then(Learning::beat);
     let words = learning.and_then(|learning| question(learning, page.lang));
     // Without a question what is to be seen stands in its place; once that was seen, what came of it.
@@ -41,7 +44,7 @@ pub fn head(session: &Session, page: &Page) -> Html {
         <header class="present-head">
             <h1 data-testid="wall-ask">{ unbroken(&words.unwrap_or_else(|| session.run_name())) }</h1>
             { card.map(|words| html! { <p data-testid="wall-card">{ rich(words.in_lang(page.lang)) }</p> }) }
-            { session.stage.detour.as_ref().map(|detour| html! {
+            { session.stage().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
                     { render(&say!("wall.detour", what = detour.what.clone()), page.lang) }
                     <Button id="detour-back" class="primary" wants={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("wall.back")) }</Button>
@@ -57,7 +60,7 @@ pub fn head(session: &Session, page: &Page) -> Html {
                     { sign(Sign::Close) }{ page.t(key!("wall.end")) }
                 </Button>
             </div>
-            { session.wanted.map(|wanted| html! { <p class="wanted">{ wanted }<kbd>{ "Enter" }</kbd></p> }) }
+            { session.presentation().typed_slide().map(|wanted| html! { <p class="wanted">{ wanted }<kbd>{ "Enter" }</kbd></p> }) }
         </header>
     }
 }

@@ -13,8 +13,8 @@ use crate::context::{Button, Page};
 /// `number` says which of the lesson's tasks it is.
 pub fn task_line(session: &Session, task: &Task, number: usize, page: &Page) -> Html {
     // The search has tried as well, and found no way.
-    let searched = task.is_in_vain() && session.found_nothing_here();
-    let (said, class, over) = match session.stage.judged.judgement {
+    let searched = task.is_in_vain() && session.search().found_nothing_in(session.stage().run());
+    let (said, class, over) = match session.stage().grader.judgement() {
         Judgement::NotYet if searched => (Some(say!("task.in_vain")), Some("done"), false),
         Judgement::NotYet => (None, None, false),
         Judgement::Foul(tool) => (Some(foul(tool)), Some("foul"), true),

@@ -53,7 +53,7 @@ pub fn Branches(props: &BranchesProps) -> Html {
                     <ul class="branch-list">
                         { for in_order(&tree.lanes).map(|(depth, lane)| row(page, tree, depth, lane)) }
                     </ul>
-                    if tree.sheet.deleted {
+                    if tree.sheet.can_restore() {
                         <p class="branch-deleted" role="status">
                             <span>{ t(lang, key!("branches.deleted")) }</span>
                             <Button id="branch-back" wants={Intent::Lanes(LaneIntent::BringBack)}
@@ -115,7 +115,7 @@ fn row(page: &Page, tree: &Tree, depth: usize, lane: &Lane) -> Html {
         Some(_) if left => Some(key!("branches.others_left")),
         Some(_) => None,
     };
-    let head = if tree.sheet.renaming == Some(id) {
+    let head = if tree.sheet.renaming() == Some(id) {
         naming(page, lane)
     } else {
         html! {

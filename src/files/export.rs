@@ -31,11 +31,11 @@ pub struct Export {
 
 impl Export {
     fn render(session: &Session, choice: Choice, setting: Setting) -> Export {
-        let run = session.looked_at().run();
+        let run = session.stage().focused().run();
         let content = match choice.picture(run, setting) {
             Some(picture) => Made::Picture(Rc::new(picture)),
             None => {
-                let opened = session.opened_file().map(Rc::as_ref);
+                let opened = session.stage().file().map(Rc::as_ref);
                 Made::Text(choice.text(run, opened, setting).into())
             }
         };
@@ -45,7 +45,7 @@ impl Export {
             span: choice.span(run, setting.window),
             content,
             scenario: run.scenario(),
-            captions: session.film_captions(),
+            captions: session.narration().film_captions(),
             name_prefix: choice.file_name(run, ""),
         }
     }
@@ -82,13 +82,17 @@ impl Exporter {
 
     /// Renders the export again if the run or the options have changed.
     pub fn refresh(&mut self, session: &Session, setting: Setting) {
-        let (format, request) = session.sheets.files.wanted;
+        let (format, request) = session.files().export_request();
         if self.request != request {
             self.request = request;
-            let end = session.film_captions().last().map(|last| last.at);
+            let end = session
+                .narration()
+                .film_captions()
+                .last()
+                .map(|last| last.at);
             self.choice = Choice::of(format, end);
         }
-        let stage = &session.looked_at().shown.stage;
+        let stage = &session.stage().focused().shown.stage;
         let is_current = self.cache.as_ref().is_some_and(|(export, rendered)| {
             export.choice == self.choice && export.setting == setting && Rc::ptr_eq(rendered, stage)
         });

@@ -14,7 +14,7 @@ use crate::context::{Button, Page};
 use crate::dialogs::help::Dialog;
 
 /// `here`: the run on the stage is the one that the hunt is about.
-pub fn hunt_sheet(desk: &Desk, here: bool, page: &Page) -> Html {
+pub fn hunt_sheet(desk: &Desk, open: bool, here: bool, page: &Page) -> Html {
     let lang = page.lang;
     let stand = match &desk.status {
         Status::SetUp => "set-up",
@@ -26,9 +26,9 @@ pub fn hunt_sheet(desk: &Desk, here: bool, page: &Page) -> Html {
         Status::Left => "left",
     };
     html! {
-        <Dialog id="hunt-sheet" open={desk.open} title={t(lang, key!("hunt.title"))}
+        <Dialog id="hunt-sheet" {open} title={t(lang, key!("hunt.title"))}
             closes={Intent::Hunt(HuntIntent::Close)}>
-            if desk.open {
+            if open {
                 <div class="hunt" data-testid="hunt" data-stand={stand}>
                     { elsewhere(desk, here, lang) }
                     { findings(desk, lang) }

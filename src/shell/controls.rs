@@ -12,15 +12,15 @@ use crate::context::{Button, Page};
 use crate::widgets::icons::{Sign, sign};
 
 pub fn controls(session: &Session, page: &Page) -> Html {
-    let playing = session.stage.playing;
+    let playing = session.stage().playing;
     // The run stands still until a question is answered.
-    let waits = session.is_asking();
+    let waits = session.lesson().is_asking();
     let (key, icon) = match playing {
         true => (key!("transport.pause"), Sign::Pause),
         false => (key!("transport.play"), Sign::Play),
     };
     // Elsewhere something else is what one does next.
-    let kind = match session.view {
+    let kind = match session.view() {
         View::Explore => "primary",
         _ => "outline",
     };
@@ -36,7 +36,7 @@ pub fn controls(session: &Session, page: &Page) -> Html {
             <Button id="step-on" class="quiet square" wants={Intent::StepOn} label={page.t(key!("transport.step"))} disabled={waits}>
                 { sign(Sign::Forward) }
             </Button>
-            { pace(session.pace.speed, session.pace.automatic, page) }
+            { pace(session.pace().speed, session.pace().automatic, page) }
         </div>
     }
 }

@@ -17,7 +17,7 @@ pub fn welcome(session: &Session, told: &Told, page: &Page) -> Html {
         Mood::Good => "good",
         Mood::Waits => "waits",
     };
-    let (icon, label) = match session.stage.playing {
+    let (icon, label) = match session.stage().playing {
         true => (Sign::Pause, key!("transport.pause")),
         false => (Sign::Play, key!("transport.play")),
     };
@@ -36,7 +36,7 @@ pub fn welcome(session: &Session, told: &Told, page: &Page) -> Html {
                     { page.t(key!("overlap.why_three")) }
                 </Button>
             }
-            { notice(session.toasts.latest(), page) }
+            { notice(session.toasts().latest(), page) }
             <Button id="play" class="quiet square" wants={Intent::TogglePlay} label={page.t(label)}>{ sign(icon) }</Button>
         </section>
     }

@@ -2,7 +2,7 @@
 //! suits every language. `tests/first_frame.rs` writes it, and refuses one that is old.
 
 use quorate_session::course::position::Learning;
-use quorate_session::{OnStage, Selection};
+use quorate_session::{ActiveRun, Selection, intro};
 use yew::prelude::*;
 
 use super::mark;
@@ -10,7 +10,7 @@ use crate::stage::{StageHandle, StageView};
 
 #[component]
 pub fn FirstFrame() -> Html {
-    let OnStage { shown, layout, .. } = OnStage::welcome(Learning::default());
+    let ActiveRun { shown, layout, .. } = intro::open(Learning::default());
     html! {
         <div class="app first welcoming" data-view="learn" aria-hidden="true">
             <header class="bar"><h1 class="brand">{ mark() }<span>{ "Quorate" }</span></h1></header>

@@ -6,7 +6,7 @@ use quorate_core::localized::Say;
 use quorate_core::{key, say};
 use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::{Stage, cut_off};
-use quorate_session::input::keys::mending;
+use quorate_session::input::commands::heal_all;
 use quorate_session::intersection::OverlapIntent;
 use quorate_session::{Arm, Intent, Panel, Selection, Session, Tool};
 use quorate_sim::scenario::file::Layout;
@@ -16,7 +16,7 @@ use crate::context::{Button, Page};
 use crate::widgets::icons::{Sign, sign};
 
 pub fn tools(session: &Session, page: &Page) -> Html {
-    let stage = &session.stage;
+    let stage = session.stage();
     let tool =
         |id: &'static str, icon: Sign, key: TextKey, hint: TextKey, wants: Intent, on: bool| {
             html! {
@@ -33,17 +33,17 @@ pub fn tools(session: &Session, page: &Page) -> Html {
         Some(Condition::Down) => key!("stage.restart"),
         _ => key!("stage.kill"),
     };
-    let settings = session.panel == Some(Panel::Settings);
+    let settings = session.panel() == Some(Panel::Settings);
     let open = Intent::Panel((!settings).then_some(Panel::Settings));
     let numbers = Intent::Panel(Some(Panel::Numbers(0)));
     html! {
         <nav class="tools float left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
-            { tool("tool-kill", Sign::Kill, kill, key!("tools.kill_hint"), Intent::Arm(Arm::Kill), stage.arm == Some(Arm::Kill)) }
-            { tool("split", Sign::Split, key!("tools.split"), key!("tools.split_hint"), Intent::Splitting(!stage.splitting), stage.splitting) }
-            { tool("tool-cut", Sign::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::Arm(Arm::Cut), stage.arm == Some(Arm::Cut)) }
+            { tool("tool-kill", Sign::Kill, kill, key!("tools.kill_hint"), Intent::Arm(Arm::Kill), stage.pointer.armed() == Some(Arm::Kill)) }
+            { tool("split", Sign::Split, key!("tools.split"), key!("tools.split_hint"), Intent::Splitting(!stage.pointer.is_partitioning()), stage.pointer.is_partitioning()) }
+            { tool("tool-cut", Sign::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::Arm(Arm::Cut), stage.pointer.armed() == Some(Arm::Cut)) }
             { tool("request", Sign::Request, key!("tools.request"), key!("tools.request_hint"), Intent::RequestNext, false) }
             <hr />
-            { tool("compare", Sign::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::Use(Tool::Compare), stage.beside.is_some()) }
+            { tool("compare", Sign::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::Use(Tool::Compare), stage.comparison.second().is_some()) }
             { tool("branches", Sign::Branches, key!("tools.branches"), key!("transport.branches"), Intent::Use(Tool::Branches), false) }
             <hr />
             { tool("hunt-open", Sign::Break, key!("tools.hunt"), key!("tools.hunt_hint"), Intent::Use(Tool::Hunt), false) }
@@ -77,9 +77,9 @@ pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
 
 /// What is wrong now with a way to mend all of it; or, while something is being chosen, what to choose.
 pub fn faults(session: &Session) -> Html {
-    let (shown, lang) = (&session.stage, session.lang);
+    let (shown, lang) = (session.stage(), session.lang());
     let stage = &shown.shown.stage;
-    if shown.splitting {
+    if shown.pointer.is_partitioning() {
         let chosen = shown.selection.nodes();
         let some = !chosen.is_empty() && usize::from(chosen.len()) < stage.nodes.len();
         let prompt = match chosen.is_empty() {
@@ -94,7 +94,7 @@ pub fn faults(session: &Session) -> Html {
             </div>
         };
     }
-    if let Some(arm) = shown.arm {
+    if let Some(arm) = shown.pointer.armed() {
         let prompt = match arm {
             Arm::Kill => key!("tools.choose_node"),
             Arm::Cut => key!("tools.choose_link"),
@@ -110,7 +110,7 @@ pub fn faults(session: &Session) -> Html {
     html! {
         <div class="faults" data-testid="faults" hidden={wrong.is_empty()}>
             <span>{ wrong.join(" ") }</span>
-            <Button id="heal" wants={Intent::ActTogether(mending(stage))} hint={t(lang, key!("tools.heal_hint"))}>
+            <Button id="heal" wants={Intent::ActTogether(heal_all(stage))} hint={t(lang, key!("tools.heal_hint"))}>
                 { t(lang, key!("tools.heal")) }
             </Button>
         </div>

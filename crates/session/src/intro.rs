@@ -11,9 +11,9 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
 
 use crate::course::position::Learning;
-use crate::input::keys;
+use crate::input::commands;
 use crate::intersection::OverlapIntent;
-use crate::{Intent, LearnIntent, OnStage, Selection, Session, Tool, View};
+use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
 
 /// From where on it is shown: the number is not so small any more.
 const BEGINS: Micros = Micros::from_millis(2_500);
@@ -25,7 +25,7 @@ const RETURNS_MS: f64 = 13_400.0;
 const ANEW_MS: f64 = 19_000.0;
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Welcome {
+pub struct Intro {
     /// Somebody has done something here.
     touched: bool,
     idle_ms: f64,
@@ -82,25 +82,29 @@ impl Told {
     }
 }
 
-impl OnStage {
-    /// At a number that is not so small any more.
-    pub fn welcome(learning: Learning) -> OnStage {
-        let offer = catalog::named("one-number").expect("it comes with the page");
-        let mut run = quorate_run::open(&offer).expect("what comes with the page is sound");
-        run.run_on(BEGINS);
-        let mut stage = OnStage::new(Rc::new(offer), run, learning);
-        stage.welcome = Some(Welcome::default());
-        stage
-    }
-
-    /// What is to be said there.
-    pub fn welcomes(&self) -> Option<Told> {
-        Some(self.welcome.as_ref()?.told(&self.shown.stage, self.playing))
-    }
+/// Opens the intro's run.
+pub fn open(learning: Learning) -> ActiveRun {
+    let scenario = catalog::named("one-number").expect("the intro scenario is built in");
+    let mut run = quorate_run::open(&scenario).expect("built-in scenarios are valid");
+    run.run_on(BEGINS);
+    let mut stage = ActiveRun::new(Rc::new(scenario), run, learning);
+    stage.mode = RunMode::Intro(Intro::default());
+    stage
 }
 
-impl Welcome {
-    fn told(&self, stage: &Stage, playing: bool) -> Told {
+/// How the intro handles an intent.
+pub(crate) enum Response {
+    /// Handle this intent as usual.
+    Forward(Intent),
+    Ignore,
+    StartCourse,
+    /// Resume playback and apply these actions one by one.
+    Act(Vec<Action>),
+}
+
+impl Intro {
+    /// Returns the sentence to show.
+    pub(crate) fn prompt(&self, stage: &Stage, playing: bool) -> Told {
         let on = stage.up();
         let need = stage.nodes.len() / 2 + 1;
         let is_cut = stage.is_split();
@@ -166,128 +170,82 @@ impl Welcome {
         }
     }
 
-    /// Remembers what has been seen already.
-    fn notice(&mut self, stage: &Stage) {
-        let enough = usize::from(stage.up().len()) * 2 > stage.nodes.len();
-        self.came_back |= self.has_waited && enough;
-        self.has_waited |= !enough;
-        self.was_cut |= stage.is_split();
-    }
-}
-
-impl Session {
-    /// Begins anew with what a first visitor meets.
-    pub(crate) fn open_welcome(&mut self) {
-        self.enter(View::Learn);
-        self.panel = None;
-        self.put_on(OnStage::welcome(Learning::at(self.own_place())));
-        self.stage.playing = true;
-    }
-
-    /// What an intent means here, where a touch switches a node off or on and there are no tools; `None`
-    /// when it is done, or means nothing.
-    pub(crate) fn in_welcome(&mut self, intent: Intent) -> Option<Intent> {
-        // From all that is shown here one goes on to the first lesson.
-        match intent {
-            Intent::View(View::Learn) => {
-                self.go_to_beat(Learning::at(self.own_place()));
-                return None;
+    /// Reinterprets an intent: the intro has no tools, and a click switches a node off or on.
+    pub(crate) fn respond(&mut self, intent: Intent, stage: &Stage, has_overlay: bool) -> Response {
+        let is_split = stage.is_split();
+        let action = match intent {
+            Intent::View(View::Learn) => return Response::StartCourse,
+            Intent::View(View::Present) => {
+                return Response::Forward(Intent::Learn(LearnIntent::Lecture(None)));
             }
-            Intent::View(View::Present) => return Some(Intent::Learn(LearnIntent::Lecture(None))),
-            intent if self.stage.overlap.is_some() => return Some(intent),
-            _ => {}
-        }
-        let stage = &self.stage.shown.stage;
-        let is_cut = stage.is_split();
-        let deed = match intent {
-            Intent::Select(Selection::Node(node)) if self.failed_by_itself() == Some(node) => None,
-            Intent::Select(Selection::Node(node)) => keys::kill(stage, node),
+            intent if has_overlay => return Response::Forward(intent),
+            Intent::Select(Selection::Node(node)) if self.failed == Some(node) => None,
+            Intent::Select(Selection::Node(node)) => commands::kill(stage, node),
             Intent::Act(Action::Split(nodes)) => Some(Action::Split(nodes)),
-            // Touched where it is torn.
-            Intent::Select(Selection::Link(..)) | Intent::Splitting(_) if is_cut => {
+            Intent::Select(Selection::Link(..)) | Intent::Splitting(_) if is_split => {
                 Some(Action::HealAll)
             }
             Intent::Splitting(true) => {
                 Some(Action::Split([3, 4].map(NodeId).into_iter().collect()))
             }
-            // A line that parts nobody, and the ground.
-            Intent::ActTogether(_) | Intent::Select(_) => return None,
-            other => return Some(other),
+            // A line that separates no nodes, or a click on the background.
+            Intent::ActTogether(_) | Intent::Select(_) => return Response::Ignore,
+            intent => return Response::Forward(intent),
         };
-        self.touch();
-        if let Some(deed) = deed {
-            if matches!(deed, Action::Split(_)) && is_cut {
-                self.act(&[Action::HealAll]);
-            }
-            self.act(&[deed]);
+        // The first interaction ends the demonstration and reverts its failure.
+        self.touched = true;
+        let restart = self.failed.take().map(Action::Restart);
+        let replaces_split = is_split && matches!(action, Some(Action::Split(_)));
+        let heal = replaces_split.then_some(Action::HealAll);
+        Response::Act([restart, heal, action].into_iter().flatten().collect())
+    }
+
+    /// Advances the demonstration that runs until the user interacts. Returns its next action when due.
+    pub(crate) fn tick(
+        &mut self,
+        frame_ms: f64,
+        stage: &Stage,
+        playing: bool,
+        reduced_motion: bool,
+    ) -> Option<Action> {
+        let has_quorum = usize::from(stage.up().len()) * 2 > stage.nodes.len();
+        self.came_back |= self.has_waited && has_quorum;
+        self.has_waited |= !has_quorum;
+        self.was_cut |= stage.is_split();
+        if self.touched || !playing {
+            return None;
         }
-        self.refresh();
+        let before = self.idle_ms;
+        let now = before + frame_ms.min(100.0);
+        self.idle_ms = now;
+        let passes = |at: f64| before < at && at <= now && !reduced_motion;
+        if passes(FAILS_MS) {
+            let is_follower = |node: &NodeId| stage.scene.coordinator != Some(*node);
+            self.failed = (0..5).rev().map(NodeId).find(is_follower);
+            return self.failed.map(Action::Kill);
+        }
+        if passes(RETURNS_MS) {
+            return self.failed.take().map(Action::Restart);
+        }
+        if passes(ANEW_MS) {
+            self.idle_ms = 0.0;
+        }
         None
     }
+}
 
-    fn failed_by_itself(&self) -> Option<NodeId> {
-        self.stage.welcome.as_ref()?.failed
-    }
-
-    /// The first touch ends what the page does by itself, and undoes it.
-    fn touch(&mut self) {
-        let Some(welcome) = &mut self.stage.welcome else {
-            return;
-        };
-        welcome.touched = true;
-        if let Some(node) = welcome.failed.take() {
-            self.act(&[Action::Restart(node)]);
+/// Maps a lower-case key to an intent during the intro.
+pub(crate) fn key_binding(key: &str, has_panel: bool) -> Option<Intent> {
+    Some(match key {
+        " " => Intent::TogglePlay,
+        "s" => Intent::Splitting(true),
+        "o" => Intent::Overlap(OverlapIntent::Why),
+        "/" => Intent::Use(Tool::Library),
+        "f" => Intent::View(View::Present),
+        "escape" if has_panel => Intent::Panel(None),
+        _ => {
+            let digit: u8 = key.parse().ok().filter(|digit| (1..=5).contains(digit))?;
+            Intent::Select(Selection::Node(NodeId(digit - 1)))
         }
-        self.stage.playing = true;
-    }
-
-    /// Lets time pass for whoever only looks on; true when something else is to be said.
-    pub(crate) fn pass_welcome(&mut self, ms: f64) -> bool {
-        let before = self.stage.welcomes();
-        let stage = &self.stage.shown.stage;
-        let Some(welcome) = &mut self.stage.welcome else {
-            return false;
-        };
-        welcome.notice(stage);
-        if !welcome.touched && self.stage.playing {
-            let was = welcome.idle_ms;
-            welcome.idle_ms += ms.min(100.0);
-            let now = welcome.idle_ms;
-            let passes = |at: f64| was < at && at <= now && !self.reduced_motion;
-            let mut deed = None;
-            if passes(FAILS_MS) {
-                let leads = |node: &NodeId| stage.scene.coordinator == Some(*node);
-                welcome.failed = (0..5).rev().map(NodeId).find(|node| !leads(node));
-                deed = welcome.failed.map(Action::Kill);
-            } else if passes(RETURNS_MS) {
-                deed = welcome.failed.take().map(Action::Restart);
-            } else if passes(ANEW_MS) {
-                welcome.idle_ms = 0.0;
-            }
-            if let Some(deed) = deed {
-                self.act(&[deed]);
-                self.refresh();
-            }
-        }
-        self.stage.welcomes() != before
-    }
-
-    /// The keys that there are: those for the page as a whole, and one for each node.
-    pub(crate) fn key_of_welcome(&self, key: &str) -> Option<Intent> {
-        Some(match key {
-            " " => Intent::TogglePlay,
-            "s" => Intent::Splitting(true),
-            "o" => Intent::Overlap(OverlapIntent::Why),
-            "/" => Intent::Use(Tool::Library),
-            "f" => Intent::View(View::Present),
-            "l" => Intent::Language(self.lang.other()),
-            "t" => Intent::Theme(self.theme.next()),
-            "?" => Intent::Use(Tool::Help),
-            "escape" if self.panel.is_some() => Intent::Panel(None),
-            _ => {
-                let label: u8 = key.parse().ok().filter(|label| (1..=5).contains(label))?;
-                Intent::Select(Selection::Node(NodeId(label - 1)))
-            }
-        })
-    }
+    })
 }

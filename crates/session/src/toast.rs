@@ -1,6 +1,7 @@
 //! Short notices: what was refused, what was done, and how to take it back.
 
 use quorate_core::i18n::TextKey;
+use quorate_core::key;
 use quorate_core::localized::Say;
 
 use crate::Intent;
@@ -48,6 +49,16 @@ impl Toasts {
             left_ms: if action.is_some() { 12_000.0 } else { 6_000.0 },
             action,
         });
+    }
+
+    pub(crate) fn error(&mut self, text: Say) {
+        self.add(ToastKind::Refused, text, None);
+    }
+
+    /// Reports a change of run, with a button that returns to the previous one.
+    pub(crate) fn offer_previous_run(&mut self, text: Say) {
+        let undo = Some((key!("toast.take_back"), Intent::TakeBackReopen));
+        self.add(ToastKind::Info, text, undo);
     }
 
     /// Stays until somebody closes it, or opens another run.

@@ -1,223 +1,184 @@
-//! A second run beside the first: the same seed, network, clients and faults under another protocol,
-//! other parameters or other rules. It has no history of its own: whatever is done is done to the
-//! first run, and the second follows it in everything but its setup. Or it is another branch of the first.
+//! A second run shown next to the first.
+//!
+//! It is either another branch of the first run, or the same seed, network, clients and faults under
+//! another setup (protocol, parameters and disabled rules). It has no history of its own: actions go to
+//! the first run and the second follows.
 
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, NodeSet};
-use quorate_core::say;
+use quorate_core::localized::Say;
 use quorate_protocols::params::ParamValue;
 use quorate_run::view_model::{BranchId, Moment, Stage};
-use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::{Scenario, catalog, permalink};
+use quorate_run::{Run, parting};
+use quorate_sim::scenario::{Scenario, permalink};
 
 use crate::course::position::Learning;
-use crate::share::url::Address;
-use crate::{Intent, OnStage, Selection, Session, Side, ToastKind};
+use crate::{ActiveRun, Clock, Side};
 
-/// The second run.
-pub struct Beside {
-    pub stage: OnStage,
-    /// The first run's revision that it followed last.
-    followed: u64,
-    /// It is another branch of the first run, which goes its own way.
-    pub parted: Option<Parted>,
+#[derive(Default)]
+pub struct Comparison {
+    second: Option<Box<SecondRun>>,
+    /// The run that the panels describe.
+    side: Side,
 }
 
-/// Another branch beside the one shown.
+pub struct SecondRun {
+    pub stage: ActiveRun,
+    /// Set if this is another branch of the first run.
+    pub fork: Option<Fork>,
+    /// The revision of the first run that was last copied.
+    synced_revision: u64,
+}
+
+/// The branch being compared, and where it diverges from the current one.
 #[derive(Clone, PartialEq)]
-pub struct Parted {
+pub struct Fork {
     pub lane: BranchId,
-    /// Where the two part.
     pub moment: Moment,
 }
 
-/// Everything but the protocol's own setup, taken from another scenario.
-fn under(setup: &Scenario, circumstances: &Scenario) -> Scenario {
+/// Combines the protocol setup of `setup` with everything else from `environment`.
+pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
     Scenario {
         protocol: setup.protocol.clone(),
         params: setup.params.clone(),
         broken_rules: setup.broken_rules.clone(),
-        ..circumstances.clone()
+        ..environment.clone()
     }
 }
 
-impl Session {
-    /// Begins or ends comparing. The second run has one node more, so that there is something to see at once;
-    /// any other difference can be chosen.
-    pub(crate) fn compare(&mut self, on: bool) {
-        self.stage.side = Side::First;
-        self.stage.beside = None;
-        if on {
-            let setup = self.stage.run.scenario();
-            let mut other = setup.clone();
-            let nodes = self.stage.shown.stage.nodes.len() as u32 + 1;
-            let nodes = ParamValue::Number(nodes);
-            other.params.insert("nodes".to_owned(), nodes);
-            let fits = quorate_run::spec_of(&other).is_ok();
-            self.set_beside(if fits { &other } else { &setup });
-            self.stage.side = Side::Second;
-        }
+/// Returns `setup` with one more node if the protocol allows it, so that a new comparison shows a
+/// difference at once.
+pub(crate) fn default_setup(setup: Scenario, nodes: usize) -> Scenario {
+    let mut larger = setup.clone();
+    let nodes = ParamValue::Number(nodes as u32 + 1);
+    larger.params.insert("nodes".to_owned(), nodes);
+    if quorate_run::spec_of(&larger).is_ok() {
+        larger
+    } else {
+        setup
+    }
+}
+
+impl Comparison {
+    pub fn second(&self) -> Option<&SecondRun> {
+        self.second.as_deref()
     }
 
-    /// Puts a run of this setup beside the first.
-    pub(crate) fn set_beside(&mut self, setup: &Scenario) {
-        if let Err(bad) = quorate_run::spec_of(setup) {
-            self.stage.bad = Some(bad.after_change(&self.setup().params, &setup.params));
-            return;
-        }
-        let scenario = under(setup, &self.stage.run.scenario());
-        if self.put_beside(scenario, None) {
-            self.stage.bad = None;
-        }
+    pub fn side(&self) -> Side {
+        self.side
     }
 
-    /// Puts the run beside it that a file names.
-    pub(crate) fn show_beside(&mut self, file: &ScenarioFile) {
-        if let Some(setup) = file.beside.as_deref().and_then(catalog::named) {
-            self.set_beside(&setup);
-        }
+    pub(crate) fn focus(&mut self, side: Side) {
+        self.side = side;
     }
 
-    /// Opens a run beside the first; false when it is refused, which is told.
-    pub(crate) fn put_beside(&mut self, scenario: Scenario, parted: Option<Parted>) -> bool {
-        let run = match quorate_run::open(&scenario) {
-            Ok(run) => run,
-            Err(why) => {
-                self.toasts.add(ToastKind::Refused, why, None);
-                return false;
-            }
-        };
-        self.stage.beside = Some(Box::new(Beside {
-            stage: OnStage::new(Rc::new(scenario), run, Learning::default()),
-            followed: 0,
-            parted,
-        }));
-        self.follow();
-        true
+    /// Returns the scenario of the second run, unless that run is a branch of the first.
+    pub(crate) fn setup(&self) -> Option<Rc<Scenario>> {
+        let second = self.second().filter(|second| second.fork.is_none())?;
+        Some(second.stage.base.clone())
     }
 
-    /// What a link says of the second run: its setup, since the rest is the first run's.
-    pub(crate) fn beside_link(&self) -> Option<String> {
-        // A link has no word for two branches side by side.
-        let beside = self
-            .stage
-            .beside
-            .as_ref()
-            .filter(|it| it.parted.is_none())?;
-        let setup = Scenario {
+    /// Encodes the second run's setup for a link. Links cannot express a comparison of branches.
+    pub(crate) fn encode(&self) -> Option<String> {
+        Some(permalink::encode(&Scenario {
             plan: Vec::new(),
-            ..(*beside.stage.base).clone()
-        };
-        Some(permalink::encode(&setup))
+            ..(*self.setup()?).clone()
+        }))
     }
 
-    /// Opens the second run that a link asks for.
-    pub(crate) fn open_beside(&mut self, address: &Address) {
-        match address
-            .beside
-            .as_ref()
-            .map(|setup| permalink::decode(setup))
-        {
-            Some(Ok(setup)) => self.set_beside(&setup),
-            Some(Err(why)) => {
-                let why = say!("toast.bad_link", why = why);
-                self.toasts.add(ToastKind::Refused, why, None);
-            }
-            None => {}
+    pub(crate) fn close(&mut self) {
+        *self = Comparison::default();
+    }
+
+    pub(crate) fn close_if_branch(&mut self) {
+        if self.second().is_some_and(|second| second.fork.is_some()) {
+            self.close();
         }
     }
 
-    /// Brings the second run to where the first one is, and says what is new of it; true when anything
-    /// is.
-    pub(crate) fn follow(&mut self) -> bool {
-        self.keep_up();
-        let beside = self.stage.beside.as_mut();
-        beside.is_some_and(|beside| beside.stage.refresh(self.clock).is_some())
+    /// Compares `first` with the same events under `setup`.
+    pub(crate) fn open_setup(
+        &mut self,
+        setup: &Scenario,
+        first: &Run,
+        clock: Clock,
+    ) -> Result<(), Say> {
+        self.open(with_setup(setup, &first.scenario()), None, first, clock)
     }
 
-    /// Brings the second run to where the first one is.
-    pub(crate) fn keep_up(&mut self) {
-        let Some(beside) = &mut self.stage.beside else {
+    /// Compares `first` with another of its branches. Returns `false` if `lane` is the current branch or
+    /// does not exist.
+    pub(crate) fn open_branch(
+        &mut self,
+        lane: BranchId,
+        first: &Run,
+        clock: Clock,
+    ) -> Result<bool, Say> {
+        let (tree, index) = (first.tree(), lane.0 as usize);
+        if lane == first.lane() || index >= tree.branches.len() {
+            return Ok(false);
+        }
+        let moment = parting(&first.lanes(), lane, first.lane());
+        let fork = Some(Fork { lane, moment });
+        self.open(tree.scenario(index), fork, first, clock)?;
+        self.side = Side::First;
+        Ok(true)
+    }
+
+    fn open(
+        &mut self,
+        scenario: Scenario,
+        fork: Option<Fork>,
+        first: &Run,
+        clock: Clock,
+    ) -> Result<(), Say> {
+        let run = quorate_run::open(&scenario)?;
+        self.second = Some(Box::new(SecondRun {
+            stage: ActiveRun::new(Rc::new(scenario), run, Learning::default()),
+            fork,
+            synced_revision: 0,
+        }));
+        self.refresh(first, clock);
+        Ok(())
+    }
+
+    /// Synchronizes the second run and updates its panels. Returns `true` if they changed.
+    pub(crate) fn refresh(&mut self, first: &Run, clock: Clock) -> bool {
+        self.sync(first);
+        let second = self.second.as_mut();
+        second.is_some_and(|second| second.stage.refresh(clock).is_some())
+    }
+
+    /// Gives the second run the actions and the time of `first`.
+    pub(crate) fn sync(&mut self, first: &Run) {
+        let Some(second) = &mut self.second else {
             return;
         };
-        let first = &self.stage.run;
-        let at = first.moment().at;
-        if beside.parted.is_none() && beside.followed != first.revision() {
-            beside.followed = first.revision();
-            let scenario = under(&beside.stage.base, &first.scenario());
-            if scenario != *beside.stage.base
+        if second.fork.is_none() && second.synced_revision != first.revision() {
+            second.synced_revision = first.revision();
+            let scenario = with_setup(&second.stage.base, &first.scenario());
+            if scenario != *second.stage.base
                 && let Ok(run) = quorate_run::open(&scenario)
             {
-                beside.stage = OnStage::new(Rc::new(scenario), run, Learning::default());
+                second.stage = ActiveRun::new(Rc::new(scenario), run, Learning::default());
             }
         }
-        beside.stage.run.come_to(at);
+        second.stage.run.come_to(first.moment().at);
     }
 
-    /// The run that the panels are about.
-    pub fn looked_at(&self) -> &OnStage {
-        match (&self.stage.beside, self.stage.side) {
-            (Some(beside), Side::Second) => &beside.stage,
-            _ => &self.stage,
-        }
+    /// Returns the nodes and clients whose state differs between two compared branches.
+    pub fn differences(&self, first: &Stage) -> (NodeSet, Vec<ClientId>) {
+        let Some(second) = self.second().filter(|second| second.fork.is_some()) else {
+            return (NodeSet::EMPTY, Vec::new());
+        };
+        let second = &second.stage.shown.stage;
+        let pairs = first.nodes.iter().zip(&second.nodes);
+        let nodes = pairs.filter(|(a, b)| a.condition != b.condition || a.face != b.face);
+        let nodes = nodes.map(|(node, _)| node.id).collect();
+        let pairs = first.clients.iter().zip(&second.clients);
+        let clients = pairs.filter(|(a, b)| a.waiting != b.waiting || a.seen != b.seen);
+        (nodes, clients.map(|(client, _)| client.id).collect())
     }
-
-    /// What the settings change.
-    pub fn setup(&self) -> Rc<Scenario> {
-        self.looked_at().base.clone()
-    }
-
-    pub(crate) fn look_at(&mut self, side: Side, selection: Selection) {
-        self.stage.side = side;
-        self.stage.selection = selection;
-    }
-
-    /// An intent of the settings, meant for the side that they show.
-    pub(crate) fn set_up(&mut self, side: Side, intent: Intent) {
-        match (side, intent) {
-            (Side::Second, Intent::Reopen(scenario)) => {
-                let first = self.stage.run.scenario();
-                let shared = under(&first, &scenario);
-                let same = (shared.seed, shared.network, shared.clients)
-                    == (first.seed, first.network, first.clients);
-                if !same {
-                    // Chance, network and clients are the same on both sides.
-                    self.reopen(Rc::new(shared));
-                }
-                self.set_beside(&scenario);
-                self.stage.side = Side::Second;
-            }
-            (Side::Second, Intent::BreakRule(id, broken)) => {
-                let mut scenario = (*self.setup()).clone();
-                scenario.broken_rules.retain(|rule| rule != id);
-                if broken {
-                    scenario.broken_rules.push(id.to_owned());
-                }
-                self.set_beside(&scenario);
-            }
-            (_, intent) => self.apply(intent),
-        }
-    }
-
-    /// The nodes and clients that are not the same on two branches side by side.
-    pub fn differing(&self) -> (NodeSet, Vec<ClientId>) {
-        match &self.stage.beside {
-            Some(beside) if beside.parted.is_some() => {
-                differing(&self.stage.shown.stage, &beside.stage.shown.stage)
-            }
-            _ => (NodeSet::EMPTY, Vec::new()),
-        }
-    }
-}
-
-/// What is not the same on two stages: nodes by condition and what they show, clients by what they
-/// wait for and have seen.
-fn differing(first: &Stage, second: &Stage) -> (NodeSet, Vec<ClientId>) {
-    let pairs = first.nodes.iter().zip(&second.nodes);
-    let nodes = pairs.filter(|(a, b)| a.condition != b.condition || a.face != b.face);
-    let nodes = nodes.map(|(node, _)| node.id).collect();
-    let pairs = first.clients.iter().zip(&second.clients);
-    let clients = pairs.filter(|(a, b)| a.waiting != b.waiting || a.seen != b.seen);
-    (nodes, clients.map(|(client, _)| client.id).collect())
 }

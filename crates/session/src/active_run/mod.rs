@@ -1,266 +1,287 @@
-//! A run on the stage, with all that belongs to it. Another run is another value, so nothing of the one
-//! before can stay.
+//! The run on screen and the state that belongs to it.
+//!
+//! Loading another run replaces the whole [`ActiveRun`], so no per-run state can outlive its run.
 
 pub mod branches;
 pub mod compare;
+pub(crate) mod history;
+pub mod mode;
 pub mod presets;
-pub mod switch;
+mod shown;
 
 use std::rc::Rc;
 
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeSet, Peer};
 use quorate_core::localized::{Say, Words};
 use quorate_core::op::Command;
-use quorate_course::exercise::challenge::Judgement;
-use quorate_protocols::params::BadParam;
-use quorate_protocols::view_model::{Spec, VerdictKind};
-use quorate_render::status_line;
+use quorate_protocols::params::{BadParam, ParamKind, ParamValue};
 use quorate_run::Run;
 use quorate_run::probe::Advice;
-use quorate_run::view_model::{BranchId, Dot, EventLine, Lane, Moment, PromiseState, Seen, Stage};
+use quorate_run::view_model::Dot;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::file::Layout;
+use quorate_sim::scenario::file::{Layout, ScenarioFile};
 
-use crate::course::challenge::Judged;
-use crate::course::coding::Exercise;
+use crate::course::challenge::Grader;
 use crate::course::position::Learning;
 use crate::files::Opened;
 use crate::intersection::Overlapping;
-use crate::intro::Welcome;
-use crate::playback::presentation::Found;
+use crate::playback::Leg;
+use crate::playback::narration::StopCache;
 use crate::playback::probe_driver::Adviser;
-use crate::program::Draft;
+use crate::program::Editor;
 use crate::search::Watching;
-use crate::{Arm, Clock, Selection, Side};
-use compare::Beside;
+use crate::{Clock, Selection, Side};
+use compare::Comparison;
+use mode::{Detour, PointerMode, RunMode};
+pub use shown::Shown;
 
-/// A part of a run, from one caption to another.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) struct Leg {
-    pub from: Micros,
-    pub to: Micros,
-}
-
-pub struct OnStage {
+/// The sole owner of a [`Run`].
+///
+/// The run is held by value, so mutating it takes `&mut self` and the borrow checker rejects any
+/// overlapping read. Do not put it behind a `RefCell`: UI code that outlives a render, such as Yew props
+/// and callbacks, must be given data derived from the run instead.
+pub struct ActiveRun {
     pub(crate) run: Run,
-    /// What it was opened from, without what was done by hand since.
+    /// The scenario the run was opened from, without the user's later actions.
     pub base: Rc<Scenario>,
-    /// Where the visitor is in the course.
+    /// The user's position in the course.
     pub learning: Learning,
-    /// The file that it was opened from.
+    /// The file the run was opened from.
     pub opened: Option<Opened>,
-    /// The real system that it stands for.
+    /// The real system that the run illustrates.
     pub system: Option<&'static Words>,
-    pub playing: bool,
-    /// The way to the next caption, while it is played.
-    pub(crate) leg: Option<Leg>,
+    pub mode: RunMode,
 
+    pub playing: bool,
+    pub(crate) leg: Option<Leg>,
+    pub(crate) stops: StopCache,
     pub shown: Shown,
-    /// The run's clock as the inspector shows it: renewed a few times a second.
+    /// The time shown in the inspector, updated a few times per second.
     pub slow_now: Micros,
-    /// Messages on their way.
+    /// Messages in flight.
     pub dots: Vec<Dot>,
     adviser: Adviser,
 
     pub layout: Layout,
     pub selection: Selection,
-    /// Nodes are being chosen for a split.
-    pub splitting: bool,
-    /// A tool that waits for what it is to be used on.
-    pub arm: Option<Arm>,
-    /// A program that is being written, where it does not run yet.
-    pub draft: Option<Draft>,
-    /// The task for which it is written.
-    pub exercise: Option<Exercise>,
-    /// What is wrong with the settings that were asked for last.
+    pub pointer: PointerMode,
+    /// Why the last change of settings was rejected.
     pub bad: Option<BadParam>,
-    pub judged: Judged,
-    /// The finding whose branch was made last.
-    pub watching: Option<Watching>,
 
-    /// Where it stops for a clicker.
-    pub(crate) found: Found,
-    /// Something is tried out in front of people. The run before waits.
-    pub detour: Option<Detour>,
-
-    /// Two groups of nodes are looked at instead, and whether they overlap.
+    pub editor: Editor,
+    pub grader: Grader,
+    pub comparison: Comparison,
+    /// The quorum intersection overlay, while it is open.
     pub overlap: Option<Overlapping>,
-    /// It welcomes a first visitor, who needs no tools for it.
-    pub welcome: Option<Welcome>,
-
-    /// A second run, when two are compared, and which of the two the panels are about.
-    pub beside: Option<Box<Beside>>,
-    pub side: Side,
+    /// The counterexample most recently added as a branch.
+    pub(crate) counterexample: Option<Watching>,
 }
 
-/// What was done first, and when.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Detour {
-    pub what: Say,
-    pub from: Micros,
-}
-
-impl OnStage {
-    pub fn new(base: Rc<Scenario>, run: Run, learning: Learning) -> OnStage {
+impl ActiveRun {
+    pub(crate) fn new(base: Rc<Scenario>, run: Run, learning: Learning) -> ActiveRun {
         let shown = Shown::of(&run, None);
-        let mut on_stage = OnStage {
+        let mut dots = Vec::new();
+        run.dots(&mut dots);
+        ActiveRun {
             run,
             base,
             learning,
             opened: None,
             system: None,
+            mode: RunMode::Normal,
             playing: false,
             leg: None,
+            stops: StopCache::default(),
             slow_now: shown.moment.at,
-            dots: Vec::new(),
+            shown,
+            dots,
             adviser: Adviser::default(),
             layout: Layout::default(),
-            shown,
             selection: Selection::Nothing,
-            splitting: false,
-            arm: None,
-            draft: None,
-            exercise: None,
+            pointer: PointerMode::Select,
             bad: None,
-            judged: Judged::default(),
-            watching: None,
-            found: Found::default(),
-            detour: None,
+            editor: Editor::default(),
+            grader: Grader::default(),
+            comparison: Comparison::default(),
             overlap: None,
-            welcome: None,
-            beside: None,
-            side: Side::First,
-        };
-        on_stage.find_dots();
-        on_stage
+            counterexample: None,
+        }
     }
 
-    /// Returns the run, read-only. Only the session mutates it.
+    /// Returns a copy of the current branch in which `action` can be tried without affecting this run.
+    pub(crate) fn detour_for(&self, action: &Action) -> Option<ActiveRun> {
+        let moment = self.run.moment();
+        let mut run = quorate_run::open(&self.run.scenario()).ok()?;
+        run.reach(moment);
+        Some(ActiveRun {
+            layout: self.layout,
+            opened: self.opened.clone(),
+            system: self.system,
+            mode: RunMode::Detour(Detour {
+                what: quorate_run::deed(action),
+                from: moment.at,
+            }),
+            ..ActiveRun::new(self.base.clone(), run, self.learning.clone())
+        })
+    }
+
+    /// Takes over the layout, selection and file of a run that differs only in its settings.
+    pub(crate) fn inherit_view(&mut self, old: &ActiveRun) {
+        if old.layout != Layout::Logs || self.shown.stage.has_logs() {
+            self.layout = old.layout;
+        }
+        self.inherit_selection(old.selection);
+        if self.base == old.base {
+            self.opened = old.opened.clone();
+        }
+    }
+
+    /// Keeps a selection made in another run if it names a node or client that exists in this one.
+    pub(crate) fn inherit_selection(&mut self, selection: Selection) {
+        if matches!(selection, Selection::Node(_) | Selection::Client(_)) && self.has(selection) {
+            self.selection = selection;
+        }
+    }
+
+    /// Returns `true` if `selection` names a node, client, link or message of this run.
+    pub(crate) fn has(&self, selection: Selection) -> bool {
+        let stage = &self.shown.stage;
+        let has_peer = |peer| match peer {
+            Peer::Node(node) => node.index() < stage.nodes.len(),
+            Peer::Client(client) => client.index() < stage.clients.len(),
+        };
+        match selection {
+            Selection::Node(node) => has_peer(Peer::Node(node)),
+            Selection::Client(client) => has_peer(Peer::Client(client)),
+            Selection::Link(from, to) => has_peer(from) && has_peer(to),
+            Selection::Message(number) => self.run.message(number).is_some(),
+            Selection::Nothing => true,
+            Selection::Nodes(_) => false,
+        }
+    }
+
     pub fn run(&self) -> &Run {
         &self.run
     }
 
-    /// Gives way to another run, and may come back: it stands still, and nothing waits for a click.
-    pub(crate) fn rest(&mut self) {
-        self.playing = false;
-        self.leg = None;
-        self.splitting = false;
-        self.arm = None;
+    pub(crate) fn now(&self) -> Micros {
+        self.run.moment().at
     }
 
-    /// Whether anything was done to it by hand.
+    /// Returns the run that the panels describe: this one, or the one it is compared with.
+    pub fn focused(&self) -> &ActiveRun {
+        match (self.comparison.second(), self.comparison.side()) {
+            (Some(second), Side::Second) => &second.stage,
+            _ => self,
+        }
+    }
+
+    pub fn file(&self) -> Option<&Rc<ScenarioFile>> {
+        self.opened.as_ref().map(|opened| &opened.file)
+    }
+
+    /// Returns the source of the running program, if the protocol is user-defined.
+    pub fn program(&self) -> Option<&str> {
+        let params = &self.shown.spec.params;
+        let program = params.iter().find(|param| param.kind == ParamKind::Program);
+        match &program?.value {
+            ParamValue::Word(text) => Some(text),
+            ParamValue::Number(_) => None,
+        }
+    }
+
+    /// Returns the counterexample being replayed, if its branch is the current one.
+    pub fn counterexample(&self) -> Option<&Watching> {
+        let shown = &self.shown;
+        let lane = shown.lanes.iter().find(|lane| lane.id == shown.lane)?;
+        self.counterexample.as_ref().filter(|it| it.is_on(lane))
+    }
+
+    /// Returns `true` if the user has added or removed actions.
     pub fn is_touched(&self) -> bool {
         self.run.plan().len() != self.base.plan.len()
     }
 
-    /// One more than the largest value that was ever asked for.
+    /// Returns one more than the largest value any client has tried to write.
     pub fn next_value(&self) -> u32 {
-        let run = &self.run;
         let seen = self.shown.history.iter().map(|seen| seen.command);
-        let planned = run
-            .plan()
-            .iter()
-            .filter_map(|planned| match planned.action {
-                Action::Request { command, .. } => Some(command),
-                _ => None,
-            });
+        let plan = self.run.plan().iter();
+        let planned = plan.filter_map(|planned| match planned.action {
+            Action::Request { command, .. } => Some(command),
+            _ => None,
+        });
         let values = seen.chain(planned).filter_map(|command| match command {
             Command::Write { value, .. } | Command::Swap { to: value, .. } => Some(value),
             _ => None,
         });
-        values.max().map_or(1, |most| most.saturating_add(1))
+        values.max().map_or(1, |max| max.saturating_add(1))
     }
 
-    /// Whether there is more to find out about what is shown.
+    /// Returns `true` while the availability probe has work left.
     pub fn is_probing(&self) -> bool {
         self.adviser.is_busy(&self.run)
     }
 
-    /// Renews what is shown: what it was before, if anything is new.
+    /// Pauses the run and cancels any pending tool before another run replaces it.
+    pub(crate) fn suspend(&mut self) {
+        self.playing = false;
+        self.leg = None;
+        self.pointer = PointerMode::Select;
+    }
+
+    /// Enters or leaves partition mode. A multi-node selection carries over into it.
+    pub(crate) fn set_partitioning(&mut self, on: bool) {
+        if on {
+            self.pointer = PointerMode::Partition;
+            if !matches!(self.selection, Selection::Nodes(_)) {
+                self.selection = Selection::Nodes(NodeSet::EMPTY);
+            }
+        } else {
+            self.pointer.stop_partitioning();
+            self.selection = Selection::Nothing;
+        }
+    }
+
+    /// Undoes the last action in the run.
+    pub(crate) fn undo(&mut self) -> Result<(), Say> {
+        self.run.undo()?;
+        self.grader = Grader::default();
+        // Undo can create a branch. Recording it now suppresses the "new branch" toast.
+        self.shown.lanes = Rc::new(self.run.lanes());
+        Ok(())
+    }
+
+    /// Simulates up to `until` and returns to the current position.
+    pub(crate) fn simulate_ahead(&mut self, until: Micros) {
+        let now = self.run.moment();
+        self.run.run_on(until);
+        self.run.go_to_time(now.at);
+        // Several events can share a timestamp.
+        if self.run.moment() != now {
+            self.run.go_to_step(now.step);
+        }
+    }
+
+    /// Updates the panel data if it is stale, and returns the data it replaced.
     pub(crate) fn refresh(&mut self, clock: Clock) -> Option<Shown> {
         let advice = self.adviser.advise(&self.run, clock);
-        let is_old = {
-            let (run, shown) = (&self.run, &self.shown);
-            let (now, before) = (run.moment().at, shown.moment.at);
-            let moves = now > before && shown.stage.is_moving();
-            run.revision() != shown.revision || advice != shown.advice || now < before || moves
-        };
-        is_old.then(|| self.show_anew(advice))
+        let (shown, now) = (&self.shown, self.now());
+        let is_stale = self.run.revision() != shown.revision
+            || advice != shown.advice
+            || now < shown.moment.at
+            || (now > shown.moment.at && shown.stage.is_moving());
+        is_stale.then(|| self.rebuild_shown(advice))
     }
 
-    /// Shows the run as it is now; gives back what was shown.
-    pub(crate) fn show_anew(&mut self, advice: Option<Rc<Advice>>) -> Shown {
+    /// Rebuilds the panel data, and returns the data it replaced.
+    pub(crate) fn rebuild_shown(&mut self, advice: Option<Rc<Advice>>) -> Shown {
         let mut shown = Shown::of(&self.run, advice);
-        if self.learning.task().is_some() && self.judged.judgement == Judgement::NotYet {
-            shown.hide_what_can_fail();
+        if self.learning.task().is_some() && self.grader.is_undecided() {
+            shown.hide_fault_tolerance();
         }
         self.slow_now = shown.moment.at;
-        self.find_dots();
-        std::mem::replace(&mut self.shown, shown)
-    }
-
-    pub(crate) fn find_dots(&mut self) {
         self.run.dots(&mut self.dots);
-    }
-
-    /// Whether what is selected exists in the run shown.
-    pub(crate) fn has(&self, selection: Selection) -> bool {
-        let stage = &self.shown.stage;
-        match selection {
-            Selection::Node(node) => node.index() < stage.nodes.len(),
-            Selection::Client(client) => client.index() < stage.clients.len(),
-            Selection::Nothing => true,
-            Selection::Link(..) | Selection::Message(_) | Selection::Nodes(_) => false,
-        }
-    }
-}
-
-/// Everything the panels draw, taken from the run once for each revision.
-#[derive(Clone, PartialEq)]
-pub struct Shown {
-    pub revision: u64,
-    pub moment: Moment,
-    pub end: Moment,
-    pub last_event: Option<EventLine>,
-    pub spec: Rc<Spec>,
-    pub stage: Rc<Stage>,
-    pub promises: Rc<Vec<PromiseState>>,
-    /// What a probe found out; until it is done the sentence on the present stands alone.
-    pub advice: Option<Rc<Advice>>,
-    pub history: Rc<Vec<Seen>>,
-    pub lanes: Rc<Vec<Lane>>,
-    pub lane: BranchId,
-}
-
-/// As many operations as the list of what clients saw shows.
-const HISTORY_SHOWN: usize = 40;
-
-impl Shown {
-    pub fn of(run: &Run, advice: Option<Rc<Advice>>) -> Shown {
-        let promises = run.promises();
-        let mut stage = run.stage();
-        stage.scene = status_line::summary(&stage.scene, advice.as_deref(), &promises);
-        Shown {
-            revision: run.revision(),
-            moment: run.moment(),
-            end: run.end(),
-            last_event: run.last_event(),
-            spec: Rc::new(run.spec()),
-            stage: Rc::new(stage),
-            promises: Rc::new(promises),
-            advice,
-            history: Rc::new(run.history(HISTORY_SHOWN)),
-            lanes: Rc::new(run.lanes()),
-            lane: run.lane(),
-        }
-    }
-
-    /// How many failures the cluster can take is often what a task asks. What helps a blocked one may be said.
-    fn hide_what_can_fail(&mut self) {
-        let verdict = &mut Rc::make_mut(&mut self.stage).scene.verdict;
-        if !matches!(verdict.kind, VerdictKind::Blocked | VerdictKind::Broken) {
-            verdict.more = None;
-        }
+        std::mem::replace(&mut self.shown, shown)
     }
 }

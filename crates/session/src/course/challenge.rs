@@ -1,73 +1,61 @@
-//! A task of a lesson: the learner takes over a run, and that is judged after what happens.
+//! Challenges: the user takes over a lesson's run and must reach a goal.
 
 use std::rc::Rc;
 
 use quorate_course::exercise::challenge::Judgement;
+use quorate_course::lesson::Task;
+use quorate_run::Run;
 
 use super::position::Learning;
-use crate::search::HuntIntent;
-use crate::{OnStage, Session, View};
+use crate::ActiveRun;
 
-/// Judging looks at the future too, which is more than each frame can bear.
-const EVERY_MS: f64 = 300.0;
+/// Grading simulates ahead, which is too slow to do in every frame.
+const GRADE_INTERVAL_MS: f64 = 300.0;
 
-/// How the task on the stage stands.
-#[derive(Default)]
-pub struct Judged {
-    pub judgement: Judgement,
-    /// The revision of the run that was judged, and when.
-    revision: u64,
-    at_ms: f64,
+/// Opens the run of the current lesson's challenge with this index.
+pub(crate) fn open(learning: &Learning, index: usize) -> Option<ActiveRun> {
+    let learning = Learning {
+        task: Some(index),
+        ..learning.clone()
+    };
+    let task = learning.task()?;
+    let mut run = quorate_run::open(&task.run).expect("lessons are validated when loaded");
+    run.run_on(task.from);
+    Some(ActiveRun::new(Rc::new(task.run.clone()), run, learning))
 }
 
-impl Session {
-    /// Puts one of the lesson's tasks on the stage, as it was prepared.
-    pub(crate) fn begin_task(&mut self, number: usize) {
-        let learning = Learning {
-            task: Some(number),
-            ..self.stage.learning.clone()
-        };
-        let Some(task) = learning.task() else {
-            return;
-        };
-        // Every task is tried by the tests.
-        let mut run = quorate_run::open(&task.run).expect("the task's run is sound");
-        run.run_on(task.from);
-        self.put_on(OnStage::new(Rc::new(task.run.clone()), run, learning));
-        self.enter(View::Explore);
-        self.stage.playing = !self.reduced_motion;
+/// Grades the user's attempt at a challenge until it is decided.
+#[derive(Default)]
+pub struct Grader {
+    judgement: Judgement,
+    /// The revision of the run that was last graded, and when.
+    revision: u64,
+    graded_at_ms: f64,
+}
+
+impl Grader {
+    pub fn judgement(&self) -> Judgement {
+        self.judgement
     }
 
-    /// Lets the search try the task as it was prepared.
-    pub(crate) fn search_for_a_way(&mut self) {
-        let Some(number) = self.stage.learning.task else {
-            return;
-        };
-        self.begin_task(number);
-        for step in [HuntIntent::Open, HuntIntent::SetUp, HuntIntent::Begin] {
-            self.hunt(step);
-        }
+    pub(crate) fn is_undecided(&self) -> bool {
+        self.judgement == Judgement::NotYet
     }
 
-    /// Whether something has happened since the task was judged.
-    pub(crate) fn is_to_judge(&self) -> bool {
-        let judged = &self.stage.judged;
-        self.stage.learning.task().is_some()
-            && judged.judgement == Judgement::NotYet
-            && judged.revision != self.stage.shown.revision
+    pub(crate) fn is_stale(&self, revision: u64) -> bool {
+        self.is_undecided() && self.revision != revision
     }
 
-    /// Judges what the learner has done so far; true when that says something new.
-    pub(crate) fn judge(&mut self, now_ms: f64) -> bool {
-        let task = self.stage.learning.task().filter(|_| self.is_to_judge());
-        let Some(task) = task.filter(|_| now_ms - self.stage.judged.at_ms >= EVERY_MS) else {
+    /// Grades `run` if that is due. Returns `true` if this decides the challenge.
+    pub(crate) fn grade(&mut self, task: &Task, run: &Run, revision: u64, now_ms: f64) -> bool {
+        if !self.is_stale(revision) || now_ms - self.graded_at_ms < GRADE_INTERVAL_MS {
             return false;
+        }
+        *self = Grader {
+            judgement: task.judge(run),
+            revision,
+            graded_at_ms: now_ms,
         };
-        self.stage.judged = Judged {
-            judgement: task.judge(&self.stage.run),
-            revision: self.stage.shown.revision,
-            at_ms: now_ms,
-        };
-        self.stage.judged.judgement != Judgement::NotYet
+        !self.is_undecided()
     }
 }

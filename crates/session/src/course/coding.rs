@@ -2,13 +2,12 @@
 
 use std::rc::Rc;
 
-use quorate_core::say;
 use quorate_course::Content;
 use quorate_course::exercise::coding::{self, ProgramTask};
 use serde::{Deserialize, Serialize};
 
-use crate::share::url::Address;
-use crate::{OnStage, Session, ToastKind, View};
+use super::position::Learning;
+use crate::{ActiveRun, RunMode, Storage};
 
 /// The task that is being done.
 #[derive(Clone, PartialEq, Debug)]
@@ -20,7 +19,7 @@ pub struct Exercise {
 }
 
 impl Exercise {
-    fn new(task: Content<ProgramTask>) -> Exercise {
+    pub(crate) fn new(task: Content<ProgramTask>) -> Exercise {
         Exercise {
             task,
             hints: 0,
@@ -34,9 +33,31 @@ impl Exercise {
         (next < coding::all().len()).then_some(next)
     }
 
-    /// The name under which what was written for it is kept.
-    pub(crate) fn kept_as(task: &ProgramTask) -> String {
-        format!("quorate-program-{}", task.id)
+    pub(crate) fn built_in(index: usize) -> Option<Exercise> {
+        coding::built_in(index).map(Exercise::new)
+    }
+
+    /// Returns the storage key of the user's solution.
+    pub(crate) fn storage_key(&self) -> String {
+        format!("quorate-program-{}", self.task.id)
+    }
+
+    /// Opens the exercise's run with the user's saved solution, or else with the starter code.
+    pub(crate) fn open(self, learning: Learning, storage: &dyn Storage) -> ActiveRun {
+        let open = |program: &str| {
+            let scenario = self.task.scenario(program);
+            Some((quorate_run::open(&scenario).ok()?, scenario))
+        };
+        // A solution saved by an older version may no longer compile.
+        let saved = storage.get(&self.storage_key());
+        let (run, scenario) = saved
+            .and_then(|program| open(&program))
+            .or_else(|| open(&self.task.begin.program))
+            .expect("starter code is validated when a task is loaded");
+        let mut stage = ActiveRun::new(Rc::new(scenario), run, learning);
+        stage.mode = RunMode::Exercise(self);
+        stage.playing = true;
+        stage
     }
 
     pub(crate) fn save(&self) -> SavedExercise {
@@ -68,13 +89,6 @@ impl SavedExercise {
     }
 }
 
-impl OnStage {
-    /// Returns the coding task that is being worked on.
-    pub(crate) fn coding_task(&self) -> Option<&ProgramTask> {
-        Some(&self.exercise.as_ref()?.task)
-    }
-}
-
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExerciseIntent {
     /// Begins the task with this number, or goes on with it.
@@ -82,63 +96,4 @@ pub enum ExerciseIntent {
     Hint,
     /// Goes on with the program, without the task.
     Leave,
-}
-
-impl Session {
-    pub(crate) fn exercise(&mut self, intent: ExerciseIntent) {
-        match intent {
-            ExerciseIntent::Begin(index) => {
-                if let Some(task) = coding::built_in(index) {
-                    self.begin_exercise(task);
-                }
-            }
-            ExerciseIntent::Hint => {
-                if let Some(exercise) = &mut self.stage.exercise {
-                    exercise.hints += 1;
-                }
-            }
-            ExerciseIntent::Leave => self.stage.exercise = None,
-        }
-    }
-
-    /// Goes on with the task of a link. Whoever is sent it as it begins sees what he or she has written for it.
-    pub(crate) fn take_task(&mut self, address: &Address, is_new: bool) {
-        let task = match address.task.as_deref().map(coding::of_link) {
-            Some(Ok(task)) => task,
-            Some(Err(why)) => {
-                let why = say!("toast.bad_link", why = why);
-                return self.toasts.add(ToastKind::Refused, why, None);
-            }
-            None => return,
-        };
-        if is_new && self.stage.program() == Some(&task.begin.program) {
-            return self.begin_exercise(task);
-        }
-        self.stage.exercise = Some(Exercise::new(task));
-    }
-
-    pub(crate) fn begin_exercise(&mut self, task: Content<ProgramTask>) {
-        let kept = self.storage.get(&Exercise::kept_as(&task));
-        let scenario = kept.map(|program| task.scenario(&program));
-        // What was kept may be of a time when the language was another.
-        let kept =
-            scenario.and_then(|scenario| Some((quorate_run::open(&scenario).ok()?, scenario)));
-        let (run, scenario) = kept.unwrap_or_else(|| {
-            let scenario = task.scenario(&task.begin.program);
-            let run = quorate_run::open(&scenario).expect("tasks begin with a program that runs");
-            (run, scenario)
-        });
-        self.put_on(OnStage::new(
-            Rc::new(scenario),
-            run,
-            self.stage.learning.clone(),
-        ));
-        self.stage.exercise = Some(Exercise::new(task));
-        self.stage.playing = true;
-        self.sheets.library = false;
-        self.panel = None;
-        if self.view != View::Explore {
-            self.enter(View::Explore);
-        }
-    }
 }

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, t};
-use quorate_core::key;
-use quorate_core::localized::Words;
+use quorate_core::localized::{Say, Words};
+use quorate_core::{key, say};
 use quorate_course::lecture::{self, CLOSING_MAX, Lecture, MOMENTS_MAX, Moment};
 use quorate_course::lesson::validate::LINE_MAX;
 use serde_json::Value;
 
-use crate::Storage;
+use crate::{Effect, Storage};
 
 const KEPT: &str = "quorate-lectures";
 
@@ -56,15 +56,14 @@ pub struct Lectures {
     all: All,
     /// As they were before each change.
     before: Vec<All>,
-    /// The sheet is open, at this moment.
-    pub open: bool,
-    pub moment: usize,
+    /// The index of the slide being edited.
+    moment: usize,
     /// What was stored last, here or in another tab.
     stored: Option<String>,
     /// What another version of the page has stored and this one cannot read.
     unread: Vec<Value>,
     /// The browser stores nothing, or no more.
-    pub only_here: bool,
+    only_here: bool,
 }
 
 impl Lectures {
@@ -73,7 +72,6 @@ impl Lectures {
             storage,
             all: All::new(),
             before: Vec::new(),
-            open: false,
             moment: 0,
             stored: None,
             unread: Vec::new(),
@@ -90,6 +88,26 @@ impl Lectures {
     /// The one that is worked on.
     pub fn first(&self) -> Option<&Rc<Lecture>> {
         self.all.first()
+    }
+
+    /// Returns the index of the slide being edited.
+    pub fn slide(&self) -> usize {
+        self.moment
+    }
+
+    /// Returns `true` if the last change could not be written to storage.
+    pub fn is_unsaved(&self) -> bool {
+        self.only_here
+    }
+
+    /// Returns the effect that saves the current lecture as a file.
+    pub(crate) fn export(&self, lang: Lang) -> Option<Effect> {
+        let lecture = self.first()?;
+        let text = serde_json::to_string_pretty(&**lecture).expect("a lecture is plain data");
+        Some(Effect::Save {
+            name: format!("{}.json", lecture.title.in_lang(lang)),
+            text: text + "\n",
+        })
     }
 
     pub fn can_undo(&self) -> bool {
@@ -126,18 +144,18 @@ impl Lectures {
         self.stored = stored;
     }
 
-    /// Adds a moment at the end; false when there is no room.
-    pub fn keep(&mut self, moment: Moment) -> bool {
+    /// Appends a slide to the current lecture, unless it is full.
+    pub fn keep(&mut self, moment: Moment) -> Result<(), Say> {
         self.look_again();
         let before = self.all.clone();
         let lecture = self.current();
         if lecture.moments.len() >= MOMENTS_MAX {
-            return false;
+            return Err(say!("error.too_many", most = MOMENTS_MAX as u32));
         }
         lecture.moments.push(moment);
         self.moment = lecture.moments.len() - 1;
         self.done(before);
-        true
+        Ok(())
     }
 
     /// Takes in a lecture from a file; one that is there already is only looked at.

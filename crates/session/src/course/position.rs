@@ -152,6 +152,31 @@ impl Learning {
         }
     }
 
+    /// Returns the claims of a lesson file that its runs contradict.
+    pub fn unproven(&self) -> &[Say] {
+        &self.unproven
+    }
+
+    /// Returns the same position with no challenge in progress.
+    pub(crate) fn without_task(&self) -> Learning {
+        Learning {
+            task: None,
+            ..self.clone()
+        }
+    }
+
+    /// Returns from a lecture to the lesson. Returns `true` if a custom slide was shown, whose answer is
+    /// discarded.
+    pub(crate) fn end_lecture(&mut self) -> bool {
+        let slide = self.of_lecture();
+        let is_custom = slide.is_some_and(|slide| matches!(slide.beat, Shows::Own(_)));
+        if is_custom {
+            *self = self.at_beat(self.beat_index);
+        }
+        self.lecturing = None;
+        is_custom
+    }
+
     /// Returns the start of the current beat.
     pub fn afresh(&self) -> Learning {
         Learning {

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::Storage;
+use quorate_course::lesson::Place;
+
+use super::position::Learning;
+use crate::{Storage, storage};
 
 pub const LESSONS: &str = "quorate-lessons";
 /// Those in which one writes a program.
@@ -37,5 +40,25 @@ impl Progress {
             let all: Vec<&str> = self.done.iter().map(String::as_str).collect();
             storage.set(self.kept_as, &all.join(" "));
         }
+    }
+}
+
+/// Returns the lesson step saved by an earlier visit.
+pub(crate) fn saved_place(storage: &dyn Storage) -> Option<Place> {
+    Place::named(&storage.get(storage::PLACE)?)
+}
+
+/// Returns the saved lesson step, or the start of the course.
+pub(crate) fn resume(storage: &dyn Storage) -> Learning {
+    Learning::at(saved_place(storage).unwrap_or_default())
+}
+
+/// Saves a step of a built-in lesson for the next visit. Lectures and end screens are not saved.
+pub(crate) fn save_place(learning: &Learning, storage: &dyn Storage) {
+    if learning.lecturing.is_none()
+        && learning.beat().is_some()
+        && let Some(name) = learning.place().and_then(Place::name)
+    {
+        storage.set(storage::PLACE, &name);
     }
 }

@@ -1,63 +1,51 @@
-//! Links and messages chosen without a pointer: the next one, and the one before.
+//! Cycles the selection through links and messages, for use without a pointer.
 
 use quorate_core::ids::{NodeId, Peer};
+use quorate_core::localized::Say;
 use quorate_core::say;
-use quorate_run::view_model::Dot;
+use quorate_run::Run;
+use quorate_run::view_model::Stage;
 
-use crate::{Selection, Session, ToastKind};
+use crate::Selection;
 
-impl Session {
-    /// Chooses the next link of the node or client that is chosen, or of the first node.
-    pub(crate) fn choose_link(&mut self, back: bool) {
-        let nodes = self.stage.shown.stage.nodes.len() as u8;
-        let (own, last) = match self.stage.selection {
-            Selection::Node(node) => (Peer::Node(node), None),
-            Selection::Client(client) => (Peer::Client(client), None),
-            Selection::Link(own, other) => (own, Some(other)),
-            _ => (Peer::Node(NodeId(0)), None),
-        };
-        let others: Vec<Peer> = (0..nodes)
-            .map(|id| Peer::Node(NodeId(id)))
-            .filter(|peer| *peer != own)
-            .collect();
-        let last = last.and_then(|last| others.iter().position(|peer| *peer == last));
-        match after(&others, last, back) {
-            Some(other) => self.select(Selection::Link(own, other)),
-            None => self
-                .toasts
-                .add(ToastKind::Refused, say!("toast.no_link"), None),
-        }
-    }
-
-    /// Chooses the next message that is on its way, and holds it there.
-    pub(crate) fn choose_message(&mut self, back: bool) {
-        let mut dots = Vec::new();
-        self.looked_at().run.dots(&mut dots);
-        dots.retain(|dot: &Dot| dot.lost.is_none());
-        // Heartbeats come last: they are many, and seldom meant.
-        dots.sort_by_key(|dot| (dot.background, dot.message));
-        let messages: Vec<_> = dots.into_iter().map(|dot| dot.message).collect();
-        let last = match self.stage.selection {
-            Selection::Message(no) => messages.iter().position(|other| *other == no),
-            _ => None,
-        };
-        let Some(no) = after(&messages, last, back) else {
-            let why = say!("toast.no_message");
-            return self.toasts.add(ToastKind::Refused, why, None);
-        };
-        self.stage.playing = false;
-        self.select(Selection::Message(no));
-    }
+/// Returns the next link of the selected node or client, or of the first node.
+pub(crate) fn next_link(stage: &Stage, selection: Selection, back: bool) -> Result<Selection, Say> {
+    let (from, current) = match selection {
+        Selection::Node(node) => (Peer::Node(node), None),
+        Selection::Client(client) => (Peer::Client(client), None),
+        Selection::Link(from, to) => (from, Some(to)),
+        _ => (Peer::Node(NodeId(0)), None),
+    };
+    let nodes = (0..stage.nodes.len() as u8).map(|id| Peer::Node(NodeId(id)));
+    let peers: Vec<Peer> = nodes.filter(|peer| *peer != from).collect();
+    let to = cycle(&peers, current, back).ok_or_else(|| say!("toast.no_link"))?;
+    Ok(Selection::Link(from, to))
 }
 
-/// The next of a list after a place in it, round and round, or the one before.
-fn after<T: Copy>(list: &[T], last: Option<usize>, back: bool) -> Option<T> {
-    let count = list.len().max(1);
-    let at = match (last, back) {
-        (Some(last), false) => (last + 1) % count,
-        (Some(last), true) => (last + count - 1) % count,
-        (None, false) => 0,
-        (None, true) => count - 1,
+/// Returns the next message in flight.
+pub(crate) fn next_message(run: &Run, selection: Selection, back: bool) -> Result<Selection, Say> {
+    let mut dots = Vec::new();
+    run.dots(&mut dots);
+    dots.retain(|dot| dot.lost.is_none());
+    // Heartbeats come last: there are many and they are rarely of interest.
+    dots.sort_by_key(|dot| (dot.background, dot.message));
+    let messages: Vec<_> = dots.into_iter().map(|dot| dot.message).collect();
+    let current = match selection {
+        Selection::Message(number) => Some(number),
+        _ => None,
     };
-    list.get(at).copied()
+    let next = cycle(&messages, current, back).ok_or_else(|| say!("toast.no_message"))?;
+    Ok(Selection::Message(next))
+}
+
+/// Returns the item after or before `current`, wrapping around.
+fn cycle<T: Copy + PartialEq>(items: &[T], current: Option<T>, back: bool) -> Option<T> {
+    let len = items.len().max(1);
+    let index = match (items.iter().position(|item| Some(*item) == current), back) {
+        (Some(index), false) => (index + 1) % len,
+        (Some(index), true) => (index + len - 1) % len,
+        (None, false) => 0,
+        (None, true) => len - 1,
+    };
+    items.get(index).copied()
 }

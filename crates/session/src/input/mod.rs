@@ -1,6 +1,6 @@
-//! User input: intents, key bindings and tools.
+//! User input: intents, key bindings and commands.
 
+pub mod commands;
 pub mod intent;
-pub mod keyboard_selection;
+pub(crate) mod keyboard_selection;
 pub mod keys;
-pub mod tools;

@@ -5,15 +5,19 @@ pub mod groups;
 pub mod labels;
 pub mod trial;
 
-use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::say;
+use std::rc::Rc;
 
-use crate::Session;
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::localized::Say;
+use quorate_core::say;
+use quorate_protocols::view_model::Spec;
+use quorate_sim::scenario::Scenario;
+
 pub use groups::{Groups, Kind, Step};
 pub use labels::Told;
 
-/// So many choices can be taken back.
-const BEFORE_MAX: usize = 100;
+/// The number of choices that can be undone.
+const MAX_HISTORY: usize = 100;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OverlapIntent {
@@ -44,145 +48,104 @@ pub enum OverlapIntent {
     Weight(u8),
 }
 
-/// The picture as it is, and as it was before each choice.
+/// The quorum intersection overlay, with its undo history.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Overlapping {
-    pub groups: Groups,
-    before: Vec<Groups>,
+    groups: Groups,
+    history: Vec<Groups>,
 }
 
 impl Overlapping {
-    pub fn new(groups: Groups) -> Overlapping {
-        let before = Vec::new();
-        Overlapping { groups, before }
+    fn new(groups: Groups) -> Overlapping {
+        let history = Vec::new();
+        Overlapping { groups, history }
     }
 
-    fn change(&mut self, change: impl FnOnce(&mut Groups)) {
-        let before = self.groups.clone();
-        change(&mut self.groups);
-        if before != self.groups {
-            self.before.push(before);
-        }
-        if self.before.len() > BEFORE_MAX {
-            self.before.remove(0);
-        }
+    /// Starts with any three of five nodes.
+    pub(crate) fn majority() -> Overlapping {
+        Overlapping::new(Groups::new(Step::Three))
     }
 
-    /// Makes the next choice; false when there is none left.
-    pub(crate) fn forward(&mut self) -> bool {
-        let mut goes = true;
-        self.change(|groups| goes = groups.forward());
-        goes
+    /// Starts with the protocol's quorum rule of this index.
+    pub(crate) fn of_run(spec: &Spec, rule: usize) -> Result<Overlapping, Say> {
+        let groups = Groups::of_run(spec, rule).ok_or_else(|| say!("overlap.no_quorums"))?;
+        Ok(Overlapping::new(groups))
     }
 
-    /// The same for a clicker, which chooses a whole group at once.
-    fn press(&mut self) -> bool {
-        let mut goes = true;
-        self.change(|groups| goes = groups.press());
-        goes
+    pub fn groups(&self) -> &Groups {
+        &self.groups
     }
 
-    /// Takes back the last choice; false when there was none.
-    pub(crate) fn back(&mut self) -> bool {
-        let before = self.before.pop();
-        let is_some = before.is_some();
-        self.groups = before.unwrap_or_else(|| self.groups.clone());
-        is_some
+    /// Returns the scenario in which only the chosen nodes are reachable.
+    pub(crate) fn trial(&self) -> Option<Rc<Scenario>> {
+        Some(self.groups.trial.as_ref()?.scenario.clone())
     }
-}
 
-impl Session {
-    pub(crate) fn overlap(&mut self, intent: OverlapIntent) {
-        let opens = |groups| Some(Overlapping::new(groups));
+    /// Handles the intents that stay within the overlay.
+    pub(crate) fn update(&mut self, intent: OverlapIntent) {
         match intent {
-            OverlapIntent::Why => self.stage.overlap = opens(Groups::new(Step::Three)),
-            OverlapIntent::OfRun(at) => match Groups::of_run(&self.looked_at().shown.spec, at) {
-                Some(groups) => self.stage.overlap = opens(groups),
-                None => self.tell_refusal(Err(say!("overlap.no_quorums"))),
-            },
-            OverlapIntent::Watch => self.watch_trial(),
-            OverlapIntent::Close => self.stage.overlap = None,
-            OverlapIntent::Forward | OverlapIntent::Back => {
-                if let Some(overlap) = &mut self.stage.overlap {
-                    match intent {
-                        OverlapIntent::Back => overlap.back(),
-                        _ => overlap.forward(),
-                    };
-                }
+            OverlapIntent::Forward => {
+                self.record(Groups::forward);
             }
-            _ => {
-                if let Some(overlap) = &mut self.stage.overlap {
-                    overlap.change(|groups| groups.carry_out(intent));
-                }
+            OverlapIntent::Back => {
+                self.undo();
             }
-        }
-        // Whoever looks into this has the run wait.
-        match self.stage.welcome {
-            // There it has no need of a button to go on.
-            Some(_) => self.stage.playing = self.stage.overlap.is_none(),
-            None => self.stage.playing &= self.stage.overlap.is_none(),
+            _ => self.record(|groups| groups.carry_out(intent)),
         }
     }
 
-    /// The run in which the chosen nodes are asked, from then on.
-    fn watch_trial(&mut self) {
-        let overlap = self.stage.overlap.as_ref();
-        let trial = overlap.and_then(|overlap| overlap.groups.trial.clone());
-        if let Some(trial) = trial {
-            self.reopen(trial.scenario.clone());
-            self.stage.run.run_on(trial::ASKED);
-            self.travel(|run| run.go_to_time(trial::ASKED));
-            self.stage.playing = true;
+    /// Handles a clicker, which chooses a whole group at once. Returns `false` at either end.
+    pub(crate) fn click(&mut self, forward: bool) -> bool {
+        if forward {
+            self.record(Groups::press)
+        } else {
+            self.undo()
         }
     }
 
-    /// A clicker asked for the next choice, or for the one before; false when there is none. A picture that
-    /// is no moment of its own is closed then.
-    pub(crate) fn goes_on_in_overlap(&mut self, on: bool) -> bool {
-        let Some(overlap) = &mut self.stage.overlap else {
+    fn record<T>(&mut self, change: impl FnOnce(&mut Groups) -> T) -> T {
+        let before = self.groups.clone();
+        let result = change(&mut self.groups);
+        if before != self.groups {
+            self.history.push(before);
+        }
+        if self.history.len() > MAX_HISTORY {
+            self.history.remove(0);
+        }
+        result
+    }
+
+    fn undo(&mut self) -> bool {
+        let Some(before) = self.history.pop() else {
             return false;
         };
-        let goes = if on { overlap.press() } else { overlap.back() };
-        let moment = self.stage.learning.of_lecture();
-        if !goes && moment.is_none_or(|moment| !moment.overlap) {
-            self.stage.overlap = None;
-            return true;
-        }
-        goes
+        self.groups = before;
+        true
     }
 
-    /// Lets time pass for the picture; true when something else is to be said there.
-    pub(crate) fn pass_overlap(&mut self, ms: f64) -> bool {
-        let overlap = self.stage.overlap.as_mut();
-        overlap.is_some_and(|overlap| overlap.groups.pass(ms))
+    /// Advances the animation. Returns `true` if the text changes.
+    pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
+        self.groups.pass(frame_ms)
     }
 
-    pub(crate) fn is_overlap_moving(&self) -> bool {
-        let overlap = self.stage.overlap.as_ref();
-        overlap.is_some_and(|overlap| overlap.groups.is_moving())
+    pub(crate) fn is_moving(&self) -> bool {
+        self.groups.is_moving()
     }
 
-    /// What a key means in the picture.
-    pub(crate) fn key_of_overlap(&self, key: &str) -> Option<OverlapIntent> {
-        let groups = &self.stage.overlap.as_ref()?.groups;
-        let mut letters = key.chars();
-        let letter = letters.next().filter(|_| letters.next().is_none());
-        let node = match letter {
-            Some(digit @ '1'..='9') => Some(digit as u8 - b'1'),
-            Some(letter @ 'a'..='i') if groups.of_run.is_none() => Some(letter as u8 - b'a'),
-            _ => None,
+    /// Maps a lower-case key to an intent.
+    pub(crate) fn key_binding(&self, key: &str) -> Option<OverlapIntent> {
+        let groups = &self.groups;
+        let node = match key {
+            "escape" => return Some(OverlapIntent::Close),
+            " " if groups.is_complete() => return Some(OverlapIntent::Part(!groups.is_apart())),
+            "arrowright" | "pagedown" => return Some(OverlapIntent::Forward),
+            "arrowleft" | "pageup" => return Some(OverlapIntent::Back),
+            _ => match key.as_bytes() {
+                [digit @ b'1'..=b'9'] => digit - b'1',
+                [letter @ b'a'..=b'i'] if groups.of_run.is_none() => letter - b'a',
+                _ => return None,
+            },
         };
-        match key {
-            "escape" => Some(OverlapIntent::Close),
-            " " => groups
-                .is_complete()
-                .then(|| OverlapIntent::Part(!groups.is_apart())),
-            "arrowright" | "pagedown" => Some(OverlapIntent::Forward),
-            "arrowleft" | "pageup" => Some(OverlapIntent::Back),
-            _ => {
-                let node = node.filter(|node| *node < groups.rule.nodes);
-                node.map(|node| OverlapIntent::Pick(NodeId(node)))
-            }
-        }
+        (node < groups.rule.nodes).then_some(OverlapIntent::Pick(NodeId(node)))
     }
 }

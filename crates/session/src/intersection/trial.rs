@@ -7,6 +7,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocols::params::{ParamValue, Params};
+use quorate_run::Run;
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Clients, NetworkSettings, Scenario, VERSION};
@@ -81,6 +82,12 @@ impl Trial {
             outcome,
         }
     }
+}
+
+/// Moves the cursor of a trial's run to the second client's request.
+pub(crate) fn go_to_request(run: &mut Run) {
+    run.run_on(ASKED);
+    run.go_to_time(ASKED);
 }
 
 fn scenario(step: Step, asked: NodeSet) -> Scenario {

@@ -1,311 +1,276 @@
-//! "Can this break?": a search in a worker, what the page knows of it, and its findings as branches.
+//! Counterexample search. The model checker runs in workers; this module tracks their progress.
 
 pub mod labels;
-pub mod persist;
-pub mod playback;
+mod persist;
+mod playback;
 pub mod state;
-pub mod verify_program;
+mod verify_program;
 
 use std::rc::Rc;
 
 use quorate_check::cluster::budgets::Cost;
-use quorate_core::i18n::render;
-use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
-use quorate_core::{key, say};
-use quorate_run::search::{Finding, MEGABYTE, Schedule};
-use quorate_run::view_model::BranchId;
+use quorate_course::exercise::coding::Outcome;
+use quorate_run::Run;
+use quorate_run::search::{Job, MEGABYTE, Seen};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
-use crate::{Effect, Intent, OnStage, Selection, Session, ToastKind};
+use crate::{Effect, Storage, ToastKind};
 pub use playback::Watching;
-use state::{Desk, Status, Subject};
-use verify_program::Attack;
+use state::{Desk, Status};
+pub use verify_program::Verification;
+use verify_program::WorkerResult;
 
-/// What a person or the worker wants of the hunt.
+/// A command from the user, or a message from a worker.
 #[derive(Clone, PartialEq, Debug)]
 pub enum HuntIntent {
     Open,
     Close,
-    /// A change of the bounds.
+    /// Sets the budget for one kind of fault.
     Allow(Cost, u8),
     Requests(u8),
     Ahead(bool),
     States(u32),
     Megabytes(u32),
-    /// Begins within the bounds shown.
+    /// Starts searching within the current bounds.
     Begin,
-    /// Tries several searches on a program of one's own, and plays what is found.
+    /// Runs several searches on the user's program and replays the first counterexample.
     Attack,
     Pause,
     GoOn,
     Stop,
-    /// Back to the bounds, from the moment shown now.
+    /// Returns to choosing bounds, starting from the current position in the run.
     SetUp,
-    /// Begins again, from where it did; with less to take if so wanted.
+    /// Repeats the search, optionally with lower limits.
     Again {
         less: bool,
     },
-    /// Plays a finding as a branch.
+    /// Replays the counterexample with this index as a branch.
     Watch(usize),
-    /// Goes to the run that the hunt was about.
+    /// Goes to the run that was searched.
     GoThere,
-    /// What the worker of this number says.
+    /// A message from the worker with this number.
     Heard(usize, FromWorker),
 }
 
-/// The search, and what its worker is to be told.
-#[derive(Default)]
-pub struct Hunting {
-    /// Shared with the sheet, which draws from it.
-    pub desk: Rc<Desk>,
-    attack: Attack,
-    /// What the worker is to be told when it listens.
-    wanted: Option<ToWorker>,
-    /// What was kept from an earlier visit has been looked for.
-    recalled: bool,
+/// A result of the search that affects other features.
+pub(crate) enum SearchEvent {
+    /// Should be shown as a toast unless the dialog is open.
+    Notice(ToastKind, Say),
+    /// Every search of the user's program finished without a counterexample.
+    Verified,
+    /// The user's program has a counterexample, now the first finding. Carries its symptom if it can be
+    /// replayed. The caller replays it and then calls [`Search::finish_verification`].
+    Refuted(Option<Seen>),
 }
 
-impl Hunting {
-    fn desk_mut(&mut self) -> &mut Desk {
-        Rc::make_mut(&mut self.desk)
+pub struct Search {
+    state: Rc<Desk>,
+    verification: Verification,
+    /// Sent to the worker as soon as it is ready.
+    pending: Option<ToWorker>,
+    /// Whether results of an earlier visit have been loaded.
+    restored: bool,
+    max_workers: usize,
+}
+
+impl Search {
+    pub(crate) fn new(cores: usize) -> Search {
+        Search {
+            state: Rc::default(),
+            verification: Verification::default(),
+            pending: None,
+            restored: false,
+            max_workers: cores.max(1),
+        }
     }
-}
 
-impl Session {
-    pub(crate) fn hunt(&mut self, intent: HuntIntent) {
-        let desk = self.hunting.desk_mut();
+    pub fn state(&self) -> &Rc<Desk> {
+        &self.state
+    }
+
+    pub fn verification(&self) -> &Verification {
+        &self.verification
+    }
+
+    /// Returns `true` if the current branch of `run` is the one being searched.
+    pub fn is_about(&self, run: &Run) -> bool {
+        let subject = self.state.subject.as_ref();
+        subject.is_some_and(|it| run.scenario().is_same_until(it.job.from, &it.scenario))
+    }
+
+    /// Returns `true` if a search of `run` has finished without a counterexample.
+    pub fn found_nothing_in(&self, run: &Run) -> bool {
+        self.state.status == Status::Done && self.state.findings.is_empty() && self.is_about(run)
+    }
+
+    fn state_mut(&mut self) -> &mut Desk {
+        Rc::make_mut(&mut self.state)
+    }
+
+    /// Prepares the dialog. Results are kept only if they are about `run`.
+    pub(crate) fn open(
+        &mut self,
+        run: &Run,
+        storage: &dyn Storage,
+        effects: &mut Vec<Effect>,
+    ) -> Result<(), Say> {
+        if !std::mem::replace(&mut self.restored, true) {
+            persist::recall(self.state_mut(), storage);
+        }
+        match self.state.status {
+            Status::SetUp => self.set_up(run, effects),
+            Status::Done | Status::Left | Status::Failed(_) if !self.is_about(run) => {
+                self.set_up(run, effects)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Prepares a search from the current position in `run`.
+    pub(crate) fn set_up(&mut self, run: &Run, effects: &mut Vec<Effect>) -> Result<(), Say> {
+        self.end_workers(effects);
+        let state = self.state_mut();
+        state.set_up(run.scenario(), run.moment().at, run.lane())
+    }
+
+    /// Handles the intents that only change the bounds or control the worker.
+    pub(crate) fn control(&mut self, intent: HuntIntent, effects: &mut Vec<Effect>) {
+        let is_verifying = self.verification.is_running();
+        let state = self.state_mut();
         match intent {
-            HuntIntent::Open => self.open_hunt(),
-            HuntIntent::Close => desk.open = false,
-            HuntIntent::Allow(cost, most) => {
-                desk.choose(|job| job.budgets = job.budgets.with(cost, most));
+            HuntIntent::Allow(cost, max) => {
+                state.choose(|job| job.budgets = job.budgets.with(cost, max));
             }
-            HuntIntent::Requests(requests) => desk.choose(|job| job.requests = requests),
-            HuntIntent::Ahead(ahead) => desk.choose(|job| job.ahead = ahead),
-            HuntIntent::States(states) => desk.choose(|job| job.states = states),
-            HuntIntent::Megabytes(most) => {
-                desk.choose(|job| job.bytes = u64::from(most) * MEGABYTE);
-            }
-            HuntIntent::Begin => self.begin_hunt(false),
-            HuntIntent::Attack => self.begin_attack(),
-            HuntIntent::Again { less } => self.begin_hunt(less),
+            HuntIntent::Requests(requests) => state.choose(|job| job.requests = requests),
+            HuntIntent::Ahead(ahead) => state.choose(|job| job.ahead = ahead),
+            HuntIntent::States(states) => state.choose(|job| job.states = states),
+            HuntIntent::Megabytes(max) => state.choose(|job| job.bytes = u64::from(max) * MEGABYTE),
+            HuntIntent::Begin => self.start(false, effects),
+            HuntIntent::Again { less } => self.start(less, effects),
             HuntIntent::Pause => {
-                desk.status = Status::Paused;
-                self.tell_worker(ToWorker::Pause);
+                state.status = Status::Paused;
+                effects.push(Effect::TellWorker(0, ToWorker::Pause));
             }
             HuntIntent::GoOn => {
-                desk.go_on();
-                self.tell_worker(ToWorker::GoOn);
+                state.go_on();
+                effects.push(Effect::TellWorker(0, ToWorker::GoOn));
             }
-            HuntIntent::Stop if self.is_attacking() => self.stop_attack(),
-            HuntIntent::Stop => self.stop_hunt(),
-            HuntIntent::SetUp => self.set_up_hunt(),
-            HuntIntent::Watch(at) => self.watch(at),
-            HuntIntent::GoThere => {
-                if let Some(subject) = self.hunting.desk.subject.clone() {
-                    self.hunting.desk_mut().open = false;
-                    self.go_to_hunted(&subject);
-                }
+            HuntIntent::Stop if is_verifying => {
+                self.end_workers(effects);
+                self.verification = Verification::stopped();
             }
-            HuntIntent::Heard(worker, message) if self.is_attacking() => {
-                self.hear_attack(worker, message);
+            // The worker has not started, so there is no coverage to report.
+            HuntIntent::Stop if state.status == Status::Starting => {
+                state.status = Status::SetUp;
+                self.end_workers(effects);
             }
-            HuntIntent::Heard(_, message) => self.hear_worker(message),
+            HuntIntent::Stop => effects.push(Effect::TellWorker(0, ToWorker::Stop)),
+            HuntIntent::Open
+            | HuntIntent::Close
+            | HuntIntent::Attack
+            | HuntIntent::SetUp
+            | HuntIntent::Watch(_)
+            | HuntIntent::GoThere
+            | HuntIntent::Heard(..) => {}
         }
     }
 
-    fn open_hunt(&mut self) {
-        if !std::mem::replace(&mut self.hunting.recalled, true) {
-            persist::recall(self.hunting.desk_mut(), &*self.storage);
-        }
-        // What was found in another run says nothing about this one.
-        let is_over = matches!(
-            self.hunting.desk.status,
-            Status::Done | Status::Left | Status::Failed(_)
-        );
-        if self.hunting.desk.status == Status::SetUp || is_over && !self.is_hunted() {
-            self.set_up_hunt();
-        }
-        self.stage.playing = false;
-        let desk = self.hunting.desk_mut();
-        desk.open = desk.subject.is_some();
+    fn start(&mut self, lower_limits: bool, effects: &mut Vec<Effect>) {
+        self.end_workers(effects);
+        self.pending = self.state_mut().begin(lower_limits);
+        effects.push(Effect::StartWorker(0));
     }
 
-    /// From the moment shown.
-    fn set_up_hunt(&mut self) {
-        self.end_line();
-        let (scenario, from, lane) = {
-            let run = &self.stage.run;
-            (run.scenario(), run.moment().at, run.lane())
-        };
-        let done = self.hunting.desk_mut().set_up(scenario, from, lane);
-        self.tell_refusal(done);
+    /// Terminates all workers, which frees their memory.
+    fn end_workers(&mut self, effects: &mut Vec<Effect>) {
+        self.pending = None;
+        if self.verification.is_running() {
+            self.verification = Verification::default();
+        }
+        effects.push(Effect::EndWorkers);
     }
 
-    fn begin_hunt(&mut self, less: bool) {
-        self.end_line();
-        self.hunting.wanted = self.hunting.desk_mut().begin(less);
-        self.effects.push(Effect::StartWorker(0));
-    }
-
-    fn stop_hunt(&mut self) {
-        if self.hunting.desk.status == Status::Starting {
-            // Nothing was covered yet.
-            self.hunting.desk_mut().status = Status::SetUp;
-            return self.end_line();
-        }
-        self.tell_worker(ToWorker::Stop);
-    }
-
-    fn tell_worker(&mut self, message: ToWorker) {
-        self.effects.push(Effect::TellWorker(0, message));
-    }
-
-    /// Lets all workers go, with all their memory.
-    fn end_line(&mut self) {
-        self.hunting.wanted = None;
-        if self.is_attacking() {
-            self.hunting.attack = Attack::default();
-        }
-        self.effects.push(Effect::EndWorkers);
-    }
-
-    fn hear_worker(&mut self, message: FromWorker) {
-        if message == FromWorker::Ready
-            && let Some(wanted) = self.hunting.wanted.take()
-        {
-            self.tell_worker(wanted);
-        }
-        let passing = matches!(message, FromWorker::Progress(..));
-        let news = self.hunting.desk.news(&message);
-        if self.hunting.desk_mut().hear(message, (self.clock)()) {
-            self.end_line();
-        }
-        let desk = &self.hunting.desk;
-        if !passing {
-            persist::store(desk, &*self.storage);
-        }
-        // Whoever has gone on with something else is told.
-        let desk = &self.hunting.desk;
-        if let (Some((kind, text)), false) = (news, desk.open) {
-            let look = Some((key!("hunt.look"), Intent::Hunt(HuntIntent::Open)));
-            self.toasts.add(kind, text, look);
-        }
-    }
-
-    /// Plays a finding as a branch of the run that it was found in.
-    fn watch(&mut self, at: usize) {
-        let desk = &self.hunting.desk;
-        let found = desk.findings.get(at).cloned();
-        let (Some(finding), Some(subject)) = (found, desk.subject.clone()) else {
-            return;
-        };
-        let Some(schedule) = &finding.schedule else {
-            return;
-        };
-        if !self.go_to_hunted(&subject) {
-            return;
-        }
-        let promise = labels::promise(&subject.spec, finding.promise);
-        let words = render(&say!("hunt.branch", promise = promise), self.lang);
-        match self.graft(subject.job.from, &finding, schedule, words) {
-            Ok(()) => {
-                self.hunting.desk_mut().open = false;
-                self.stage.selection = Selection::Nothing;
-                self.stage.playing = true;
-            }
-            Err(why) => self.toasts.add(ToastKind::Refused, why, None),
-        }
-    }
-
-    fn graft(
+    pub(crate) fn on_worker_message(
         &mut self,
-        from: Micros,
-        finding: &Finding,
-        schedule: &Schedule,
-        words: String,
-    ) -> Result<(), Say> {
-        let run = &mut self.stage.run;
-        run.graft((from, schedule.until), &schedule.plan, words)?;
-        self.stage.watching = Some(Watching::read(run, finding, schedule));
-        // Nobody needs to be told of this branch.
-        self.toasts.clear();
-        self.stage.show_anew(None);
-        Ok(())
-    }
-
-    /// Puts the run that was hunted on the stage, at the moment where that began. Where it is there
-    /// already, on whichever branch, nothing is lost; otherwise there is a way back.
-    fn go_to_hunted(&mut self, subject: &Subject) -> bool {
-        let from = subject.job.from;
-        if let Some(lane) = self.lane_of_hunted(subject) {
-            self.travel(|run| {
-                run.switch_lane(lane);
-                run.come_to(from);
-            });
-            return true;
+        worker: usize,
+        message: FromWorker,
+        now_ms: f64,
+        storage: &dyn Storage,
+        effects: &mut Vec<Effect>,
+    ) -> Option<SearchEvent> {
+        if self.verification.is_running() {
+            return self.on_verification_message(worker, message, effects);
         }
-        let mut run = match quorate_run::open(&subject.scenario) {
-            Ok(run) => run,
-            Err(why) => {
-                self.toasts.add(ToastKind::Refused, why, None);
-                return false;
+        if message == FromWorker::Ready
+            && let Some(pending) = self.pending.take()
+        {
+            effects.push(Effect::TellWorker(0, pending));
+        }
+        let is_progress = matches!(message, FromWorker::Progress(..));
+        let notice = self.state.news(&message);
+        if self.state_mut().hear(message, now_ms) {
+            self.end_workers(effects);
+        }
+        if !is_progress {
+            persist::store(&self.state, storage);
+        }
+        notice.map(|(kind, text)| SearchEvent::Notice(kind, text))
+    }
+
+    fn on_verification_message(
+        &mut self,
+        worker: usize,
+        message: FromWorker,
+        effects: &mut Vec<Effect>,
+    ) -> Option<SearchEvent> {
+        match self.verification.on_message(worker, message, effects)? {
+            WorkerResult::Ended => self.schedule_workers(effects),
+            WorkerResult::Found(job, finding) => {
+                let scenario = job.scenario().ok();
+                let symptom = scenario.and_then(|scenario| finding.played(scenario));
+                let state = self.state_mut();
+                state.recall(*job, vec![*finding], None);
+                state.status = Status::Done;
+                Some(SearchEvent::Refuted(symptom))
             }
-        };
-        run.run_on(from);
-        let mut learning = self.stage.learning.clone();
-        learning.task = None;
-        let base = self.base_of(&subject.scenario);
-        // What was found in a program is watched beside its task.
-        let exercise = self.stage.exercise.clone().filter(|_| self.is_attacking());
-        self.put_on(OnStage::new(base, run, learning));
-        self.stage.exercise = exercise;
-        let back = Some((key!("toast.take_back"), Intent::TakeBackReopen));
-        let told = say!("hunt.went_there");
-        self.toasts.add(ToastKind::Info, told, back);
-        true
+        }
     }
 
-    /// A branch that was, until the hunt began, what the hunt is about.
-    fn lane_of_hunted(&self, subject: &Subject) -> Option<BranchId> {
-        let tree = self.stage.run.tree();
-        let first = [subject.lane.0 as usize, tree.shown];
-        let mut all = first.into_iter().chain(0..tree.branches.len());
-        let found = all.find(|branch| {
-            *branch < tree.branches.len()
-                && tree
-                    .scenario(*branch)
-                    .is_same_until(subject.job.from, &subject.scenario)
-        });
-        found.map(|branch| BranchId(branch as u32))
+    /// Starts checking the user's program with `jobs`, discarding any other search.
+    pub(crate) fn verify(
+        &mut self,
+        jobs: Vec<Job>,
+        effects: &mut Vec<Effect>,
+    ) -> Option<SearchEvent> {
+        self.end_workers(effects);
+        self.state = Rc::default();
+        self.restored = true;
+        self.verification = Verification::start(jobs);
+        self.schedule_workers(effects)
     }
 
-    /// Whether the run on the stage, on the branch shown, is the one that the hunt is about.
-    pub fn is_hunted(&self) -> bool {
-        let subject = self.hunting.desk.subject.as_ref();
-        subject.is_some_and(|subject| {
-            let scenario = self.stage.run.scenario();
-            scenario.is_same_until(subject.job.from, &subject.scenario)
-        })
+    fn schedule_workers(&mut self, effects: &mut Vec<Effect>) -> Option<SearchEvent> {
+        let passed = self.verification.schedule(self.max_workers, effects);
+        passed.then_some(SearchEvent::Verified)
     }
 
-    /// A search of the run on the stage has ended, and found no way to break it.
-    pub fn found_nothing_here(&self) -> bool {
-        let desk = &self.hunting.desk;
-        desk.status == Status::Done && desk.findings.is_empty() && self.is_hunted()
+    /// Ends verification after its first counterexample.
+    pub(crate) fn finish_verification(&mut self, symptom: Option<Seen>, effects: &mut Vec<Effect>) {
+        self.end_workers(effects);
+        self.verification = Verification::refuted(symptom);
     }
 
-    /// How much of the usual pace it plays with.
-    pub(crate) fn hunt_pace(&self, at: Micros) -> f64 {
-        self.watched().map_or(1.0, |watching| watching.pace(at))
+    /// Records that the program fails the exercise's own run, so that no search is needed.
+    pub(crate) fn fail_verification(&mut self, outcome: Outcome) {
+        self.verification = Verification::failed_run(outcome);
     }
 
-    /// The finding whose branch is on the stage.
-    pub fn watched(&self) -> Option<&Watching> {
-        let shown = &self.stage.shown;
-        let lane = shown.lanes.iter().find(|lane| lane.id == shown.lane)?;
-        let watching = self.stage.watching.as_ref();
-        watching.filter(|watching| watching.is_on(lane))
+    /// Discards verification results, because the program or the run has changed.
+    pub(crate) fn reset_verification(&mut self, effects: &mut Vec<Effect>) {
+        if self.verification.is_running() {
+            self.end_workers(effects);
+        }
+        self.verification = Verification::default();
     }
 }

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -9,6 +10,9 @@ use quorate_run::Run;
 use quorate_run::search::{Finding, Schedule, StepNote};
 use quorate_run::view_model::{EventKind, EventLine, Lane, Moment};
 use quorate_sim::action::Action;
+
+use super::labels;
+use super::state::Subject;
 
 /// At the usual pace a step should take about as long as this is shown for.
 const STEP: Micros = Micros::from_millis(50);
@@ -26,8 +30,22 @@ pub struct Watching {
 }
 
 impl Watching {
+    /// Adds a counterexample to `run` as a new branch.
+    pub(crate) fn graft(
+        run: &mut Run,
+        subject: &Subject,
+        finding: &Finding,
+        schedule: &Schedule,
+        lang: Lang,
+    ) -> Result<Watching, Say> {
+        let promise = labels::promise(&subject.spec, finding.promise);
+        let name = render(&say!("hunt.branch", promise = promise), lang);
+        run.graft((subject.job.from, schedule.until), &schedule.plan, name)?;
+        Ok(Watching::read(run, finding, schedule))
+    }
+
     /// Reads off a branch that was just grafted what happens in each step of its schedule.
-    pub fn read(player: &Run, finding: &Finding, schedule: &Schedule) -> Watching {
+    fn read(player: &Run, finding: &Finding, schedule: &Schedule) -> Watching {
         let first = player.moment().step;
         let events: Vec<EventLine> = (first..player.end().step)
             .filter_map(|step| player.event(step))

@@ -8,9 +8,9 @@ use quorate_core::localized::Say;
 use quorate_core::say;
 use quorate_protocols::view_model::Spec;
 use quorate_run::search::{Coverage, Finding, Job, MEGABYTE, Progress};
-use quorate_run::spec_of;
 use quorate_run::view_model::BranchId;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
+use quorate_run::{Run, spec_of};
 use quorate_sim::scenario::Scenario;
 
 use super::labels;
@@ -56,10 +56,25 @@ pub struct Subject {
     pub lane: BranchId,
 }
 
+impl Subject {
+    /// Finds a branch of `run` that matches the searched scenario up to the start of the search.
+    pub(crate) fn find_branch(&self, run: &Run) -> Option<BranchId> {
+        let tree = run.tree();
+        let preferred = [self.lane.0 as usize, tree.shown];
+        let mut candidates = preferred.into_iter().chain(0..tree.branches.len());
+        let found = candidates.find(|branch| {
+            *branch < tree.branches.len()
+                && tree
+                    .scenario(*branch)
+                    .is_same_until(self.job.from, &self.scenario)
+        });
+        found.map(|branch| BranchId(branch as u32))
+    }
+}
+
 /// The hunt as the page sees it.
 #[derive(Clone, PartialEq)]
 pub struct Desk {
-    pub open: bool,
     pub status: Status,
     pub subject: Option<Subject>,
     pub progress: Option<Progress>,
@@ -78,7 +93,6 @@ pub struct Desk {
 impl Default for Desk {
     fn default() -> Desk {
         Desk {
-            open: false,
             status: Status::SetUp,
             subject: None,
             progress: None,
@@ -107,7 +121,6 @@ impl Desk {
             };
         }
         *self = Desk {
-            open: self.open,
             subject: Some(Subject {
                 job,
                 scenario: Rc::new(scenario),

@@ -5,13 +5,14 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
 use quorate_core::say;
-use quorate_run::view_model::{BranchId, Moment};
+use quorate_run::view_model::{BranchId, Lane, Moment};
 use quorate_sim::scenario::tree::STEP_MAX;
 use quorate_sim::scenario::validate::TIME_MAX;
 
 use super::url::Address;
+use crate::playback::narration::Narration;
 use crate::playback::speed::Speed;
-use crate::{Effect, Intent, LearnIntent, Session};
+use crate::{Intent, LearnIntent};
 
 /// The version of the messages, which each of them names as `quorate`.
 pub const VERSION: u32 = 1;
@@ -88,37 +89,31 @@ pub struct Frame {
     pub takes_keys: bool,
 }
 
-impl Session {
-    /// Does what the page around this one asks for, or says why not.
-    pub fn grant(&mut self, wish: Wish) -> Result<Vec<Effect>, Say> {
-        let intent = match wish {
-            Wish::Play(playing) => Intent::Play(playing),
-            Wish::StepOn => Intent::StepOn,
-            Wish::StepBack => Intent::StepBack,
-            Wish::Next => Intent::Learn(LearnIntent::Forward),
-            Wish::Previous => Intent::Learn(LearnIntent::Back),
-            Wish::ToStart => Intent::GoToStart,
-            Wish::ToEnd => Intent::GoToEnd,
-            Wish::GoToTime(at) => {
-                // What has not been run yet is run, for a second or two at most.
-                self.stage.run.run_on(at);
-                Intent::GoToTime(at)
-            }
-            Wish::GoToStep(step) => Intent::GoToStep(step),
-            Wish::Lane(lane) => {
-                let lanes = &self.stage.shown.lanes;
-                if !lanes.iter().any(|known| known.id == lane) {
-                    let most = lanes.len().saturating_sub(1) as u32;
-                    return Err(say!("embed.number", field = "lane", most = most));
-                }
-                Intent::Lane(lane)
-            }
-            Wish::Speed(speed) => Intent::Speed(speed),
-            Wish::Speak(lang) => Intent::LanguageForNow(lang),
-            Wish::Open(address) => return self.follow_link(&address),
-        };
-        Ok(self.update(intent))
+/// Returns `branch` if it is one of `branches`.
+pub(crate) fn check_branch(branch: BranchId, branches: &[Lane]) -> Result<BranchId, Say> {
+    if branches.iter().any(|known| known.id == branch) {
+        return Ok(branch);
     }
+    let max = branches.len().saturating_sub(1) as u32;
+    Err(say!("embed.number", field = "lane", most = max))
+}
+
+/// Returns what a key does in an embedded page, given that it would mean `intent` elsewhere. Clicker keys
+/// go to the surrounding slides before the run's start and after its end.
+pub(crate) fn filter_key(
+    frame: Frame,
+    key: &str,
+    intent: Option<Intent>,
+    narration: Narration,
+) -> Option<Intent> {
+    let Some(click) = clicked(key) else {
+        return intent.filter(is_for_a_frame);
+    };
+    let can_move = match click {
+        LearnIntent::Back => narration.has_less(),
+        _ => narration.has_more(),
+    };
+    (frame.takes_keys && can_move).then_some(Intent::Learn(click))
 }
 
 /// What the page around this one was told last.
@@ -150,7 +145,7 @@ impl Told {
 
 /// Whether a frame does what a key asks for. It has neither sheets, a second run, a lecture nor the words
 /// for choosing who is cut off, and the language and the colours are for the page around it to choose.
-pub fn is_for_a_frame(intent: &Intent) -> bool {
+fn is_for_a_frame(intent: &Intent) -> bool {
     matches!(intent, Intent::Learn(LearnIntent::Guess(_)))
         || !matches!(
             intent,

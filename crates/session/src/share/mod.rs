@@ -1,12 +1,18 @@
 //! Sharing the moment shown: which link, what it is to hold, and whether it has been copied.
 
 pub mod embed;
+pub(crate) mod links;
 pub mod url;
 
+use quorate_core::i18n::Lang;
 use quorate_course::lecture::Moment;
 use quorate_sim::scenario::permalink::{self, LINK_MAX};
 
-use crate::{Effect, Session, View, storage};
+use crate::active_run::presets::Offers;
+use crate::course::lesson::LessonState;
+use crate::playback::narration::Narration;
+use crate::{Effect, View};
+use links::PageUrls;
 use url::Address;
 
 /// What a person does with the sheet for sharing.
@@ -33,13 +39,13 @@ pub enum ShareIntent {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Sharing {
     /// With all that it can hold.
-    pub address: Address,
+    address: Address,
     /// Where others find the page.
     page: String,
     /// The page's own address, which may be for this computer alone.
     pub own_page: String,
     /// The run without any branch but the one shown.
-    pub alone: String,
+    alone: String,
     pub branches: usize,
     pub with_branches: bool,
     pub with_words: bool,
@@ -60,6 +66,74 @@ pub enum Copied {
 }
 
 impl Sharing {
+    /// Prepares a link to the current position in the run.
+    pub(crate) fn new(
+        lesson: LessonState,
+        offers: &Offers,
+        urls: &PageUrls,
+        lang: Lang,
+        for_slides: bool,
+    ) -> Sharing {
+        let stage = lesson.stage();
+        let mut address = Address {
+            lang: Some(lang),
+            layout: Some(stage.layout),
+            ..links::current_address(lesson)
+        };
+        if address.story.is_none() && lesson.active_beat().is_some() {
+            let story = stage.learning.of_lecture().and_then(Moment::story);
+            address.story = story.as_ref().and_then(permalink::encode_story);
+        }
+        // An embedded run that starts at its end would leave nothing to click through.
+        if for_slides && !Narration::new(lesson, offers).has_more() {
+            address.moment = None;
+        }
+        Sharing {
+            address,
+            page: links::with_current_query(urls.public(), lesson),
+            own_page: links::with_current_query(urls.own(), lesson),
+            alone: permalink::encode_run(&stage.run().tree().alone()),
+            branches: stage.run().lanes().len(),
+            with_branches: true,
+            with_words: true,
+            with_lang: true,
+            with_layout: true,
+            large: lesson.view() == View::Present,
+            slides: for_slides,
+            copied: Copied::NotYet,
+        }
+    }
+
+    /// Handles the intents that stay within the dialog. `title` names the run in embedding HTML.
+    pub(crate) fn update(&mut self, intent: ShareIntent, title: &str, effects: &mut Vec<Effect>) {
+        let (option, include) = match intent {
+            ShareIntent::Branches(include) => (&mut self.with_branches, include),
+            ShareIntent::Words(include) => (&mut self.with_words, include),
+            ShareIntent::Lang(include) => (&mut self.with_lang, include),
+            ShareIntent::Layout(include) => (&mut self.with_layout, include),
+            ShareIntent::Large(large) => {
+                self.large = large;
+                return;
+            }
+            ShareIntent::Copy => return effects.extend(self.copy()),
+            ShareIntent::CopyFrame => {
+                let (link, text) = (self.link(), self.frame(title));
+                return effects.push(Effect::Copy { link, text });
+            }
+            ShareIntent::Copied(link, done) => {
+                if link == self.link() {
+                    self.copied = if done { Copied::Done } else { Copied::Refused };
+                }
+                return;
+            }
+            ShareIntent::Close | ShareIntent::Public(_) => return,
+        };
+        *option = include;
+        // The clipboard no longer holds the link shown.
+        self.copied = Copied::NotYet;
+        effects.push(Effect::ShowLink(self.own_link()));
+    }
+
     /// The run as chosen, packed.
     fn run(&self) -> &str {
         match self.with_branches {
@@ -101,7 +175,7 @@ impl Sharing {
     }
 
     /// Puts the link into the clipboard and the address bar.
-    fn copy(&self) -> [Effect; 2] {
+    pub(crate) fn copy(&self) -> [Effect; 2] {
         let link = self.link();
         let text = link.clone();
         [
@@ -121,93 +195,6 @@ impl Sharing {
             fragment.replace('&', "&amp;")
         )
     }
-}
-
-impl Session {
-    /// Opens the sheet with a link to this very moment, which is copied at once; or that for slides.
-    pub(crate) fn share(&mut self, slides: bool) {
-        self.stage.playing = false;
-        let mut address = self.address();
-        if self.is_on_moment() {
-            let moment = self.stage.learning.of_lecture();
-            let story = moment.and_then(Moment::story);
-            address.story = address.story.or_else(|| permalink::encode_story(&story?));
-        }
-        // A frame that shows the end has nothing left for a clicker.
-        address.moment = address.moment.filter(|_| !slides || self.has_more());
-        let run = &self.stage.run;
-        let sharing = Sharing {
-            address: Address {
-                lang: Some(self.lang),
-                layout: Some(self.stage.layout),
-                ..address
-            },
-            page: self.page_here(self.public_page()),
-            own_page: self.page_here(&self.page),
-            alone: permalink::encode_run(&run.tree().alone()),
-            branches: run.lanes().len(),
-            with_branches: true,
-            with_words: true,
-            with_lang: true,
-            with_layout: true,
-            large: self.view == View::Present,
-            slides,
-            copied: Copied::NotYet,
-        };
-        if !slides {
-            self.effects.extend(sharing.copy());
-        }
-        self.sheets.share = Some(sharing);
-    }
-
-    pub(crate) fn do_with_link(&mut self, intent: ShareIntent) {
-        let name = self.run_name();
-        let Some(sharing) = &mut self.sheets.share else {
-            return;
-        };
-        let (part, with) = match intent {
-            ShareIntent::Public(address) => {
-                self.storage.set(storage::PUBLIC, address.trim());
-                self.public = public(Some(address));
-                let slides = sharing.slides;
-                return self.share(slides);
-            }
-            ShareIntent::Branches(with) => (&mut sharing.with_branches, with),
-            ShareIntent::Words(with) => (&mut sharing.with_words, with),
-            ShareIntent::Lang(with) => (&mut sharing.with_lang, with),
-            ShareIntent::Layout(with) => (&mut sharing.with_layout, with),
-            ShareIntent::Large(large) => {
-                sharing.large = large;
-                return;
-            }
-            ShareIntent::Copy => return self.effects.extend(sharing.copy()),
-            ShareIntent::CopyFrame => {
-                let (link, text) = (sharing.link(), sharing.frame(&name));
-                return self.effects.push(Effect::Copy { link, text });
-            }
-            ShareIntent::Copied(link, done) => {
-                if link == sharing.link() {
-                    sharing.copied = if done { Copied::Done } else { Copied::Refused };
-                }
-                return;
-            }
-            ShareIntent::Close => {
-                self.sheets.share = None;
-                return;
-            }
-        };
-        *part = with;
-        // What is in the clipboard is no longer what is shown.
-        sharing.copied = Copied::NotYet;
-        self.effects.push(Effect::ShowLink(sharing.own_link()));
-    }
-}
-
-/// An address that somebody typed, as that of a page.
-pub(crate) fn public(typed: Option<String>) -> Option<String> {
-    let typed = typed?;
-    let page = typed.trim().split(['?', '#']).next().unwrap_or_default();
-    is_for_phones(page).then(|| page.to_owned())
 }
 
 /// Whether other devices can reach this address: not a file, this computer itself, or a name that only it

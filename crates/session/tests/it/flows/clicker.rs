@@ -10,6 +10,7 @@ use quorate_course::lecture::Shows;
 use quorate_course::lesson::Choice;
 use quorate_course::real_systems::{SYSTEMS, Seen};
 use quorate_protocols::view_model::Condition;
+use quorate_session::Modal;
 use quorate_session::course::lecture_store::{Change, LectureIntent};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
@@ -27,7 +28,7 @@ fn chooses(run: Intent) -> Visitor {
     let mut visitor = asked(&[("view", "explore")]);
     visitor.presses(&["/"]);
     visitor.wants(run);
-    visitor.waits("it plays", |session| session.stage.shown.moment.step > 3);
+    visitor.waits("it plays", |session| session.stage().shown.moment.step > 3);
     visitor.presses(&["f"]);
     visitor
 }
@@ -38,11 +39,11 @@ fn majority_survives() -> Rc<Scenario> {
 
 /// What is said after each press, to the end.
 fn goes_through(visitor: &mut Visitor) -> Vec<String> {
-    let said = |session: &Session| session.caption().map(|caption| caption.en);
+    let said = |session: &Session| session.narration().caption().map(|caption| caption.en);
     let mut all: Vec<_> = said(&visitor.session).into_iter().collect();
-    while visitor.session.has_more() {
+    while visitor.session.narration().has_more() {
         visitor.presses(&["PageDown"]);
-        visitor.waits("the next stop", |session| !session.stage.playing);
+        visitor.waits("the next stop", |session| !session.stage().playing);
         all.extend(said(&visitor.session));
     }
     all
@@ -61,14 +62,14 @@ fn every_system_is_shown_by_clicker_alone() {
         assert!(title.contains(system.name.in_lang(Lang::En)), "{title}");
         let said = goes_through(&mut visitor);
         assert!((3..30).contains(&said.len()), "{id}: {said:#?}");
-        let offer = visitor.session.offers.of(&visitor.session.stage.base);
+        let offer = visitor.session.offers().of(&visitor.session.stage().base);
         let about = &offer.expect("it comes with the page").about;
         assert_eq!(said.last(), Some(&about.en), "{id}: it ends with its point");
         visitor.presses(&["PageUp", "PageUp", "Home"]);
-        assert_eq!(visitor.session.view, View::Present);
+        assert_eq!(visitor.session.view(), View::Present);
         visitor.presses(&["f"]);
         assert_eq!(
-            visitor.session.view,
+            visitor.session.view(),
             View::Explore,
             "no lesson waits for it"
         );
@@ -81,22 +82,27 @@ fn a_question_from_the_room_is_a_detour() {
     let mut visitor = presents(majority_survives());
     for _ in 0..2 {
         visitor.presses(&["PageDown"]);
-        visitor.waits("the next stop", |session| !session.stage.playing);
+        visitor.waits("the next stop", |session| !session.stage().playing);
     }
     let (here, was) = (visitor.at(), visitor.hash());
     // "What if node 3 fails, too?"
     for back in [&["Backspace"][..], &["Escape"], &["PageUp"]] {
         visitor.presses(&["k", "3"]);
         assert_eq!(visitor.condition(2), Condition::Down);
-        let said = visitor.session.caption().expect("it is told at once").en;
+        let said = visitor
+            .session
+            .narration()
+            .caption()
+            .expect("it is told at once")
+            .en;
         assert!(said.contains("Node 3 goes down"), "{said}");
         visitor.presses(&["PageDown"]);
-        visitor.waits("what comes of it", |session| !session.stage.playing);
+        visitor.waits("what comes of it", |session| !session.stage().playing);
         assert!(visitor.at() > here);
         visitor.presses(back);
         assert_eq!((visitor.at(), visitor.hash()), (here, was));
         assert_eq!(visitor.condition(2), Condition::Up);
-        assert!(visitor.session.stage.detour.is_none());
+        assert!(visitor.session.stage().mode.detour().is_none());
     }
 }
 
@@ -109,7 +115,7 @@ fn a_run_is_added_to_a_lecture_with_its_story() {
     assert_eq!(goes_through(&mut visitor), story);
     // With a question it stops at the same places on the way to the answer, and it can end on words of one's own.
     let change = |change| Intent::Lecture(LectureIntent::Change(change));
-    let lecture = visitor.session.lectures.first().expect("it was kept");
+    let lecture = visitor.session.lectures().first().expect("it was kept");
     let mut moment = lecture.moments[0].clone();
     let Shows::Own(beat) = &mut moment.beat else {
         panic!("it is no lesson's");
@@ -132,11 +138,11 @@ fn a_run_is_added_to_a_lecture_with_its_story() {
         "Three of five\n\nare enough.".into(),
     )));
     visitor.wants(Intent::Lecture(LectureIntent::Present(0)));
-    assert!(visitor.session.is_asking());
+    assert!(visitor.session.lesson().is_asking());
     assert_eq!(goes_through(&mut visitor), story);
-    assert!(visitor.session.stage.learning.seen);
+    assert!(visitor.session.stage().learning.seen);
     visitor.presses(&["PageDown"]);
-    assert!(visitor.session.closing);
+    assert!(visitor.session.presentation().is_closing());
     assert_eq!(visitor.session.closing_lecture().unwrap().closing.len(), 2);
 }
 
@@ -146,7 +152,7 @@ fn a_page_from_a_file_is_shared_by_its_public_address() {
     visitor.presses(&["q"]);
     let typed = "https://course.example/q/?lesson=split#at".to_owned();
     visitor.wants(Intent::Share(ShareIntent::Public(typed)));
-    let sharing = visitor.session.sheets.share.as_ref().expect("it is open");
+    let sharing = visitor.session.modal().sharing().expect("it is open");
     assert!(sharing.link().starts_with("https://course.example/q/#s="));
     assert!(visitor.link().starts_with("https://quorate.example/#s="));
 }
@@ -154,16 +160,16 @@ fn a_page_from_a_file_is_shared_by_its_public_address() {
 #[test]
 fn a_clicker_goes_through_the_lecture_and_back() {
     let mut visitor = asked(&[("lecture", "quorums")]);
-    let moments = visitor.session.stage.learning.moments().len();
-    assert_eq!(visitor.session.view, View::Present);
+    let moments = visitor.session.stage().learning.moments().len();
+    assert_eq!(visitor.session.view(), View::Present);
     for moment in 0..moments {
-        let here = visitor.session.stage.learning.clone();
+        let here = visitor.session.stage().learning.clone();
         assert_eq!(here.moment(), moment);
-        if visitor.session.stage.overlap.is_some() {
+        if visitor.session.stage().overlap.is_some() {
             // Each click chooses a group or goes on, until there is nothing left.
             let clicks = (0..100).take_while(|_| {
                 visitor.presses(&["PageDown"]);
-                visitor.session.stage.learning.moment() == moment
+                visitor.session.stage().learning.moment() == moment
             });
             assert!((8..25).contains(&clicks.count()));
             continue;
@@ -171,29 +177,29 @@ fn a_clicker_goes_through_the_lecture_and_back() {
         if here.beat().is_some_and(|beat| beat.asks()) {
             visitor.presses(&["PageDown"]);
         }
-        while visitor.session.has_more() {
+        while visitor.session.narration().has_more() {
             visitor.presses(&["PageDown"]);
-            visitor.waits("what comes of it", |session| !session.stage.playing);
+            visitor.waits("what comes of it", |session| !session.stage().playing);
         }
         visitor.presses(&["PageDown"]);
     }
     assert_eq!(visitor.notice(), Some(key!("wall.last")));
-    assert!(visitor.session.closing);
+    assert!(visitor.session.presentation().is_closing());
     // Back from the last words, to the beginning of this one, and to the one before.
     visitor.presses(&["PageUp", "PageUp", "PageUp"]);
-    assert_eq!(visitor.session.stage.learning.moment(), moments - 2);
+    assert_eq!(visitor.session.stage().learning.moment(), moments - 2);
     // Any moment by its number; what was armed on the way is gone with its run.
     visitor.wants(Intent::Select(Selection::Nothing));
     visitor.presses(&["1", "2", "Enter"]);
-    assert_eq!(visitor.session.stage.learning.moment(), 11);
+    assert_eq!(visitor.session.stage().learning.moment(), 11);
     visitor.presses(&["b", "PageDown"]);
-    assert!(!visitor.session.black);
-    assert_eq!(visitor.session.stage.learning.moment(), 11);
+    assert!(!visitor.session.presentation().is_black());
+    assert_eq!(visitor.session.stage().learning.moment(), 11);
     // Clickers send Escape, which ends nothing.
     visitor.presses(&["Escape"]);
     assert_eq!(visitor.notice(), Some(key!("wall.stays")));
     visitor.presses(&["⇧Escape"]);
-    assert_eq!(visitor.session.view, View::Learn);
+    assert_eq!(visitor.session.view(), View::Learn);
 }
 
 #[test]
@@ -221,7 +227,7 @@ fn a_lecture_of_ones_own_is_kept_changed_and_shown() {
         ..Way::default()
     }
     .comes();
-    assert_eq!(tomorrow.session.lectures.all()[0].moments.len(), 1);
+    assert_eq!(tomorrow.session.lectures().all()[0].moments.len(), 1);
     tomorrow.wants(Intent::Lecture(LectureIntent::Present(0)));
     assert!(tomorrow.effects.contains(&Effect::FullScreen(true)));
     assert_eq!(tomorrow.hash(), kept);
@@ -234,8 +240,8 @@ fn a_lecture_of_ones_own_is_kept_changed_and_shown() {
     assert_eq!(name, "My lecture.json");
     let mut other = Way::default().comes();
     other.wants(Intent::Files(FilesIntent::Read(text.into_bytes().into())));
-    assert!(other.session.lectures.open);
+    assert!(*other.session.modal() == Modal::LectureEditor);
     // Its run belongs to no lesson.
     tomorrow.presses(&["⇧Escape"]);
-    assert_eq!(tomorrow.session.view, View::Explore);
+    assert_eq!(tomorrow.session.view(), View::Explore);
 }

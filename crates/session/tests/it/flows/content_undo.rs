@@ -8,7 +8,7 @@ use super::user::{Visitor, asked};
 
 fn open(visitor: &mut Visitor, file: &str) {
     visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
-    assert_eq!(visitor.session.sheets.files.refused, None);
+    assert_eq!(visitor.session.files().error(), None);
 }
 
 fn scenario_with_question(name: &str, protocol: &str) -> String {
@@ -32,12 +32,12 @@ fn scenario_with_question(name: &str, protocol: &str) -> String {
 fn assert_shows_question(visitor: &mut Visitor, name: &str, protocol: &str) {
     visitor.learns(LearnIntent::Skip);
     let session = &visitor.session;
-    assert_eq!(session.stage.base.protocol, protocol);
+    assert_eq!(session.stage().base.protocol, protocol);
     assert_eq!(session.run_name(), name);
-    assert_eq!(session.stage.learning.lesson.title.en, name);
-    let beat = session.stage.learning.beat().unwrap();
+    assert_eq!(session.stage().learning.lesson.title.en, name);
+    let beat = session.stage().learning.beat().unwrap();
     assert_eq!(beat.ask.en, format!("Question {name}?"));
-    assert!(session.is_asking());
+    assert!(session.lesson().is_asking());
 }
 
 #[test]
@@ -59,15 +59,18 @@ fn undo_after_second_task_file_restores_first_task() {
     open(&mut visitor, &file.replacen("three-towers", "first", 1));
     open(&mut visitor, &file.replacen("three-towers", "second", 1));
     visitor.wants(Intent::Undo);
-    assert_eq!(visitor.session.stage.exercise.unwrap().task.id, "first");
+    assert_eq!(
+        visitor.session.stage().mode.exercise().unwrap().task.id,
+        "first"
+    );
 }
 
 #[test]
 fn undo_after_second_lecture_restores_first_lecture() {
     let mut visitor = asked(&[("lecture", "quorums"), ("beat", "3")]);
-    let first = visitor.session.stage.learning.clone();
+    let first = visitor.session.stage().learning.clone();
     visitor.learns(LearnIntent::Lecture(Some(10)));
-    assert_ne!(visitor.session.stage.learning.lecture(), first.lecture());
+    assert_ne!(visitor.session.stage().learning.lecture(), first.lecture());
     visitor.wants(Intent::Undo);
-    assert_eq!(visitor.session.stage.learning, first);
+    assert_eq!(visitor.session.stage().learning, first);
 }

@@ -40,10 +40,13 @@ fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
     for (file, is_true) in [(file, true), (wrong, false)] {
         let mut visitor = asked(&[("lesson", "course/week-2.json"), ("beat", "99")]);
         visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
-        let lesson = &visitor.session.stage.learning.lesson;
+        let lesson = &visitor.session.stage().learning.lesson;
         assert_eq!(visitor.beat(), lesson.beats.len() - 1);
         assert_eq!(lesson.next.as_deref(), Some("course/week-3.json"));
-        assert_eq!(visitor.session.untrue_in_lesson().is_empty(), is_true);
+        assert_eq!(
+            visitor.session.stage().learning.unproven().is_empty(),
+            is_true
+        );
     }
 }
 
@@ -73,7 +76,7 @@ fn a_lesson_of_ones_own_comes_whole_by_a_link() {
     }
     .comes();
     reads(&mut other);
-    assert_eq!(other.session.stage.learning.beat_index, 1);
+    assert_eq!(other.session.stage().learning.beat_index, 1);
 
     // From elsewhere nobody is led to it.
     other.wants(Intent::Reopen(Rc::new(catalog::opening())));
@@ -92,7 +95,7 @@ fn a_file_is_opened_and_what_it_says_is_shared() {
     visitor.wants(Intent::View(View::Present));
     for at in [200, 400] {
         visitor.wants(Intent::Learn(LearnIntent::Forward));
-        visitor.waits("the caption", |session| !session.stage.playing);
+        visitor.waits("the caption", |session| !session.stage().playing);
         assert!(visitor.at() >= Micros::from_millis(at));
     }
     let link = visitor.link();

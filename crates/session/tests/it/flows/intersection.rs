@@ -23,12 +23,12 @@ fn choose(visitor: &mut Visitor, nodes: &[u8]) {
 #[test]
 fn why_quorums_overlap_is_found_out_by_trying() {
     let told = |session: &Session| {
-        let overlap = session.stage.overlap.as_ref().expect("it is open");
-        overlap.groups.told()
+        let overlap = session.stage().overlap.as_ref().expect("it is open");
+        overlap.groups().told()
     };
     let mut visitor = asked(&[("lesson", "majority")]);
     visitor.wants(Intent::Overlap(OverlapIntent::Why));
-    assert!(!visitor.session.stage.playing);
+    assert!(!visitor.session.stage().playing);
     choose(&mut visitor, &[0, 1, 2]);
     assert_eq!(
         told(&visitor.session).sentence.key,
@@ -68,7 +68,7 @@ fn why_quorums_overlap_is_found_out_by_trying() {
         Some("6 nodes can do without 2. So can 5.")
     );
     visitor.presses(&["Escape"]);
-    assert!(visitor.session.stage.overlap.is_none());
+    assert!(visitor.session.stage().overlap.is_none());
 }
 
 #[test]
@@ -80,7 +80,13 @@ fn the_quorums_of_a_run_are_those_of_its_settings() {
         .insert("read".to_owned(), ParamValue::Number(1));
     visitor.wants(Intent::Reopen(Rc::new(scenario)));
     visitor.presses(&["o"]);
-    let groups = |session: &Session| session.stage.overlap.as_ref().map(|it| it.groups.clone());
+    let groups = |session: &Session| {
+        session
+            .stage()
+            .overlap
+            .as_ref()
+            .map(|it| it.groups().clone())
+    };
     let groups_now = groups(&visitor.session).expect("it is open");
     // Two of three write, one reads: it can miss them.
     assert!(groups_now.shared().is_empty());

@@ -43,30 +43,30 @@ fn every_lesson_is_played_from_its_first_question_to_its_last() {
     .comes();
     for (number, lesson) in lesson::all().iter().enumerate() {
         assert_eq!(
-            visitor.session.stage.learning.lesson.built_in_index(),
+            visitor.session.stage().learning.lesson.built_in_index(),
             Some(number)
         );
         for (at, beat) in lesson.beats.iter().enumerate() {
             let what = format!("{}/{}", lesson.id, at + 1);
             assert_eq!(visitor.beat(), at, "{what}");
             if beat.asks() {
-                visitor.waits(&what, Session::is_asking);
+                visitor.waits(&what, |session| session.lesson().is_asking());
                 assert_eq!(visitor.at(), beat.ask_at, "{what}");
                 // It stands still until there is an answer, and says so.
                 visitor.presses(&[" "]);
                 assert_eq!(visitor.notice(), Some(key!("learn.first")), "{what}");
-                assert!(visitor.session.is_secret() && !visitor.session.stage.playing);
+                assert!(visitor.session.lesson().is_secret() && !visitor.session.stage().playing);
                 visitor.learns(LearnIntent::Guess(at % beat.options.len()));
-                assert!(visitor.session.stage.playing, "{what}");
+                assert!(visitor.session.stage().playing, "{what}");
             }
             visitor.learns(LearnIntent::Skip);
             assert!(
-                visitor.session.stage.learning.seen || !beat.asks(),
+                visitor.session.stage().learning.seen || !beat.asks(),
                 "{what}"
             );
             visitor.learns(LearnIntent::Next);
         }
-        assert!(visitor.session.stage.learning.beat().is_none());
+        assert!(visitor.session.stage().learning.beat().is_none());
         visitor.learns(LearnIntent::Next);
     }
     // After the last the first begins again, and tomorrow the page knows what was done.
@@ -75,22 +75,22 @@ fn every_lesson_is_played_from_its_first_question_to_its_last() {
         device,
         ..Way::default()
     };
-    let done = tomorrow.comes().session.progress.count();
+    let done = tomorrow.comes().session.completed_lessons().count();
     assert_eq!(done, lesson::all().len());
 }
 
 #[test]
 fn an_answer_is_seen_without_a_click() {
     let mut visitor = asked(&[("lesson", "split")]);
-    visitor.waits("the question", Session::is_asking);
+    visitor.waits("the question", |session| session.lesson().is_asking());
     visitor.presses(&["1"]);
     assert_eq!(
-        visitor.session.stage.learning.answer,
+        visitor.session.stage().learning.answer,
         Some(Answer::Guessed(0))
     );
-    visitor.waits("the answer", |session| session.stage.learning.seen);
-    assert!(!visitor.session.stage.playing);
-    let kind = visitor.session.stage.shown.stage.scene.verdict.kind;
+    visitor.waits("the answer", |session| session.stage().learning.seen);
+    assert!(!visitor.session.stage().playing);
+    let kind = visitor.session.stage().shown.stage.scene.verdict.kind;
     assert_ne!(kind, VerdictKind::Idle);
 }
 
@@ -104,7 +104,7 @@ fn a_task_is_done_undone_and_done_again() {
         let mut visitor = asked(&[("lesson", &lesson.id)]);
         let before = visitor.hash();
         visitor.learns(LearnIntent::Task(0));
-        assert_eq!(visitor.session.view, View::Explore);
+        assert_eq!(visitor.session.view(), View::Explore);
         let task = lesson.task.as_ref().expect("it was looked for");
         for planned in &task.solution {
             let reached = visitor.session.grant(Wish::GoToTime(planned.at));
@@ -112,26 +112,29 @@ fn a_task_is_done_undone_and_done_again() {
             visitor.wants(Intent::Act(planned.action));
         }
         let done = |session: &Session| {
-            let judgement = session.stage.judged.judgement;
+            let judgement = session.stage().grader.judgement();
             matches!(judgement, Judgement::Done { .. })
         };
         // It stops by itself where a promise breaks.
         while !done(&visitor.session) {
             visitor.wants(Intent::Play(true));
-            let stops = |session: &Session| done(session) || !session.stage.playing;
+            let stops = |session: &Session| done(session) || !session.stage().playing;
             visitor.waits(&lesson.id, stops);
         }
         // What was undone counts for nothing; one Undo more goes back to the lesson, and Redo comes back.
         for _ in &task.solution {
             visitor.presses(&["z"]);
-            assert_eq!(visitor.session.stage.judged.judgement, Judgement::NotYet);
+            assert_eq!(
+                visitor.session.stage().grader.judgement(),
+                Judgement::NotYet
+            );
         }
-        while visitor.session.stage.learning.task.is_some() {
+        while visitor.session.stage().learning.task.is_some() {
             visitor.presses(&["z"]);
         }
         assert_eq!(visitor.hash(), before, "{}", lesson.id);
         visitor.presses(&["⇧z"]);
-        assert_eq!(visitor.session.stage.learning.task, Some(0));
+        assert_eq!(visitor.session.stage().learning.task, Some(0));
     }
 }
 
@@ -139,13 +142,13 @@ fn a_task_is_done_undone_and_done_again() {
 fn nothing_of_a_run_outlives_it() {
     let mut visitor = asked(&[("view", "explore")]);
     visitor.waits("something to go back from", |session| {
-        session.stage.shown.moment.step > 40
+        session.stage().shown.moment.step > 40
     });
     // Two branches side by side, nodes chosen for a split, a tool that waits.
     visitor.wants(Intent::GoToStep(20));
     visitor.wants(Intent::Act(Action::Kill(NodeId(1))));
     visitor.wants(Intent::Lanes(LaneIntent::Compare(BranchId(0))));
-    assert!(visitor.session.stage.beside.is_some());
+    assert!(visitor.session.stage().comparison.second().is_some());
     visitor.wants(Intent::Splitting(true));
     visitor.wants(Intent::Select(Selection::Nodes(NodeSet::all(2))));
     visitor.wants(Intent::Layout(Layout::Chart));
@@ -155,24 +158,28 @@ fn nothing_of_a_run_outlives_it() {
     let chosen = Rc::new(catalog::plain("raft"));
     visitor.wants(Intent::Use(Tool::Library));
     visitor.wants(Intent::Reopen(chosen));
-    let stage = &visitor.session.stage;
-    assert!(stage.beside.is_none() && !stage.splitting && stage.arm.is_none());
+    let stage = &visitor.session.stage();
+    assert!(
+        stage.comparison.second().is_none()
+            && !stage.pointer.is_partitioning()
+            && stage.pointer.armed().is_none()
+    );
     assert_eq!(
         (stage.selection, stage.layout),
         (Selection::Nothing, Layout::Ring)
     );
-    assert_eq!(visitor.session.panel, Some(Panel::About));
+    assert_eq!(visitor.session.panel(), Some(Panel::About));
 
     // Back, and the two branches are there, but nothing waits for a click.
     visitor.wants(Intent::TakeBackReopen);
     assert_eq!(visitor.hash(), left);
-    let stage = &visitor.session.stage;
-    assert!(stage.beside.is_some() && !stage.splitting);
+    let stage = &visitor.session.stage();
+    assert!(stage.comparison.second().is_some() && !stage.pointer.is_partitioning());
 
     // A tool that waits does not kill a node of the next lesson.
     visitor.wants(Intent::Select(Selection::Nothing));
     visitor.wants(Intent::Arm(Arm::Kill));
-    assert_eq!(visitor.session.stage.arm, Some(Arm::Kill));
+    assert_eq!(visitor.session.stage().pointer.armed(), Some(Arm::Kill));
     visitor.learns(LearnIntent::GoTo(Place { lesson: 2, beat: 0 }));
     visitor.wants(Intent::Select(Selection::Node(NodeId(0))));
     assert_eq!(visitor.condition(0), Condition::Up);
@@ -182,11 +189,11 @@ fn nothing_of_a_run_outlives_it() {
 fn escape_leaves_what_one_is_deepest_in() {
     let mut visitor = asked(&[("view", "explore")]);
     visitor.presses(&["1", "d", "s"]);
-    assert!(visitor.session.stage.splitting && visitor.session.sheets.diagram);
+    assert!(visitor.session.stage().pointer.is_partitioning() && visitor.session.has_diagram());
     visitor.presses(&["Escape"]);
-    assert!(!visitor.session.stage.splitting && visitor.session.sheets.diagram);
+    assert!(!visitor.session.stage().pointer.is_partitioning() && visitor.session.has_diagram());
     visitor.presses(&["Escape"]);
-    assert!(!visitor.session.sheets.diagram);
+    assert!(!visitor.session.has_diagram());
     assert_eq!(visitor.session.meaning("Escape", false), None);
 }
 
@@ -194,18 +201,18 @@ fn escape_leaves_what_one_is_deepest_in() {
 fn two_setups_are_compared_under_the_same_faults() {
     let mut visitor = asked(&[("view", "explore")]);
     visitor.presses(&["c"]);
-    assert_eq!(visitor.session.stage.side, Side::Second);
-    let mut other = (*visitor.session.setup()).clone();
-    other.broken_rules = vec![visitor.session.stage.shown.spec.rules[0].id.to_owned()];
+    assert_eq!(visitor.session.stage().comparison.side(), Side::Second);
+    let mut other = (*visitor.session.stage().focused().base.clone()).clone();
+    other.broken_rules = vec![visitor.session.stage().shown.spec.rules[0].id.to_owned()];
     let change = Intent::Reopen(Rc::new(other));
     visitor.wants(Intent::SetUp(Side::Second, Box::new(change)));
     visitor.wants(Intent::Act(Action::Kill(NodeId(3))));
-    visitor.waits("a second", |session| session.stage.shown.moment.step > 60);
+    visitor.waits("a second", |session| session.stage().shown.moment.step > 60);
     let beside = visitor
         .session
-        .stage
-        .beside
-        .as_ref()
+        .stage()
+        .comparison
+        .second()
         .expect("there are two");
     let down = beside.stage.shown.stage.nodes[3].condition;
     assert_eq!(down, Condition::Down);
@@ -213,30 +220,30 @@ fn two_setups_are_compared_under_the_same_faults() {
     // The link has both; and so has the first run when it begins anew with other settings.
     let link = visitor.link();
     visitor.wants(Intent::BreakRule(
-        visitor.session.stage.shown.spec.rules[0].id,
+        visitor.session.stage().shown.spec.rules[0].id,
         true,
     ));
-    assert!(visitor.session.stage.beside.is_some());
+    assert!(visitor.session.stage().comparison.second().is_some());
     let again = Way {
         link: Some(&link),
         ..Way::default()
     };
     let again = again.comes();
     assert_eq!(again.link(), link);
-    assert!(again.session.stage.beside.is_some());
+    assert!(again.session.stage().comparison.second().is_some());
 }
 
 #[test]
 fn a_link_brings_back_the_moment_its_branches_and_its_question() {
     let mut visitor = asked(&[("lesson", "split")]);
-    visitor.waits("the question", Session::is_asking);
+    visitor.waits("the question", |session| session.lesson().is_asking());
     let asks = visitor.link();
     let there = Way {
         link: Some(&asks),
         ..Way::default()
     };
     let mut there = there.comes();
-    there.waits("the same question", Session::is_asking);
+    there.waits("the same question", |session| session.lesson().is_asking());
     assert_eq!(there.hash(), visitor.hash());
 
     visitor.wants(Intent::View(View::Explore));
@@ -253,7 +260,7 @@ fn a_link_brings_back_the_moment_its_branches_and_its_question() {
         (there.hash(), there.condition(0)),
         (visitor.hash(), Condition::Down)
     );
-    assert_eq!(there.session.stage.shown.lanes.len(), 2);
+    assert_eq!(there.session.stage().shown.lanes.len(), 2);
 
     // One that is broken says so, and leaves everything as it is.
     let before = visitor.hash();
@@ -267,7 +274,7 @@ fn a_reload_goes_on_where_it_was() {
     let mut visitor = Way::default().comes();
     assert!(visitor.session.leave(0.0).is_none(), "nothing was done yet");
     visitor.learns(LearnIntent::GoTo(Place { lesson: 3, beat: 1 }));
-    visitor.waits("the question", Session::is_asking);
+    visitor.waits("the question", |session| session.lesson().is_asking());
     visitor.wants(Intent::Layout(Layout::Chart));
     let left = visitor
         .session
@@ -282,21 +289,21 @@ fn a_reload_goes_on_where_it_was() {
     let again = again.comes();
     let same = |session: &Session| {
         (
-            session.view,
-            session.stage.layout,
-            session.stage.learning.clone(),
+            session.view(),
+            session.stage().layout,
+            session.stage().learning.clone(),
         )
     };
     assert_eq!(same(&again.session), same(&visitor.session));
     assert_eq!(again.hash(), visitor.hash());
-    assert!(again.session.is_asking());
+    assert!(again.session.lesson().is_asking());
 }
 
 #[test]
 fn a_page_around_moves_the_run_and_gets_the_keys() {
     let link = {
         let mut author = asked(&[("view", "explore")]);
-        author.waits("a run", |session| session.stage.shown.moment.step > 30);
+        author.waits("a run", |session| session.stage().shown.moment.step > 30);
         author.wants(Intent::GoToStart);
         author.link()
     };
@@ -306,7 +313,7 @@ fn a_page_around_moves_the_run_and_gets_the_keys() {
         ..Way::default()
     };
     let mut frame = frame.comes();
-    assert!(!frame.session.stage.playing);
+    assert!(!frame.session.stage().playing);
     // Slides go on by these keys; a frame asks for the run's own ones.
     assert_eq!(frame.session.meaning("PageDown", false), None);
     assert_eq!(frame.session.meaning("/", false), None);
@@ -320,7 +327,7 @@ fn a_page_around_moves_the_run_and_gets_the_keys() {
     grant(&mut frame, Wish::GoToTime(Micros::from_millis(800)));
     assert_eq!(frame.at(), Micros::from_millis(800));
     grant(&mut frame, Wish::Next);
-    frame.waits("the next stop", |session| !session.stage.playing);
+    frame.waits("the next stop", |session| !session.stage().playing);
     assert!(frame.at() > Micros::from_millis(800));
     grant(&mut frame, Wish::Previous);
     assert!(frame.session.grant(Wish::Lane(BranchId(9))).is_err());
@@ -334,15 +341,15 @@ fn a_page_around_moves_the_run_and_gets_the_keys() {
 #[test]
 fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     let told = |session: &Session| {
-        let told = session.stage.welcomes();
+        let told = session.intro_prompt();
         told.map(|told| render(&told.what, Lang::En))
             .unwrap_or_default()
     };
-    let number = |session: &Session| intro::decided(&session.stage.shown.stage);
+    let number = |session: &Session| intro::decided(&session.stage().shown.stage);
     let counts = |visitor: &mut Visitor, so: bool| {
         let (at, before) = (visitor.at(), number(&visitor.session));
         visitor.waits("two seconds", |session| {
-            session.stage.run().moment().at > at.plus(Micros::from_millis(700))
+            session.stage().run().moment().at > at.plus(Micros::from_millis(700))
         });
         let told = told(&visitor.session);
         assert_eq!(number(&visitor.session) > before, so, "{told}");
@@ -357,7 +364,7 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
         way.comes()
     };
     let mut visitor = comes();
-    assert!(!visitor.session.stage.shown.stage.is_split());
+    assert!(!visitor.session.stage().shown.stage.is_split());
     counts(&mut visitor, true);
     // Whoever leads is among them: it goes on all the same.
     visitor.presses(&["1"]);
@@ -376,37 +383,37 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     assert_eq!(told(&visitor.session), "3 go on.");
 
     visitor.presses(&["o"]);
-    assert!(visitor.session.stage.overlap.is_some());
+    assert!(visitor.session.stage().overlap.is_some());
     visitor.wants(Intent::Overlap(OverlapIntent::Close));
     counts(&mut visitor, true);
     // The course begins with its first lesson, and whoever comes again goes on there.
     visitor.wants(Intent::View(View::Learn));
     assert_eq!(
-        visitor.session.stage.learning.place(),
+        visitor.session.stage().learning.place(),
         Some(Place::default())
     );
     visitor.learns(LearnIntent::Next);
-    let place = visitor.session.stage.learning.place();
-    let again = comes().session.stage;
-    assert!(again.welcome.is_none());
-    assert_eq!(again.learning.place(), place);
+    let place = visitor.session.stage().learning.place();
+    let again = comes().session;
+    assert!(again.stage().mode.intro().is_none());
+    assert_eq!(again.stage().learning.place(), place);
 }
 
 #[test]
 fn what_the_first_page_does_by_itself_ends_with_a_touch() {
     let mut visitor = Way::default().comes();
-    let down = |session: &Session| 5 - session.stage.shown.stage.up().len();
+    let down = |session: &Session| 5 - session.stage().shown.stage.up().len();
     visitor.waits("a node that fails", |session| down(session) == 1);
     visitor.waits("its return", |session| down(session) == 0);
     visitor.waits("another one", |session| down(session) == 1);
     visitor.presses(&["1"]);
     visitor.waits("a frame", |session| down(session) == 1);
-    let stage = &visitor.session.stage.shown.stage;
+    let stage = &visitor.session.stage().shown.stage;
     assert_eq!(stage.nodes[0].condition, Condition::Down);
     // Nothing more happens by itself.
     let at = visitor.at();
     visitor.waits("a long time", |session| {
         assert_eq!(down(session), 1);
-        session.stage.run().moment().at > at.plus(Micros::from_millis(3_000))
+        session.stage().run().moment().at > at.plus(Micros::from_millis(3_000))
     });
 }

@@ -72,7 +72,7 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
     visitor.wants(Intent::Reopen(Rc::new(scenario)));
     let program = visitor
         .session
-        .stage
+        .stage()
         .program()
         .expect("it has one")
         .to_owned();
@@ -80,45 +80,65 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
     // A mistake is named with its line, and what ran before goes on.
     let hash = visitor.hash();
     writes(&mut visitor, &program.replace("return True", "retrun True"));
-    let draft = visitor.session.stage.draft.as_ref().expect("it is kept");
-    assert_eq!(draft.wrong.as_ref().expect("it is wrong").0, 5);
+    let draft = visitor.session.stage().editor.draft().expect("it is kept");
+    assert_eq!(draft.error.as_ref().expect("it is wrong").0, 5);
     assert_eq!(visitor.hash(), hash);
 
     // What is right runs by itself.
     let slow = program.replace("return True", "sleep(10)\n        return True");
     writes(&mut visitor, &slow);
     visitor.waits("the program to run", |session| {
-        session.stage.draft.is_none()
+        session.stage().editor.draft().is_none()
     });
-    assert_eq!(visitor.session.stage.program(), Some(&*slow));
+    assert_eq!(visitor.session.stage().program(), Some(&*slow));
 
     // One press finds a way to break it, and plays it.
     visitor.wants(Intent::Hunt(HuntIntent::Attack));
     work(&mut visitor);
     let says = visitor
         .session
-        .attack_says()
+        .search()
+        .verification()
+        .status(visitor.session.stage())
         .expect("it says what came of it");
     assert_eq!(says.key, key!("own.found"));
     visitor.waits("the break", |session| {
-        let mut promises = session.stage.shown.promises.iter();
+        let mut promises = session.stage().shown.promises.iter();
         promises
             .any(|it| it.promise.id == PropertyId::Linearizable && it.standing == Standing::Broken)
     });
 
     // Then it says what came of it, and where that was.
-    let says = visitor.session.attack_says().expect("it says why");
+    let says = visitor
+        .session
+        .search()
+        .verification()
+        .status(visitor.session.stage())
+        .expect("it says why");
     assert_eq!(says.key, key!("broken.on_disks"), "{says:?}");
-    let line = visitor.session.line_to_mend().expect("there is a line");
+    let line = visitor
+        .session
+        .search()
+        .verification()
+        .faulty_line(visitor.session.stage())
+        .expect("there is a line");
     let line = slow.lines().nth(line as usize - 1);
     assert_eq!(line.map(str::trim), Some("return self.disk.get(key)"));
 
     // With another program what was found is gone, and the run is as it was.
     writes(&mut visitor, &program);
     visitor.waits("the program to run", |session| {
-        session.stage.draft.is_none()
+        session.stage().editor.draft().is_none()
     });
-    assert!(visitor.session.attack_says().is_none() && visitor.session.watched().is_none());
+    assert!(
+        visitor
+            .session
+            .search()
+            .verification()
+            .status(visitor.session.stage())
+            .is_none()
+            && visitor.session.stage().counterexample().is_none()
+    );
 }
 
 #[test]
@@ -126,14 +146,27 @@ fn a_task_shows_what_lacks_and_is_solved() {
     let mut visitor = asked(&[]);
     visitor.wants(Intent::Exercise(ExerciseIntent::Begin(0)));
     let task = &coding::all()[0];
-    assert_eq!(visitor.session.stage.program(), Some(&*task.begin.program));
+    assert_eq!(
+        visitor.session.stage().program(),
+        Some(&*task.begin.program)
+    );
     let attack = Intent::Hunt(HuntIntent::Attack);
     visitor.wants(attack.clone());
     work(&mut visitor);
-    let says = visitor.session.attack_says().expect("something lacks");
+    let says = visitor
+        .session
+        .search()
+        .verification()
+        .status(visitor.session.stage())
+        .expect("something lacks");
     assert_ne!(says.key, key!("own.task.solved"));
-    assert!(visitor.session.stage.playing, "it is shown");
-    let line = visitor.session.line_to_mend().expect("there is a line");
+    assert!(visitor.session.stage().playing, "it is shown");
+    let line = visitor
+        .session
+        .search()
+        .verification()
+        .faulty_line(visitor.session.stage())
+        .expect("there is a line");
     let line = task.begin.program.lines().nth(line as usize - 1);
     assert!(line.is_some_and(|line| line.trim().starts_with("return ")));
 
@@ -142,17 +175,18 @@ fn a_task_shows_what_lacks_and_is_solved() {
     work(&mut visitor);
     let exercise = visitor
         .session
-        .stage
-        .exercise
-        .clone()
+        .stage()
+        .mode
+        .exercise()
+        .cloned()
         .expect("the task is there");
-    assert!(exercise.solved && visitor.session.solved.has(&task.id));
+    assert!(exercise.solved && visitor.session.solved_exercises().has(&task.id));
 
     // What was written is there when one comes back to it.
     visitor.wants(Intent::Exercise(ExerciseIntent::Begin(1)));
     visitor.wants(Intent::Exercise(ExerciseIntent::Begin(0)));
     assert_eq!(
-        visitor.session.stage.program(),
+        visitor.session.stage().program(),
         Some(&*task_solution(&task.id))
     );
 }
@@ -168,9 +202,14 @@ fn a_search_that_dies_stops_no_other() {
     visitor.wants(Intent::Hunt(HuntIntent::Attack));
     let died = FromWorker::Failed("out of memory".to_owned());
     visitor.wants(Intent::Hunt(HuntIntent::Heard(0, died)));
-    assert!(visitor.session.is_attacking());
+    assert!(visitor.session.search().verification().is_running());
     work(&mut visitor);
-    let says = visitor.session.attack_says().expect("it ends");
+    let says = visitor
+        .session
+        .search()
+        .verification()
+        .status(visitor.session.stage())
+        .expect("it ends");
     assert_eq!(says.key, key!("own.cut_short"));
 }
 
@@ -179,9 +218,10 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
     let visitor = asked(&[("task", "three-towers")]);
     let exercise = visitor
         .session
-        .stage
-        .exercise
-        .clone()
+        .stage()
+        .mode
+        .exercise()
+        .cloned()
         .expect("it has begun");
     assert_eq!(exercise.task.id, "three-towers");
 
@@ -193,9 +233,10 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
     let task = |visitor: &Visitor| {
         let exercise = visitor
             .session
-            .stage
-            .exercise
-            .clone()
+            .stage()
+            .mode
+            .exercise()
+            .cloned()
             .expect("it has begun");
         exercise.task
     };
@@ -220,9 +261,9 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
     let begun = format!("{}# mine\n", task(&student).begin.program);
     writes(&mut student, &begun);
     student.waits("the program to run", |session| {
-        session.stage.draft.is_none()
+        session.stage().editor.draft().is_none()
     });
-    assert_eq!(comes().session.stage.program(), Some(&*begun));
+    assert_eq!(comes().session.stage().program(), Some(&*begun));
 }
 
 #[test]
@@ -245,7 +286,7 @@ fn whoever_never_says_done_is_told() {
     // Nor are clients answered who call what is not there.
     let mut visitor = asked(&[]);
     visitor.wants(Intent::BeginProgram);
-    let text = visitor.session.stage.program().expect("it has one");
+    let text = visitor.session.stage().program().expect("it has one");
     assert_eq!(lacks(text), None);
     assert_eq!(
         lacks(&text.replace("write(", "put(")),
@@ -273,13 +314,13 @@ fn what_one_wrote_is_there_the_next_time() {
     let mut student = comes();
     let mine = format!(
         "{}# mine\n",
-        student.session.stage.program().expect("a first one")
+        student.session.stage().program().expect("a first one")
     );
     writes(&mut student, &mine);
     student.waits("the program to run", |session| {
-        session.stage.draft.is_none()
+        session.stage().editor.draft().is_none()
     });
-    assert_eq!(comes().session.stage.program(), Some(&*mine));
+    assert_eq!(comes().session.stage().program(), Some(&*mine));
 }
 
 #[test]
@@ -289,10 +330,10 @@ fn what_everybody_costs_is_seen_side_by_side() {
         Intent::Reopen(Rc::new(scenario))
     };
     let two = |visitor: &Visitor| {
-        let stage = &visitor.session.stage;
-        let beside = stage.beside.as_ref().expect("there are two");
+        let stage = &visitor.session.stage();
+        let beside = stage.comparison.second().expect("there are two");
         assert_ne!(beside.stage.program(), stage.program());
-        assert!(visitor.session.caption().is_some());
+        assert!(visitor.session.narration().caption().is_some());
     };
     let mut visitor = asked(&[("view", "explore")]);
     visitor.wants(open("own-two-phase"));
@@ -306,8 +347,8 @@ fn what_everybody_costs_is_seen_side_by_side() {
 
     // Another example stands alone.
     visitor.wants(open("own-abd"));
-    assert!(visitor.session.stage.beside.is_none());
-    assert!(visitor.session.caption().is_none());
+    assert!(visitor.session.stage().comparison.second().is_none());
+    assert!(visitor.session.narration().caption().is_none());
 }
 
 #[test]
@@ -317,15 +358,20 @@ fn a_pause_that_is_too_short_is_seen_with_slower_messages() {
     let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
     writes(&mut visitor, &program);
     visitor.wants(Intent::Hunt(HuntIntent::Attack));
-    let says = visitor.session.attack_says().expect("something lacks");
+    let says = visitor
+        .session
+        .search()
+        .verification()
+        .status(visitor.session.stage())
+        .expect("something lacks");
     assert_eq!(says.key, key!("task.slower"));
-    assert_eq!(visitor.session.stage.program(), Some(&*program));
-    let delay = |visitor: &Visitor| visitor.session.stage.base.network.delay;
+    assert_eq!(visitor.session.stage().program(), Some(&*program));
+    let delay = |visitor: &Visitor| visitor.session.stage().base.network.delay;
     assert_ne!(delay(&visitor), task.run.network.delay);
 
     writes(&mut visitor, &task_solution(&task.id));
     visitor.waits("the program to run", |session| {
-        session.stage.draft.is_none()
+        session.stage().editor.draft().is_none()
     });
     assert_eq!(delay(&visitor), task.run.network.delay);
 }

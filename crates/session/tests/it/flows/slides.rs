@@ -5,10 +5,11 @@ use quorate_core::ids::Micros;
 use quorate_course::lecture;
 use quorate_render::export::options::What;
 use quorate_render::export::{Format, Options, export};
+use quorate_session::Modal;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::share::embed::{Frame, Wish};
-use quorate_session::{Effect, Intent, LearnIntent, Session, Tool};
+use quorate_session::{Effect, Intent, LearnIntent, Tool};
 
 use crate::flows::user::{Visitor, Way, asked};
 
@@ -30,7 +31,7 @@ fn on_slide(author: &mut Visitor) -> (Visitor, String) {
 #[test]
 fn a_question_on_a_slide_waits_for_the_clicker() {
     let mut author = asked(&[("lesson", "split")]);
-    author.waits("the question", Session::is_asking);
+    author.waits("the question", |session| session.lesson().is_asking());
     let asked_at = author.at();
     let (mut slide, code) = on_slide(&mut author);
     let name = author.session.run_name();
@@ -41,18 +42,18 @@ fn a_question_on_a_slide_waits_for_the_clicker() {
     assert_ne!(name, "Majority vote", "it is called as its lesson");
     assert_eq!(slide.session.run_name(), name);
     assert_eq!(slide.at(), asked_at);
-    assert!(slide.session.is_asking());
+    assert!(slide.session.lesson().is_asking());
     slide.presses(&["PageDown"]);
-    slide.waits("the answer", |session| session.stage.learning.seen);
+    slide.waits("the answer", |session| session.stage().learning.seen);
     assert!(slide.at() > asked_at);
     slide.presses(&["PageUp"]);
     assert_eq!(slide.at(), asked_at);
-    assert!(slide.session.is_asking());
+    assert!(slide.session.lesson().is_asking());
     slide.presses(&["PageDown"]);
-    slide.waits("the answer again", |session| session.stage.learning.seen);
+    slide.waits("the answer again", |session| session.stage().learning.seen);
     slide.session.grant(Wish::ToStart).expect("it can be done");
     assert_eq!(slide.at(), Micros::ZERO);
-    assert_eq!(slide.session.stage.learning.answer, None);
+    assert_eq!(slide.session.stage().learning.answer, None);
 }
 
 #[test]
@@ -63,22 +64,25 @@ fn a_moment_of_a_lecture_takes_its_words_to_a_slide() {
     let (slide, code) = on_slide(&mut author);
     assert!(code.contains(&card.en), "{code}");
     assert_eq!(slide.session.run_name(), card.en);
-    assert_eq!(slide.session.caption().as_ref(), moment.captions.first());
+    assert_eq!(
+        slide.session.narration().caption().as_ref(),
+        moment.captions.first()
+    );
 }
 
 #[test]
 fn pictures_answer_no_question_that_is_open() {
     let mut visitor = asked(&[("lesson", "split")]);
-    visitor.waits("the question", Session::is_asking);
+    visitor.waits("the question", |session| session.lesson().is_asking());
     let picture = |visitor: &Visitor, asks| {
-        let run = visitor.session.stage.run();
+        let run = visitor.session.stage().run();
         let options = Options {
             asks,
             ..Options::all(run, Lang::En)
         };
         export(run, Format::Stage, options)
     };
-    let hidden = picture(&visitor, visitor.session.asks_at());
+    let hidden = picture(&visitor, visitor.session.lesson().asks_at());
     assert!(hidden.contains("Your guess first."), "{hidden}");
     assert!(!hidden.contains("cannot"), "{hidden}");
     assert!(
@@ -86,12 +90,12 @@ fn pictures_answer_no_question_that_is_open() {
         "or it hides nothing"
     );
     // A film stops where something happens, but says nothing yet.
-    let stops = visitor.session.film_captions();
+    let stops = visitor.session.narration().film_captions();
     assert!(stops.len() > 1 && stops.iter().all(|stop| stop.en.is_empty()));
     visitor.learns(LearnIntent::Tell);
-    visitor.waits("the answer", |session| session.stage.learning.seen);
-    assert_eq!(visitor.session.asks_at(), None);
-    let told = visitor.session.film_captions();
+    visitor.waits("the answer", |session| session.stage().learning.seen);
+    assert_eq!(visitor.session.lesson().asks_at(), None);
+    let told = visitor.session.narration().film_captions();
     assert!(told.iter().all(|stop| !stop.en.is_empty()));
     let late = told.iter().filter(|stop| stop.at > visitor.at()).count();
     assert!(late < told.len(), "{told:?}");
@@ -101,9 +105,9 @@ fn pictures_answer_no_question_that_is_open() {
 fn picture_export_opens_while_a_question_is_unanswered() {
     let mut user = asked(&[("lesson", "split")]);
     user.wants(Intent::Files(FilesIntent::Make(What::Stage)));
-    assert!(user.session.sheets.files.open);
+    assert!(*user.session.modal() == Modal::Files);
 
-    user.waits("the question", Session::is_asking);
+    user.waits("the question", |session| session.lesson().is_asking());
     let asked_at = user.at();
     user.wants(Intent::Files(FilesIntent::Make(What::Film)));
     assert_eq!(user.at(), asked_at);

@@ -125,11 +125,11 @@ impl Visitor {
     }
 
     pub fn at(&self) -> Micros {
-        self.session.stage.run().moment().at
+        self.session.stage().run().moment().at
     }
 
     pub fn hash(&self) -> u64 {
-        self.session.stage.run().hash()
+        self.session.stage().run().hash()
     }
 
     pub fn link(&self) -> String {
@@ -137,14 +137,14 @@ impl Visitor {
     }
 
     pub fn notice(&self) -> Option<TextKey> {
-        Some(self.session.toasts.latest()?.text.key)
+        Some(self.session.toasts().latest()?.text.key)
     }
 
     pub fn condition(&self, node: u8) -> Condition {
-        self.session.stage.shown.stage.nodes[usize::from(node)].condition
+        self.session.stage().shown.stage.nodes[usize::from(node)].condition
     }
 
     pub fn beat(&self) -> usize {
-        self.session.stage.learning.beat_index
+        self.session.stage().learning.beat_index
     }
 }

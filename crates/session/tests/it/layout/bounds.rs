@@ -33,12 +33,15 @@ pub struct Drawn {
 impl Drawn {
     pub fn of(sight: &Sight, size: ((f64, f64), f64), lang: Lang) -> Drawn {
         let ((width, height), type_size) = size;
-        let (session, on_stage) = (sight.session, &sight.session.stage);
+        let (session, on_stage) = (sight.session, &sight.session.stage());
         let (shown, stage) = (&on_stage.shown, &on_stage.shown.stage);
         let frame = Frame::of_pixels(width, height).with_type(type_size / USUAL_TYPE);
         let arrangement = Arrangement::of(on_stage.layout, stage.scene.coordinator);
         let plan = Plan::new(frame, arrangement, stage.nodes.len(), stage.clients.len());
-        let advice = shown.advice.as_ref().filter(|_| !session.is_secret());
+        let advice = shown
+            .advice
+            .as_ref()
+            .filter(|_| !session.lesson().is_secret());
         let able = advice.map(|advice| advice.can_go_on(stage.up()));
         let groups = picture(stage, &plan, &Net::of(stage, able), lang);
 

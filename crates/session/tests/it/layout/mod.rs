@@ -73,7 +73,7 @@ fn nothing_covers_anything_and_nothing_is_cut_off() {
         seen += 1;
         for lang in Lang::ALL {
             for window in &WINDOWS {
-                let drawn = Drawn::of(sight, window.stage(sight.session.view), lang);
+                let drawn = Drawn::of(sight, window.stage(sight.session.view()), lang);
                 for what in drawn.amiss() {
                     let place = format!("{} {lang:?}", window.name);
                     let places = wrong.entry(format!("{}: {what}", sight.name)).or_default();

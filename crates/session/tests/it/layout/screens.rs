@@ -72,7 +72,7 @@ fn frame(session: &mut Session) {
 /// Until all is found out about what is shown.
 fn settle(session: &mut Session) {
     frame(session);
-    while session.stage.is_probing() {
+    while session.stage().is_probing() {
         frame(session);
     }
 }
@@ -86,12 +86,12 @@ pub fn visit_all(look: Look) {
         }
     }
     let mut session = comes(&[("lecture", "quorums")]);
-    for moment in 0..session.stage.learning.moments().len() {
+    for moment in 0..session.stage().learning.moments().len() {
         session.update(Intent::Learn(LearnIntent::Moment(moment)));
         // Groups of nodes are another picture.
-        if session.stage.overlap.is_none() {
+        if session.stage().overlap.is_none() {
             let name = session
-                .stage
+                .stage()
                 .learning
                 .place()
                 .and_then(lesson::Place::name)
@@ -116,7 +116,7 @@ fn beat(session: &mut Session, name: &str, look: Look) {
     settle(session);
     sight(session, "asked");
     session.update(Intent::Learn(LearnIntent::Tell));
-    while !session.stage.learning.seen && session.stage.playing {
+    while !session.stage().learning.seen && session.stage().playing {
         for _ in 0..FRAMES_A_LOOK {
             frame(session);
         }
@@ -173,12 +173,12 @@ fn values(text: &str) -> BTreeMap<char, BTreeSet<u32>> {
 impl Sight<'_> {
     /// What the headline says of a value that the card does not speak of.
     pub fn other_values(&self, lang: Lang) -> Option<String> {
-        let learning = &self.session.stage.learning;
+        let learning = &self.session.stage().learning;
         let beat = learning.beat().filter(|_| learning.seen)?;
-        if self.session.view == View::Explore {
+        if self.session.view() == View::Explore {
             return None;
         }
-        let verdict = &self.session.stage.shown.stage.scene.verdict;
+        let verdict = &self.session.stage().shown.stage.scene.verdict;
         let says = [&verdict.head, &verdict.body].map(|say| render(say, lang));
         let (headline, card) = (values(&says.join(" ")), values(&told(beat, lang)));
         let other = |(key, of_headline): (&char, &BTreeSet<u32>)| {

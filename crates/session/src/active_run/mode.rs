@@ -1,0 +1,95 @@
+//! The mutually exclusive modes of a run.
+
+use quorate_core::ids::Micros;
+use quorate_core::localized::Say;
+
+use crate::Arm;
+use crate::course::coding::Exercise;
+use crate::intro::Intro;
+
+/// What a click on the stage does.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum PointerMode {
+    #[default]
+    Select,
+    /// Adds nodes to one side of a network partition.
+    Partition,
+    /// Applies a tool to the node or link that is clicked next.
+    Armed(Arm),
+}
+
+impl PointerMode {
+    pub fn is_partitioning(self) -> bool {
+        self == PointerMode::Partition
+    }
+
+    pub fn armed(self) -> Option<Arm> {
+        match self {
+            PointerMode::Armed(tool) => Some(tool),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn disarm(&mut self) {
+        if self.armed().is_some() {
+            *self = PointerMode::Select;
+        }
+    }
+
+    pub(crate) fn stop_partitioning(&mut self) {
+        if self.is_partitioning() {
+            *self = PointerMode::Select;
+        }
+    }
+}
+
+/// What a run was opened for.
+///
+/// A comparison and the quorum intersection overlay are not modes: either can be shown on top of one.
+#[derive(Default)]
+pub enum RunMode {
+    #[default]
+    Normal,
+    /// The simplified run shown on a first visit.
+    Intro(Intro),
+    /// The run executes the user's solution to a coding exercise.
+    Exercise(Exercise),
+    /// A scratch copy of the presented run, for answering a question from the audience.
+    Detour(Detour),
+}
+
+/// The action that started a detour, and when it was applied.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Detour {
+    pub what: Say,
+    pub from: Micros,
+}
+
+impl RunMode {
+    pub fn intro(&self) -> Option<&Intro> {
+        match self {
+            RunMode::Intro(intro) => Some(intro),
+            _ => None,
+        }
+    }
+
+    pub fn exercise(&self) -> Option<&Exercise> {
+        match self {
+            RunMode::Exercise(exercise) => Some(exercise),
+            _ => None,
+        }
+    }
+
+    pub fn detour(&self) -> Option<&Detour> {
+        match self {
+            RunMode::Detour(detour) => Some(detour),
+            _ => None,
+        }
+    }
+
+    /// Returns the mode for a run that replaces this one within the same exercise, if there is one.
+    pub(crate) fn continue_exercise(&self) -> RunMode {
+        let exercise = self.exercise().cloned();
+        exercise.map_or(RunMode::Normal, RunMode::Exercise)
+    }
+}

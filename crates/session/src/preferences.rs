@@ -1,0 +1,71 @@
+//! Language, theme and motion preferences.
+
+use quorate_core::i18n::Lang;
+
+use crate::{Intent, Storage, Theme, Tool, storage};
+
+pub(crate) struct Preferences {
+    lang: Lang,
+    /// The language the user chose. A link can override it for one visit.
+    saved_lang: Lang,
+    theme: Theme,
+    reduced_motion: bool,
+}
+
+impl Preferences {
+    pub fn new(lang: Lang, theme: Theme, reduced_motion: bool) -> Preferences {
+        Preferences {
+            lang,
+            saved_lang: lang,
+            theme,
+            reduced_motion,
+        }
+    }
+
+    pub fn lang(&self) -> Lang {
+        self.lang
+    }
+
+    /// Returns the current language if it is not the one the user chose.
+    pub fn lang_override(&self) -> Option<Lang> {
+        (self.lang != self.saved_lang).then_some(self.lang)
+    }
+
+    pub fn theme(&self) -> Theme {
+        self.theme
+    }
+
+    pub fn reduced_motion(&self) -> bool {
+        self.reduced_motion
+    }
+
+    pub fn set_lang(&mut self, lang: Lang, storage: &dyn Storage) {
+        storage.set(storage::LANGUAGE, lang.tag());
+        self.saved_lang = lang;
+        self.lang = lang;
+    }
+
+    /// Switches the language for this visit only.
+    pub fn override_lang(&mut self, lang: Lang) {
+        self.lang = lang;
+    }
+
+    pub fn set_theme(&mut self, theme: Theme, storage: &dyn Storage) {
+        storage.set(storage::THEME, theme.word());
+        self.theme = theme;
+    }
+
+    pub fn set_reduced_motion(&mut self, reduced: bool) {
+        self.reduced_motion = reduced;
+    }
+
+    /// The key bindings that apply in every mode.
+    pub fn key_binding(&self, key: &str) -> Option<Intent> {
+        match key {
+            "l" => Some(Intent::Language(self.lang.other())),
+            "t" => Some(Intent::Theme(self.theme.next())),
+            "?" => Some(Intent::Use(Tool::Help)),
+            _ => None,
+        }
+    }
+}
