@@ -293,14 +293,23 @@ impl Run {
         self.branches[branch].left_behind = false;
     }
 
+    /// Returns `true` if the current branch has executed a user action, which [`Run::undo`] would revert.
+    pub fn has_action_to_undo(&self) -> bool {
+        self.last_user_action().is_some()
+    }
+
+    fn last_user_action(&self) -> Option<usize> {
+        let branch = self.branch();
+        let mut actions = branch.by_hand.iter().copied();
+        actions.rfind(|index| *index < branch.end.planned)
+    }
+
     /// Goes to before the last thing done by hand, or things done in one go, on a branch without.
     /// Says why it cannot, and moves nothing then.
     pub fn undo(&mut self) -> Result<(), Say> {
         let nothing = || say!("toast.nothing_to_undo");
         let branch = self.branch();
-        let run = |index: &&usize| **index < branch.end.planned;
-        let last = branch.by_hand.iter().rev().find(run);
-        let last = *last.ok_or_else(nothing)?;
+        let last = self.last_user_action().ok_or_else(nothing)?;
         // What is yet to come on it has not been taken back.
         let is_spent = branch.by_hand.last() == Some(&last);
         let mut together = branch.together.iter();

@@ -35,18 +35,15 @@ impl Session {
 
     /// Undoes the last action, or the loading of the run if there is none.
     pub(super) fn undo(&mut self) -> Result<(), Say> {
-        match self.stage.undo() {
-            Ok(()) => {
-                self.history.record_undo();
-                self.toasts.undone();
-                let news = News::Words(key!("transport.undo"));
-                self.effects.push(Effect::Announce(news));
-            }
-            Err(why) if why == say!("toast.nothing_to_undo") && self.history.has_previous() => {
-                self.restore_previous_run();
-            }
-            Err(why) => return Err(why),
+        if !self.stage.run.has_action_to_undo() && self.history.has_previous() {
+            self.restore_previous_run();
+            return Ok(());
         }
+        self.stage.undo()?;
+        self.history.record_undo();
+        self.toasts.undone();
+        let news = News::Words(key!("transport.undo"));
+        self.effects.push(Effect::Announce(news));
         Ok(())
     }
 
