@@ -129,7 +129,7 @@ impl<'a> Narration<'a> {
     }
 
     /// Returns `true` if a clicker can go back within the run.
-    pub(crate) fn has_less(self) -> bool {
+    pub fn has_less(self) -> bool {
         let now = self.lesson.stage().now();
         let has_progressed = !self.lesson.is_own_run() && !self.lesson.is_at_start();
         has_progressed || self.captions().first().is_some_and(|first| first.at < now)

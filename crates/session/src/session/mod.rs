@@ -254,6 +254,10 @@ impl Session {
         self.urls.public()
     }
 
+    pub fn embedded(&self) -> Option<Frame> {
+        self.embedded
+    }
+
     pub fn view(&self) -> View {
         self.view
     }

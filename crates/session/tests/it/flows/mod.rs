@@ -5,6 +5,7 @@ mod clicker;
 mod content_undo;
 mod files;
 mod intersection;
+mod modes;
 mod programs;
 mod slides;
 pub mod user;
