@@ -79,7 +79,7 @@ impl Session {
                 self.go_to_step(learning.at_moment(index));
             }
             LearnIntent::Return if self.stage.mode.detour().is_some() => {
-                self.restore_previous_run()
+                self.restore_previous_run();
             }
             LearnIntent::Return if is_presenting && self.lesson().is_own_run() => {
                 self.apply(Intent::GoToStart);

@@ -35,7 +35,11 @@ fn assert_shows_question(visitor: &mut Visitor, name: &str, protocol: &str) {
     assert_eq!(session.stage().base.protocol, protocol);
     assert_eq!(session.run_name(), name);
     assert_eq!(session.stage().learning.lesson.title.en, name);
-    let beat = session.stage().learning.beat().unwrap();
+    let beat = session
+        .stage()
+        .learning
+        .beat()
+        .expect("the file has a question");
     assert_eq!(beat.ask.en, format!("Question {name}?"));
     assert!(session.lesson().is_asking());
 }
