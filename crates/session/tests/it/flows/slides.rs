@@ -107,6 +107,9 @@ fn picture_export_opens_while_a_question_is_unanswered() {
     user.wants(Intent::Files(FilesIntent::Make(What::Stage)));
     assert!(*user.session.modal() == Modal::Files);
 
+    // Opening the dialog paused the run.
+    user.wants(Intent::Files(FilesIntent::Close));
+    user.wants(Intent::Play(true));
     user.waits("the question", |session| session.lesson().is_asking());
     let asked_at = user.at();
     user.wants(Intent::Files(FilesIntent::Make(What::Film)));
