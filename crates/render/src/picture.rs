@@ -1,4 +1,4 @@
-//! A picture as a list of shapes, whoever shows it: as SVG in the page or in a file, or painted on a canvas.
+//! A backend-independent display list that can be rendered as SVG or on a canvas.
 
 use std::f64::consts::TAU;
 
@@ -8,13 +8,13 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, at};
 use crate::text_metrics;
 
-/// A colour by what it means; a theme says which it is.
+/// A semantic color, resolved to RGB by a [`Theme`] or by the style sheet.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Ink {
     None,
-    /// What the picture is on.
+    /// The page background.
     Paper,
-    /// What lies on the paper.
+    /// The fill of surfaces on top of the background.
     Panel,
     Ink,
     Soft,
@@ -36,10 +36,10 @@ pub enum Ink {
     Term4,
 }
 
-/// How much of an ink colours a side of a split, so that all that is on it can be read.
+/// Opacity of the tint behind one side of a partition, low enough to keep text on it legible.
 pub const PALE: f64 = 0.07;
 
-/// Light for paper and slides, dark for dark slides. The page's own colours.
+/// The color scheme of an exported picture.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Theme {
     #[default]
@@ -48,8 +48,8 @@ pub enum Theme {
 }
 
 impl Ink {
-    /// Every ink that has a colour, in order, with its variable in the style sheet and its colours on
-    /// light and on dark slides.
+    /// Every token except `None`, in declaration order, with its CSS variable and its light and
+    /// dark values.
     pub const ALL: [(Ink, &'static str, [&'static str; 2]); 20] = [
         (Ink::Paper, "var(--paper)", ["#ffffff", "#151a23"]),
         (Ink::Panel, "var(--panel)", ["#ffffff", "#1a1f29"]),
@@ -78,16 +78,17 @@ impl Ink {
     ];
 
     fn known(self) -> Option<&'static (Ink, &'static str, [&'static str; 2])> {
-        // The first ink is none.
+        // `None` has discriminant 0 and no entry in the table.
         Ink::ALL.get((self as usize).checked_sub(1)?)
     }
 
+    /// Returns the color as `#rrggbb`, or `none`.
     pub fn hex(self, theme: Theme) -> &'static str {
         self.known()
             .map_or("none", |(.., colours)| colours[theme as usize])
     }
 
-    /// The colour that the style sheet gives it, whatever the theme.
+    /// Returns the CSS `var()` expression, which follows the page's current theme.
     pub fn css(self) -> &'static str {
         self.known().map_or("none", |(_, variable, _)| variable)
     }
@@ -104,19 +105,19 @@ impl Ink {
         }
     }
 
-    /// Terms take turns with four colours.
+    /// Returns the color of a term. Terms cycle through four colors.
     pub fn term(term: u32) -> Ink {
         let inks = [Ink::Term1, Ink::Term2, Ink::Term3, Ink::Term4];
         inks[term.saturating_sub(1) as usize % inks.len()]
     }
 
-    /// Liars tell up to three stories.
+    /// Returns the color of a Byzantine node's `number`th twin. Twins cycle through three colors.
     pub fn story(number: usize) -> Ink {
         [Ink::Term3, Ink::Term2, Ink::Term4][number % 3]
     }
 }
 
-/// Where a text stands beside its point.
+/// Horizontal alignment of text relative to its position.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Anchor {
     Start,
@@ -125,7 +126,7 @@ pub enum Anchor {
 }
 
 impl Anchor {
-    /// As SVG calls it.
+    /// Returns the value of the SVG `text-anchor` attribute.
     pub fn name(self) -> &'static str {
         match self {
             Anchor::Start => "start",
@@ -135,14 +136,13 @@ impl Anchor {
     }
 }
 
-/// How words are written.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct TextStyle {
     pub size: f64,
     pub anchor: Anchor,
     pub ink: Ink,
     pub bold: bool,
-    /// How far words keep lines away from themselves: a rim in the colour of the paper.
+    /// Width of a background-colored outline that keeps text legible where lines pass behind it.
     pub halo: f64,
     pub opacity: f64,
 }
@@ -154,7 +154,7 @@ impl TextStyle {
             anchor,
             ink,
             bold: false,
-            // Words in these colours stand on something filled.
+            // Text in these colors is only drawn on filled shapes, where a halo would blur it.
             halo: match ink {
                 Ink::Paper | Ink::Panel => 0.0,
                 _ => HALO,
@@ -178,16 +178,14 @@ impl TextStyle {
 
 const HALO: f64 = 3.0;
 
-/// What a shape is painted with.
+/// The fill and stroke of a shape.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Paint {
     pub fill: Ink,
     pub stroke: Ink,
-    /// Of the stroke.
     pub width: f64,
-    /// Dashes and gaps by turns; none for a line that is drawn through.
+    /// Alternating dash and gap lengths. Empty for a solid line.
     pub dashes: &'static [f64],
-    /// Lines and dashes have round ends.
     pub round: bool,
     pub opacity: f64,
 }
@@ -234,7 +232,7 @@ impl Paint {
         Paint { opacity, ..self }
     }
 
-    /// The dashes as SVG writes them.
+    /// Returns the value of the SVG `stroke-dasharray` attribute.
     pub fn dash_array(&self) -> String {
         let lengths: Vec<String> = self.dashes.iter().map(f64::to_string).collect();
         lengths.join(" ")
@@ -252,7 +250,7 @@ pub enum Shape {
 }
 
 impl Shape {
-    /// The room that words take.
+    /// Returns the estimated bounding box of a text shape, or `None` for other shapes.
     pub fn words(&self) -> Option<Rect> {
         let Shape::Text { at, text, style } = self else {
             return None;
@@ -272,18 +270,16 @@ impl Shape {
     }
 }
 
-/// The dashes of what is cut or not there yet.
 const DASHES: &[f64] = &[3.0, 5.0];
-/// How wide the rims of boxes and of polygons are.
 const BOX_RIM: f64 = 1.2;
 const RIM: f64 = 1.0;
 
-/// A sheet of paper with shapes on it, the later ones on top.
+/// A list of shapes in back-to-front order.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Picture {
     pub width: f64,
     pub height: f64,
-    /// For those who cannot see it.
+    /// Alternative text for screen readers.
     pub title: String,
     pub shapes: Vec<Shape>,
 }
@@ -302,7 +298,7 @@ impl Picture {
         self.shapes.push(Shape::Drawn(outline, paint));
     }
 
-    /// A line; lines that are alike and come one after the other are one shape.
+    /// Draws a line. Consecutive lines with the same paint are merged into one shape.
     pub fn line(&mut self, from: Point, to: Point, ink: Ink, width: f64, dashed: bool) {
         let paint = Paint::line(ink, width).dashed(if dashed { DASHES } else { &[] });
         if let Some(Shape::Drawn(Outline::Lines(lines), known)) = self.shapes.last_mut()
@@ -330,7 +326,7 @@ impl Picture {
         self.draw(outline, Paint::fill(fill).rim(stroke, RIM));
     }
 
-    /// The head of an arrow that comes from `from`.
+    /// Draws the head of an arrow that points from `from` to `tip`.
     pub fn head(&mut self, from: Point, tip: Point, size: f64, fill: Ink) {
         let way = tip.minus(from).unit();
         let back = tip.minus(way.times(size));
@@ -338,7 +334,7 @@ impl Picture {
         self.polygon(&[tip, back.plus(side), back.minus(side)], fill, Ink::None);
     }
 
-    /// A polygon with equal sides, turned by a part of a full turn.
+    /// Draws a regular polygon, rotated by a fraction of a full turn.
     pub fn regular(&mut self, middle: Point, r: f64, corners: u32, turn: f64, fill: Ink) {
         let corner = |i| Point::polar(middle, TAU * (turn + f64::from(i) / f64::from(corners)), r);
         let corners: Vec<Point> = (0..corners).map(corner).collect();
@@ -368,7 +364,7 @@ impl Picture {
         });
     }
 
-    /// Words in lines no wider than `room`; where the next line would be.
+    /// Draws word-wrapped text and returns the position of the line that would follow it.
     pub fn lines(&mut self, top: Point, text: &str, style: TextStyle, room: f64) -> Point {
         let mut place = top;
         for line in broken(text, style.size, room) {
@@ -379,13 +375,13 @@ impl Picture {
     }
 }
 
-/// A text in lines that fit: between words, or between any two Chinese characters.
+/// Wraps text greedily, breaking at spaces and next to CJK characters.
 fn broken(text: &str, size: f64, room: f64) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut word = String::new();
     let wide = |c: char| ('\u{2e80}'..='\u{ffef}').contains(&c);
-    // No line begins with what closes a sentence.
+    // Chinese typography forbids starting a line with closing punctuation.
     let closes = |c: char| "，。；：！？）”、".contains(c);
     let mut put = |line: &mut String, word: &mut String| {
         let both = format!("{line}{word}");
@@ -432,7 +428,7 @@ mod tests {
     #[test]
     fn both_themes_have_every_ink() {
         for (place, (ink, ..)) in Ink::ALL.into_iter().enumerate() {
-            assert_eq!(ink as usize, place + 1, "they stand in order");
+            assert_eq!(ink as usize, place + 1, "the table is in declaration order");
             assert_ne!(ink.hex(Theme::Light), ink.hex(Theme::Dark));
         }
     }

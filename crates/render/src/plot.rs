@@ -1,4 +1,4 @@
-//! A question's answers as a picture and as a table.
+//! Line charts and CSV tables that compare an experiment's formulas with simulation results.
 
 use std::fmt::Write as _;
 use std::iter::repeat;
@@ -12,38 +12,39 @@ use crate::geometry::{Point, at};
 use crate::picture::{Anchor, Ink, Picture, TextStyle};
 use crate::text_metrics::width;
 
-/// How wide it is for a page, and on a phone. Words are as large in both.
+/// Plot width on a desktop.
 pub const WIDE: f64 = 800.0;
+/// Plot width on a phone. The font size stays the same.
 pub const NARROW: f64 = 400.0;
 const HEIGHT: f64 = 290.0;
 const LEFT: f64 = 62.0;
 const BOTTOM: f64 = HEIGHT - 40.0;
 const SIZE: f64 = 14.0;
 const LINE: f64 = 20.0;
-/// Between the frame and the first and last number across.
+/// Horizontal padding between the plot area's edges and the first and last x value.
 const MARGIN: f64 = 26.0;
 
-/// Everything that a picture is made from.
+/// The inputs of a plot.
 pub struct Answers<'a> {
     pub question: &'a Question,
-    /// As the sliders are set.
+    /// The current values of the experiment's sliders.
     pub set: &'a [u32],
-    /// What runs came to, for each number across; none yet.
+    /// Simulation results for each x value. Empty until runs have finished.
     pub summaries: &'a [Summary],
-    /// The number that is looked at.
+    /// The highlighted x value.
     pub here: u32,
     pub width: f64,
     pub lang: Lang,
 }
 
-/// One number across, with all that is known there.
+/// The formula values and the measurement at one x value.
 pub struct Row {
     pub at: u32,
     pub curves: Vec<f64>,
     pub measured: Option<Measured>,
 }
 
-/// 0.9914 → 99.14%.
+/// Formats a value compactly, for example 0.9914 as "99.14%".
 pub fn words(value: f64, unit: Unit) -> String {
     let (value, sign) = match unit {
         Unit::Percent | Unit::Nines => (value * 100.0, "%"),
@@ -62,6 +63,7 @@ pub fn words(value: f64, unit: Unit) -> String {
     format!("{value}{sign}")
 }
 
+/// Returns the color of a curve and whether it is dashed.
 fn ink(curve: &Curve) -> (Ink, bool) {
     match curve.worth {
         Worth::Exact => (Ink::Accent, false),
@@ -91,7 +93,8 @@ impl Answers<'_> {
         self.width - if is_wide { 84.0 } else { 14.0 }
     }
 
-    /// The number across that a place in the picture belongs to: 0 is its left edge and 1 its right one.
+    /// Returns the x value nearest to a horizontal position, given as a fraction of the picture's
+    /// width.
     pub fn nearest(&self, part: f64) -> u32 {
         let range = (self.question.range)(self.set);
         let (from, to) = (LEFT + MARGIN, self.right() - MARGIN);
@@ -101,7 +104,7 @@ impl Answers<'_> {
         range[place as usize]
     }
 
-    /// With a line for each number across, for a spreadsheet.
+    /// Returns the data as CSV, with one row per x value.
     pub fn csv(&self) -> String {
         let name = |key| t(self.lang, key).replace('"', "\"\"");
         let question = self.question;
@@ -200,7 +203,7 @@ impl Answers<'_> {
                 pen.circle(*point, 3.2, ink, Ink::None, 0.0);
             }
         }
-        // Runs, each with what chance may make of so many: two standard errors.
+        // Measurements, with error bars of two standard errors.
         for row in &rows {
             if let Some(Measured { value, error }) = row.measured {
                 let ends = [value - 2.0 * error, value + 2.0 * error].map(|it| place(row.at, it));
@@ -208,7 +211,7 @@ impl Answers<'_> {
                 pen.circle(place(row.at, value), 4.5, Ink::Paper, Ink::Yes, 2.0);
             }
         }
-        // Where one more is worth less than one fewer, this is what there is to see.
+        // Label each point, in red where availability is lower than at the previous x value.
         if question.unit == Unit::Nines && self.width == WIDE {
             let mut before = 0.0;
             for row in &rows {
@@ -232,8 +235,8 @@ impl Answers<'_> {
         pen
     }
 
-    /// What the lines are, over the picture, with their values at the number that is looked at. Ends at the
-    /// height of its last line.
+    /// Draws the legend, with each curve's value at the highlighted x value. Returns the baseline
+    /// of its last line.
     fn legend(&self, pen: &mut Picture, here: Option<&Row>) -> f64 {
         let (question, lang) = (self.question, self.lang);
         let plain = TextStyle::new(SIZE, Anchor::Start, Ink::Soft);
@@ -278,7 +281,7 @@ pub fn format_measured(measured: Measured, unit: Unit) -> String {
     format!("{} ± {error}", words(measured.value, unit))
 }
 
-/// How long a year is down at 0%, 90%, 99% and so on.
+/// Labels for the yearly downtime at 0%, 90%, 99%, ... availability.
 const DOWN: [TextKey; 6] = [
     key!("numbers.down.0"),
     key!("numbers.down.1"),
@@ -288,11 +291,11 @@ const DOWN: [TextKey; 6] = [
     key!("numbers.down.5"),
 ];
 
-/// How high a value stands.
+/// The scale of the y axis.
 enum Scale {
-    /// So many steps of this size.
+    /// Linear, with the number of steps and the step size.
     Even(u32, f64),
-    /// So many nines.
+    /// Logarithmic, up to this number of nines of availability.
     Nines(u32),
 }
 
@@ -312,7 +315,7 @@ impl Scale {
         *steps
     }
 
-    /// The value of the nth line.
+    /// Returns the value at the `n`th grid line.
     fn step(&self, n: u32) -> f64 {
         match self {
             Scale::Even(_, step) => round(f64::from(n) * step),
@@ -320,7 +323,7 @@ impl Scale {
         }
     }
 
-    /// Where a value stands between the first line and the last.
+    /// Maps a value to the range from 0 (lowest grid line) to 1 (highest).
     fn part(&self, value: f64) -> f64 {
         let value = match self {
             Scale::Even(_, step) => value / step,
@@ -330,12 +333,13 @@ impl Scale {
     }
 }
 
-/// 0.9 is one, 0.99 two.
+/// Converts an availability to nines: 0.9 is 1 and 0.99 is 2.
 fn nines(part: f64) -> f64 {
     -libm::log10((1.0 - part).clamp(1e-9, 1.0))
 }
 
-/// The highest value that there is. What only a claim says may go beyond the picture.
+/// Returns the largest value that the y axis must cover. Curves that only show an article's claim
+/// are ignored and may be clipped.
 fn highest(rows: &[Row], question: &Question) -> f64 {
     let sound = |row: &Row| {
         let known = question.curves.iter().zip(row.curves.clone());
@@ -346,7 +350,7 @@ fn highest(rows: &[Row], question: &Question) -> f64 {
     rows.iter().map(sound).fold(1e-6, f64::max)
 }
 
-/// The next of 1, 2 and 5 times a power of ten.
+/// Rounds up to 1, 2, 2.5 or 5 times a power of ten.
 fn nice(step: f64) -> f64 {
     let power = libm::pow(10.0, libm::floor(libm::log10(step)));
     let times = [1.0, 2.0, 2.5, 5.0, 10.0];
@@ -356,7 +360,7 @@ fn nice(step: f64) -> f64 {
     fits.unwrap_or(10.0) * power
 }
 
-/// Without what adding in binary leaves behind.
+/// Rounds to six decimals to remove floating-point noise.
 fn round(value: f64) -> f64 {
     libm::round(value * 1e6) / 1e6
 }

@@ -1,33 +1,31 @@
-//! A text as a QR code: one shape of all that is dark, in squares, with the quiet edge around it
-//! that readers need.
+//! Encodes text as a QR code in the form of a single SVG path.
 
 use std::fmt::Write as _;
 
 use qrcodegen::{QrCode, QrCodeEcc, QrSegment, Version};
 
-/// So many squares of nothing on each side.
+/// Width of the blank border that scanners require, in modules (squares).
 const QUIET: i32 = 4;
 
-/// The most that fits where a phone can still read it across a room: 117 squares a side.
+/// The largest QR version that a phone can scan across a room: 117 modules per side.
 const LARGEST: u8 = 25;
 
-/// As many letters as fit.
+/// The number of arbitrary bytes that fit in the largest version.
 pub const LETTERS_MAX: usize = 1_273;
 
-/// A code, ready to be drawn.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Code {
-    /// Squares a side, the quiet edge included.
+    /// Modules per side, including the quiet zone.
     pub side: u32,
-    /// What is dark, as an SVG path.
+    /// SVG path data for the dark modules.
     pub dark: String,
 }
 
-/// The code of a text; `None` where it is too long for one.
+/// Encodes `text`, or returns `None` if it is too long.
 pub fn code(text: &str) -> Option<Code> {
     let segments = QrSegment::make_segments(text);
     let (least, largest, mask) = (Version::MIN, Version::new(LARGEST), None);
-    // As much safety as fits into the same number of squares.
+    // The last argument raises the error correction level as far as the size allows.
     let code =
         QrCode::encode_segments_advanced(&segments, QrCodeEcc::Low, least, largest, mask, true);
     let code = code.ok()?;
@@ -36,14 +34,15 @@ pub fn code(text: &str) -> Option<Code> {
     for y in 0..size {
         let mut x = 0;
         while x < size {
-            // A run of dark squares is one rectangle.
+            // Merge each horizontal run of dark modules into one rectangle.
             let start = x;
             while x < size && code.get_module(x, y) {
                 x += 1;
             }
             if x > start {
                 let (left, top, wide) = (start + QUIET, y + QUIET, x - start);
-                write!(dark, "M{left} {top}h{wide}v1h-{wide}z").expect("a string takes it all");
+                write!(dark, "M{left} {top}h{wide}v1h-{wide}z")
+                    .expect("writing to a String cannot fail");
             }
             x += 1;
         }
@@ -58,10 +57,9 @@ pub fn code(text: &str) -> Option<Code> {
 mod tests {
     use super::*;
 
-    /// The three corners that readers look for, drawn row by row.
     #[test]
     fn the_corners_are_where_readers_look() {
-        let code = code("https://quorate.example/#s=AQEEdm90ZQ").expect("it is short");
+        let code = code("https://quorate.example/#s=AQEEdm90ZQ").expect("the URL fits");
         assert_eq!(code.side, 29 + 8);
         for (row, runs) in [
             (4, ["M4 4h7v1h-7z", "M26 4h7v1h-7z"]),

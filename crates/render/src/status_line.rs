@@ -1,9 +1,9 @@
-//! What is said under the stage, in the page and in pictures of it.
+//! Helpers for the status line below the stage, shared by the page and exported pictures.
 
 use quorate_protocols::view_model::VerdictKind;
 pub use quorate_run::view_model::status_line::summary;
 
-/// A shape for the kind, so that its colour is not its only sign.
+/// Returns a symbol for the status, so that it is not conveyed by color alone.
 pub fn sign(kind: VerdictKind) -> &'static str {
     match kind {
         VerdictKind::Idle => "○",

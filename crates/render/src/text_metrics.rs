@@ -1,25 +1,26 @@
-//! How wide words will be, near enough to keep them inside what they belong to. Asking the
-//! browser would be exact, slow, and impossible to test.
+//! Estimates text widths from a table of character advances.
+//!
+//! Measuring in the browser would be exact, but slow and not testable natively.
 
-/// The width of a text in units, from its size.
+/// Returns the estimated width of `text` at font size `size`, in units.
 pub fn width(text: &str, size: f64) -> f64 {
     text.chars().map(advance).sum::<f64>() * size
 }
 
-/// The width of a character as a part of the text's size.
+/// Returns the width of a character as a fraction of the font size.
 fn advance(c: char) -> f64 {
     match c {
         'i' | 'j' | 'l' | '.' | ',' | ':' | ';' | '|' | '\'' | '!' | '(' | ')' | '[' | ']' => 0.3,
         ' ' | 'f' | 'r' | 't' => 0.36,
         'm' | 'w' | 'M' | 'W' => 0.86,
         'A'..='Z' => 0.68,
-        // Chinese, Japanese, full-width punctuation.
+        // CJK characters and full-width punctuation.
         '\u{2e80}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{ff00}'..='\u{ffef}' => 1.0,
         _ => 0.58,
     }
 }
 
-/// The text, or as much of it as fits and an ellipsis.
+/// Truncates `text` with an ellipsis if it is wider than `room`.
 pub fn shorten(text: &str, size: f64, room: f64) -> String {
     if width(text, size) <= room {
         return text.to_owned();

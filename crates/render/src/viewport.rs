@@ -1,11 +1,11 @@
-//! How large the drawing is: the stage's pixels as units that keep text readable.
+//! Maps the stage's size in pixels to logical units.
 
 use crate::geometry::Rect;
 
-/// The drawing's size in units, and how many pixels one unit is.
+/// The size of the drawing area in units, and its scale in pixels per unit.
 ///
-/// A unit grows with the stage, so that a projector shows large nodes, but not below what keeps
-/// captions legible on a phone; there the drawing has fewer units instead.
+/// The scale grows with the stage, so that nodes are large on a projector. It has a lower bound
+/// that keeps captions legible on a phone, where the viewport has fewer units instead.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Frame {
     pub width: f64,
@@ -13,16 +13,17 @@ pub struct Frame {
     pub scale: f64,
 }
 
-/// The size at which a unit is a pixel.
+/// The area, in square pixels, at which one unit is one pixel.
 const USUAL_AREA: f64 = 760.0 * 480.0;
 const SCALE_MIN: f64 = 0.84;
 const SCALE_MAX: f64 = 2.4;
-/// From how many times the usual size on the page's type is large, what makes words of the drawing
-/// as large as it, and how many units a drawing needs to have room for them.
+/// Page font scales below this value do not affect the viewport.
 const LARGE_TYPE: f64 = 1.12;
+/// The viewport scale at which stage text matches the page's default font size.
 const WORDS_OF_PAGE: f64 = 1.15;
+/// Scaling up for large fonts stops when the shorter side is down to this many units.
 const UNITS_MIN: f64 = 300.0;
-/// A hidden or not yet measured stage still has a drawing.
+/// Lower bound on each side, so that a hidden or unmeasured stage still has a valid layout.
 const PIXELS_MIN: f64 = 120.0;
 
 impl Frame {
@@ -38,7 +39,7 @@ impl Frame {
         let scale = (width * height / USUAL_AREA)
             .sqrt()
             .clamp(SCALE_MIN, SCALE_MAX)
-            // A long thin stage is limited by its short side.
+            // A long, thin stage is limited by its shorter side.
             .min((width.min(height) / 390.0).max(SCALE_MIN));
         Frame {
             width: width / scale,
@@ -47,8 +48,8 @@ impl Frame {
         }
     }
 
-    /// With words as large as those of the page, whose type is so many times as large as usual: when
-    /// it is presented, or on a wall. A drawing of too few units would have no room for them.
+    /// Scales up so that stage text matches the page's font, which is `times` times its default
+    /// size (as in presentation mode), as far as there is space.
     pub fn with_type(self, times: f64) -> Frame {
         let (width, height) = (self.width * self.scale, self.height * self.scale);
         if times < LARGE_TYPE {
@@ -72,12 +73,12 @@ impl Frame {
         }
     }
 
-    /// Taller than wide, so that what would stand at the side stands below.
+    /// Returns whether the viewport is too narrow to put clients beside the nodes.
     pub fn is_portrait(self) -> bool {
         self.width < self.height * 1.15
     }
 
-    /// As the `viewBox` of an SVG element.
+    /// Returns the value of the SVG `viewBox` attribute.
     pub fn view_box(self) -> String {
         format!("0 0 {:.2} {:.2}", self.width, self.height)
     }
@@ -98,11 +99,14 @@ mod tests {
         ] {
             let frame = Frame::of_pixels(width, height);
             assert!((frame.width / frame.height - width / height).abs() < 1e-9);
-            assert!(frame.scale >= SCALE_MIN, "13 units of text are 11 pixels");
+            assert!(
+                frame.scale >= SCALE_MIN,
+                "13-unit text must be about 11 pixels or larger"
+            );
         }
         assert!(
             Frame::of_pixels(1300., 760.).scale > 1.5,
-            "a projector shows it larger"
+            "a projector gets a larger scale"
         );
         assert!(Frame::of_pixels(f64::NAN, 0.).width > 0.0);
     }
@@ -118,7 +122,7 @@ mod tests {
         assert_eq!(
             laptop.with_type(1.1),
             laptop,
-            "the page's usual type changes nothing"
+            "a near-default font scale has no effect"
         );
     }
 }

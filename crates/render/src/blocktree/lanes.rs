@@ -1,5 +1,6 @@
-//! In which lane each block of a tree lies, and who stands before which end. A lane is as far from the trunk
-//! as it says, in rows: those below 0 are on one side, those above on the other.
+//! Assigns the blocks of a block tree to lanes and groups nodes by the tip that they build on.
+//!
+//! A lane is a signed offset from the center line, measured in rows.
 
 use std::collections::BTreeMap;
 
@@ -7,22 +8,22 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::view_model::blocktree::{BlockFace, BlockName, Site};
 use quorate_run::view_model::blocktree::ShownBlock;
 
-/// The outermost lane.
+/// Offset of the outermost lane.
 pub const LANE_MAX: f64 = 1.6;
-/// Where a chain lies that nobody else knows, and the others as long as there is one.
+/// Lane of a private chain.
 const SECRET: f64 = 1.15;
+/// Lane of the trunk while a private chain exists.
 const PUBLIC: f64 = -0.5;
-/// Blocks side by side are so far apart at least.
+/// Minimum offset between blocks of the same height.
 const APART: f64 = 0.85;
 
-/// What a block belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Branch {
-    /// Whatever comes next is built on it.
+    /// A common ancestor of all tips.
     Trunk,
-    /// One of several that may still win, counted from the first lane.
+    /// One of several competing branches, numbered in lane order.
     Open(usize),
-    /// Nobody builds on it any more.
+    /// A branch that no node builds on any more.
     Dead,
 }
 
@@ -32,11 +33,11 @@ pub struct Lane {
     pub branch: Branch,
 }
 
-/// Nodes that build on one branch and can talk to each other.
+/// Nodes that build on the same branch and are in the same network component.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Crowd {
     pub nodes: NodeSet,
-    /// The block before which they stand.
+    /// The block in front of which the group is drawn.
     pub end: BlockName,
     pub lane: Lane,
     pub is_secret: bool,
@@ -45,22 +46,24 @@ pub struct Crowd {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Lanes {
     pub blocks: BTreeMap<BlockName, Lane>,
-    /// From the first lane to the last.
+    /// Sorted by lane.
     pub crowds: Vec<Crowd>,
+    /// The greatest block height.
     pub top: u32,
 }
 
-/// A block while its lane is looked for.
+/// A block with its tree links, given as indices.
 struct Knot<'a> {
     block: &'a BlockFace,
     before: Option<usize>,
     next: Vec<usize>,
-    /// Which ends lie on it or behind it.
+    /// Indices of the tips that are this block or its descendants.
     ends: std::ops::Range<usize>,
 }
 
 impl Lanes {
-    /// Of these blocks, each after the one it is built on, and the places where nodes build.
+    /// Computes the lanes. In `blocks`, every parent must precede its children. `sites` has one
+    /// entry per node.
     pub fn new(blocks: &[&ShownBlock], sites: &[Site], islands: &[NodeSet]) -> Lanes {
         let mut knots = knots(blocks);
         let is_end = |name: BlockName| sites.iter().any(|site| site.end == name);
@@ -120,7 +123,7 @@ impl Lanes {
         lanes
     }
 
-    /// A branch that lost, beside what won: in the first lane where it lies on nothing.
+    /// Puts an abandoned branch in the nearest free lane beside its parent.
     fn lay_dead(&mut self, knots: &[Knot<'_>], root: usize) {
         let mut row = vec![root];
         while let Some(next) = row.last().and_then(|last| knots[*last].next.first()) {
@@ -131,7 +134,8 @@ impl Lanes {
             let lane = self.blocks.get(&knots[before].block.name);
             lane.map_or(0.0, |lane| lane.row)
         });
-        // The branch of the smaller number lies on the first side, whoever wins.
+        // The first child always goes to the negative side, so it stays there whichever branch
+        // wins.
         let siblings = before.map_or(&[][..], |before| &knots[before].next);
         let side = if siblings.first() == Some(&root) {
             -1.0
@@ -149,7 +153,7 @@ impl Lanes {
         let places = [1.0, 1.3, 1.6].map(|far| [beside + side * far, beside - side * far]);
         let mut places = places.into_iter().flatten();
         let free = places.find(|at| at.abs() <= LANE_MAX && !taken(*at));
-        // Where there is no room left, it is not drawn.
+        // A branch without a free lane is not drawn.
         let Some(free) = free else { return };
         for knot in row {
             let lane = Lane {
@@ -177,7 +181,7 @@ fn knots<'a>(blocks: &[&'a ShownBlock]) -> Vec<Knot<'a>> {
         if let Some(before) = before {
             let next: &mut Vec<usize> = &mut knots[before].next;
             next.push(at);
-            // Those who stand together stay on one side, whoever wins.
+            // A stable order keeps the blocks of one network component on the same side.
             next.sort_by_key(|at| {
                 let ShownBlock { part, block, .. } = blocks[*at];
                 (*part, block.miner, block.name)
@@ -187,7 +191,8 @@ fn knots<'a>(blocks: &[&'a ShownBlock]) -> Vec<Knot<'a>> {
     knots
 }
 
-/// Numbers the ends in the order of their lanes. What others build on is no end, and what is secret comes last.
+/// Collects the tips of the subtree at `at` in lane order, private tips last. A block with a public
+/// tip among its descendants is not itself a tip.
 fn find_ends(
     knots: &mut [Knot<'_>],
     at: usize,
@@ -201,7 +206,7 @@ fn find_ends(
     for next in next {
         find_ends(knots, next, is_end, is_secret, ends);
     }
-    // Whoever does not know what comes next goes on here.
+    // If all descendant tips are private, honest nodes still build on this block.
     let mut further = ends[start..].iter();
     if is_end(knots[at].block.name) && further.all(|end| is_secret(knots[*end].block.name)) {
         ends.insert(start, at);
@@ -213,7 +218,7 @@ fn find_ends(
     knots[at].ends = start..ends.len();
 }
 
-/// The last block of the first branch from here on.
+/// Follows first children down to a leaf.
 fn last(knots: &[Knot<'_>], mut at: usize) -> BlockName {
     while let Some(next) = knots[at].next.first() {
         at = *next;
@@ -221,7 +226,7 @@ fn last(knots: &[Knot<'_>], mut at: usize) -> BlockName {
     knots[at].block.name
 }
 
-/// The lanes of the ends: the one that leads is nearest to the trunk.
+/// Returns the lane of each tip. Of two public tips, the heavier one is closer to the center line.
 fn rows(weights: &[(u32, u32)], secrets: &[bool], trunk: f64) -> Vec<f64> {
     match (weights, secrets) {
         ([_], _) => vec![trunk],
@@ -255,11 +260,11 @@ fn crowds(
     for (node, site) in sites.iter().enumerate() {
         let node = NodeId(node as u8);
         let knot = knots.iter().find(|knot| knot.block.name == site.end);
-        // Whoever was down for long stands with the oldest block that is shown.
+        // A node whose tip is too old to be shown is placed at the oldest visible block.
         let Some(knot) = knot.or(knots.first()) else {
             continue;
         };
-        // Who is behind stands with those who build on the same branch.
+        // A lagging node joins the group at the tip of its branch.
         let end = match knot.ends.len() {
             1 => knots[ends[knot.ends.start]].block.name,
             _ => knot.block.name,

@@ -1,5 +1,10 @@
-//! The stage as a tree of blocks: the chain grows towards the nodes, which stand before the end that they
-//! build on. What has just changed is still on its way to its new place.
+//! Stage layout for blockchain protocols.
+//!
+//! The chain grows along the *main axis* (rightwards, or downwards on a tall viewport) and forks
+//! spread along the *cross axis*. Nodes are grouped in front of the tip that they build on.
+//!
+//! Animation is stateless: the layout is computed as it was before each recent change, and the
+//! results are blended by the age of those changes.
 
 pub mod lanes;
 
@@ -16,48 +21,51 @@ use lanes::{Branch, Crowd, LANE_MAX, Lanes};
 
 const MARGIN: f64 = 8.0;
 const CLIENT: (f64, f64) = (74.0, 38.0);
-/// On a narrow stage its name is a letter.
+/// Below this width, clients get a smaller box that shows only their letter.
 const NARROW: f64 = 600.0;
 const SMALL_CLIENT: (f64, f64) = (52.0, 42.0);
 const CLIENT_GAP: f64 = 8.0;
-/// A block takes so much of the height of its row, as payments are named over it, and of a long chain.
+/// Block size as a fraction of the row height. The rest is left for payment labels.
 const BLOCK: f64 = 0.6;
+/// Limit on the block size as a fraction of the main axis, which applies only above `BLOCK_MIN`.
 const OF_LENGTH: f64 = 0.077;
 const BLOCK_MIN: f64 = 50.0;
-/// From one block to the next, in blocks.
+/// Distance between consecutive blocks, in block sizes.
 pub const STEP: f64 = 1.36;
-/// So many blocks of a chain are shown at least.
+/// The minimum number of consecutive blocks that must fit.
 const COLUMNS_MIN: f64 = 3.6;
 const RADIUS_MAX: f64 = 33.0;
 const RADIUS_MIN: f64 = 6.5;
-/// Between nodes of a crowd, between crowds, and where the network is split.
 const NODE_GAP: f64 = 18.0;
+/// Gap between node groups in the same network component.
 const CROWD_GAP: f64 = 20.0;
+/// Gap between node groups on different sides of a partition.
 const SPLIT_GAP: f64 = 36.0;
-/// How far a dead branch tips.
+/// Rotation of the blocks of an abandoned branch.
 const TIP: f64 = 7.0 * std::f64::consts::PI / 180.0;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct BlockPlace {
     pub name: BlockName,
     pub at: Point,
-    /// How long its sides are. A new one grows, and one that leaves the picture shrinks.
+    /// Side length. Blocks grow as they appear and shrink as they leave the viewport.
     pub size: f64,
     pub turn: f64,
     pub branch: Branch,
 }
 
-/// What only a tree of blocks has.
+/// The block tree part of a stage layout.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TreePlan {
     pub blocks: Vec<BlockPlace>,
     pub crowds: Vec<Crowd>,
-    /// The usual size of a block, and the room from one row to the next.
+    /// Side length of a full-size block.
     pub size: f64,
+    /// Distance between rows.
     pub row: f64,
-    /// The chain grows downwards.
+    /// Whether the chain grows downwards instead of rightwards.
     pub is_tall: bool,
-    /// Where an attacker works that nobody sees.
+    /// The shaded area behind an attacker's private chain.
     pub hidden: Option<Rect>,
 }
 
@@ -67,33 +75,36 @@ impl TreePlan {
     }
 }
 
-/// How large everything is: the same through a whole run.
+/// Sizes that stay constant throughout a run.
 #[derive(Clone, Copy)]
 struct Room {
     is_tall: bool,
-    /// Along the chain, without the clients, and across it.
+    /// Extent along the main axis, excluding the clients.
     long: f64,
+    /// Extent along the cross axis.
     wide: f64,
     size: f64,
     row: f64,
     radius: f64,
-    /// The largest node is so many times as large.
+    /// Radius of the largest node relative to `radius`. Nodes are sized by mining share.
     largest: f64,
-    /// Nodes beside each other, along the chain.
+    /// The maximum number of nodes side by side along the main axis.
     columns: usize,
 }
 
-/// Where everything stood at one time.
+/// The target positions of all blocks and nodes at one point in time.
 struct Standing {
     lanes: Lanes,
     blocks: BTreeMap<BlockName, Point>,
     nodes: Vec<Disc>,
 }
 
-/// With `settled`, everything is where it is going.
+/// Lays out the tree. With `settled`, transitions are skipped and everything is at its target
+/// position.
 pub fn plan(frame: Frame, tree: &Blocktree, clients: usize, settled: bool) -> Plan {
     let bounds = frame.bounds().grown(-MARGIN);
-    // Clearly upright: what changes its height a little keeps its arrangement.
+    // A stricter test than `is_portrait`, so that a small change in height does not flip the
+    // orientation.
     let is_tall = frame.width < frame.height * 0.85;
     let clients = seat_clients(bounds, is_tall, clients);
     let room = Room::new(frame, is_tall, &clients, tree);
@@ -119,7 +130,7 @@ pub fn plan(frame: Frame, tree: &Blocktree, clients: usize, settled: bool) -> Pl
     let blocks = tree.blocks.iter().filter_map(|shown| {
         let block = &shown.block;
         let lane = now.lanes.blocks.get(&block.name)?;
-        // A new one comes from whoever found it.
+        // A new block moves out from the node that mined it.
         let place = mean(&|standing| match standing.blocks.get(&block.name) {
             Some(place) => *place,
             None => standing.nodes[block.miner.index()].at,
@@ -135,7 +146,7 @@ pub fn plan(frame: Frame, tree: &Blocktree, clients: usize, settled: bool) -> Pl
             come(shown.age).max(0.2)
         };
         let along = if is_tall { place.y } else { place.x };
-        // None is cut by the edge.
+        // Shrink blocks near the edge instead of clipping them.
         let leaves = ((along - MARGIN) / room.size * 4.0 - 1.0).clamp(0.0, 1.0);
         let size = room.size * grown * leaves * (1.0 - 0.15 * dead);
         (size > 2.0).then_some(BlockPlace {
@@ -171,13 +182,14 @@ pub fn plan(frame: Frame, tree: &Blocktree, clients: usize, settled: bool) -> Pl
     }
 }
 
-/// How much of a way is behind what set out so long ago.
+/// Returns the eased progress, from 0 to 1, of a transition that started `ago`.
 fn come(ago: Micros) -> f64 {
     let part = (ago.0 as f64 / SETTLES.0 as f64).min(1.0);
     part * part * (3.0 - 2.0 * part)
 }
 
-/// Now, and the times just before each of the last changes, the newest first.
+/// Returns the keyframe times as ages, newest first: zero, then just before each change that is
+/// still animating.
 fn times(tree: &Blocktree, settled: bool) -> Vec<Micros> {
     let mut times = vec![Micros::ZERO];
     if !settled {
@@ -185,7 +197,7 @@ fn times(tree: &Blocktree, settled: bool) -> Vec<Micros> {
         let left = tree.left.iter().map(|left| left.ago);
         times.extend(ages.chain(left).filter(|ago| *ago < SETTLES));
         times[1..].sort();
-        // What has changed at this very time has not moved at all.
+        // Step back 1 µs so that each keyframe excludes its change, even one of age zero.
         times[1..]
             .iter_mut()
             .for_each(|ago| *ago = ago.plus(Micros(1)));
@@ -224,7 +236,7 @@ impl Room {
             largest,
             columns: 1,
         };
-        // As large as a fork leaves room for.
+        // Shrink the nodes until they fit when a fork splits them into two groups.
         loop {
             let cell = room.cell();
             room.columns = ((most / cell) as usize).clamp(1, ceil_root(count));
@@ -240,17 +252,17 @@ impl Room {
         room
     }
 
-    /// What a node takes of a crowd.
+    /// Returns the side length of one node's grid cell in a group.
     fn cell(&self) -> f64 {
         2.0 * self.radius * self.largest + NODE_GAP
     }
 
-    /// From the last block to behind the nodes.
+    /// Returns the main-axis space reserved for nodes after the last block.
     fn crowd_length(&self) -> f64 {
         self.columns as f64 * self.cell() + 2.0 * CROWD_GAP
     }
 
-    /// So far along the chain, and so far from its middle.
+    /// Converts a main-axis position and an offset from the center line to a point.
     fn place(&self, along: f64, aside: f64) -> Point {
         let across = self.wide / 2.0 + aside;
         match self.is_tall {
@@ -259,7 +271,8 @@ impl Room {
         }
     }
 
-    /// Before the nodes: among them others stand at the same height.
+    /// Returns the area of the private chain. It ends before the nodes, since honest nodes may
+    /// share its rows.
     fn hidden(&self, nodes: &[Disc]) -> Rect {
         let from = self.wide / 2.0 + self.row * 0.35;
         let starts = nodes.iter().map(|disc| match self.is_tall {
@@ -283,7 +296,7 @@ impl Room {
         }
     }
 
-    /// Where everything is to stand with what there was so long ago.
+    /// Computes the target positions for the tree as it was `ago`.
     fn standing(&self, tree: &Blocktree, ago: Micros) -> Standing {
         let then = tree.blocks.iter().filter(|block| block.age >= ago);
         let blocks: Vec<_> = then.collect();
@@ -299,7 +312,7 @@ impl Room {
             .map(|shown| shown.block.height)
             .min()
             .unwrap_or(0);
-        // A short chain stands in the middle, together with its nodes.
+        // Center a short chain together with its nodes.
         let count = f64::from(lanes.top - first + 1).min(fit);
         let end = (self.long + count * step - self.crowd_length()) / 2.0;
         let along = |height: u32| end - step * (f64::from(lanes.top - height) + 0.5);
@@ -315,7 +328,8 @@ impl Room {
         }
     }
 
-    /// Crowds beside each other, each as near to its lane as the others let it.
+    /// Stacks the node groups along the cross axis, each as close to its lane as possible without
+    /// overlap.
     fn nodes(&self, tree: &Blocktree, lanes: &Lanes, end: f64) -> Vec<Disc> {
         let crowds = &lanes.crowds;
         let island = |crowd: &Crowd| {
@@ -339,7 +353,7 @@ impl Room {
         };
         let total = |dense| crowds.iter().map(|crowd| height(crowd, dense)).sum::<f64>();
         let dense = total(false) > free;
-        // Only where many forks come together there is less room than that.
+        // Below 1 only when there are too many forks for the groups to fit at full size.
         let less = (free / total(dense)).min(1.0);
         let mut tops: Vec<f64> = Vec::with_capacity(crowds.len());
         for (at, crowd) in crowds.iter().enumerate() {
@@ -369,7 +383,7 @@ impl Room {
             let cell = self.cell() * less;
             for (place, node) in crowd.nodes.iter().enumerate() {
                 let (row, column) = (place / columns, place % columns);
-                // The last row stands in the middle.
+                // Center an incomplete last row.
                 let in_row = (usize::from(crowd.nodes.len()) - row * columns).min(columns);
                 let aside = (columns - in_row) as f64 / 2.0;
                 let along = end + CROWD_GAP + self.cell() * (column as f64 + aside + 0.5);
@@ -390,7 +404,7 @@ fn ceil_root(count: usize) -> usize {
     (1..).find(|root| root * root >= count).unwrap_or(1)
 }
 
-/// At the end towards which the chain grows, nearest to the nodes.
+/// Places the clients at the end of the main axis, next to the nodes.
 fn seat_clients(bounds: Rect, is_tall: bool, count: usize) -> Vec<Rect> {
     let is_narrow = !is_tall && bounds.w < NARROW;
     let (w, h) = if is_narrow { SMALL_CLIENT } else { CLIENT };
@@ -405,7 +419,7 @@ fn seat_clients(bounds: Rect, is_tall: bool, count: usize) -> Vec<Rect> {
     let seat = |client: usize| {
         let (line, place) = (client / per_line, client % per_line);
         let in_line = (count - line * per_line).min(per_line);
-        // Spread, so that each is near to another part of the network.
+        // Spread the clients out so that each is near a different part of the network.
         let apart = room / in_line as f64;
         let across = apart * (place as f64 + 0.5);
         let back = (lines - 1 - line) as f64;

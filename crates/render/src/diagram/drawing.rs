@@ -1,4 +1,4 @@
-//! How a diagram is drawn: lines, bands, arrows, marks, and words where there is room.
+//! Draws the layers of a space-time diagram: lifelines, fault bands, arrows, markers and labels.
 
 use quorate_core::i18n::{headline, render, span};
 use quorate_core::ids::{Micros, Peer};
@@ -13,20 +13,19 @@ use crate::layout::labels::Room;
 use crate::picture::{Anchor, Ink, Picture, TextStyle};
 use crate::text_metrics::width;
 
-/// Of more heads, dots or words than these none are drawn: they would only be noise.
+/// With more arrows than this, they are drawn thin and without heads.
 const HEADS_MAX: usize = 400;
+/// With more events than this, only those related to the selection are drawn.
 const DOTS_MAX: usize = 1_500;
 const WORDED_MAX: usize = 120;
-/// Lines have to be so far apart for words between them.
+/// The lifeline spacing needed to fit labels between the lines.
 pub const WORDY_PITCH: f64 = 24.0;
 const WORDS: f64 = 12.0;
-/// Messages in the background are counted together when they are sent no further apart than this.
+/// A sender's background messages share one count while they are at most this many units apart.
 const FOLD_GAP: f64 = 30.0;
 
-/// A diagram while it is drawn.
 pub struct Drawing<'a> {
     pub pen: &'a mut Picture,
-    /// Where there are words, or must be none.
     pub room: Room,
     pub lines: Lines,
     pub sheet: &'a Sheet,
@@ -34,7 +33,7 @@ pub struct Drawing<'a> {
 }
 
 impl Drawing<'_> {
-    /// Writes words where they stand, unless they would touch others.
+    /// Draws text unless it would overlap something already placed. Returns whether it was drawn.
     fn write(&mut self, foot: Point, text: &str, style: TextStyle) -> bool {
         let wide = width(text, style.size) + 6.0;
         let x = match style.anchor {
@@ -55,11 +54,11 @@ impl Drawing<'_> {
         free
     }
 
-    /// The lines with their names, and the times.
+    /// Draws the lifelines, their names and the time axis.
     pub fn grid(&mut self) {
         let (lines, lang) = (self.lines, self.wanted.lang);
         let named = lines.named();
-        // Lines that run together would be a grey block.
+        // Skip unnamed lines when they are so dense that they would merge into a gray block.
         for peer in lines.peers() {
             if lines.is_airy() || named.contains(&peer) {
                 let y = lines.y(peer);
@@ -90,7 +89,7 @@ impl Drawing<'_> {
         }
         for tick in self.sheet.window.ticks(most) {
             let name = span(tick, lang);
-            // Words at the ends stay on the sheet.
+            // Keep the first and last tick labels inside the picture.
             let half = width(&name, WORDS) / 2.0 + 5.0;
             let x = lines.x(self.sheet.window, tick);
             let foot = at(x.clamp(half, (wide - half).max(half)), high - 5.0);
@@ -102,7 +101,7 @@ impl Drawing<'_> {
         }
     }
 
-    /// From where to where a time goes, if any of it is in the window.
+    /// Returns the visible x range of a time interval, which is open-ended if `to` is `None`.
     fn stretch(&self, from: Micros, to: Option<Micros>) -> Option<(f64, f64)> {
         let x = |when| self.lines.x(self.sheet.window, when);
         let from = x(from).max(self.lines.left);
@@ -110,7 +109,7 @@ impl Drawing<'_> {
         (to > from).then_some((from, to))
     }
 
-    /// The times during which something was wrong.
+    /// Draws the intervals during which a fault was active.
     pub fn bands(&mut self, bands: &[Band]) {
         for band in bands {
             let Some((from, to)) = self.stretch(band.from, band.to) else {
@@ -132,7 +131,7 @@ impl Drawing<'_> {
         }
     }
 
-    /// Who leads has a line in the colour of the term.
+    /// Colors a node's lifeline by term while it is the leader.
     pub fn reigns(&mut self, reigns: &[Reign]) {
         for reign in reigns {
             if let Some((from, to)) = self.stretch(reign.from, reign.to) {
@@ -144,7 +143,7 @@ impl Drawing<'_> {
         }
     }
 
-    /// Messages in the background, counted on the line of their sender.
+    /// Draws collapsed background messages as counts on their senders' lifelines.
     pub fn folds(&mut self, ways: &[Way]) {
         let quiet = ways.iter().filter(|way| way.arrow.background);
         let sent = quiet.map(|way| {
@@ -166,7 +165,8 @@ impl Drawing<'_> {
 
     pub fn ways(&mut self, ways: &[Drawn]) {
         let crowd = ways.len() > HEADS_MAX;
-        // Thin ones first; what is alike becomes one shape.
+        // Sorting by weight and color puts thin lines at the back and lets equal lines merge into
+        // one shape.
         let mut strokes: Vec<(u8, Ink, &Drawn)> = ways
             .iter()
             .map(|drawn| match self.wanted.of_way(&drawn.way) {
@@ -182,7 +182,7 @@ impl Drawing<'_> {
         strokes.sort_by_key(|(weight, ink, _)| (*weight, *ink));
         for (weight, ink, drawn) in &strokes {
             let wide = [0.9, 1.6, 2.2, 2.2][usize::from(*weight)];
-            // Not by colour alone: what led there is drawn through, what followed is dashed.
+            // Messages after the selected event are dashed, so that color is not the only cue.
             self.pen
                 .line(drawn.from, drawn.to, *ink, wide, *weight == 3);
         }
@@ -219,7 +219,7 @@ impl Drawing<'_> {
                 (Some(Relation::Before), _) => {
                     self.pen.circle(place, 3.8, Ink::Accent, Ink::None, 0.0);
                 }
-                // A small clock's hand: a stroke over the line.
+                // A timer firing is a tick across the lifeline.
                 (_, Sort::Rang) => {
                     let half = at(0.0, 5.0);
                     self.pen
@@ -230,13 +230,13 @@ impl Drawing<'_> {
         }
     }
 
-    /// Each kind of mark has a shape of its own.
+    /// Draws a marker. Each kind has a distinct shape.
     pub fn mark(&mut self, place: Point, mark: &Mark) {
         let r = match mark.peer {
             Some(_) if self.sheet.size != Size::Thin => self.lines.mark_size(),
             _ => 5.0,
         };
-        // Of what has nothing to do with the chosen event only a shadow is left.
+        // Markers concurrent with the selected event are grayed out.
         let event = mark.moment.step.saturating_sub(1);
         let apart = mark.peer.and_then(|peer| self.wanted.of(peer, event)) == Some(Relation::Apart);
         let ink = |ink| if apart { Ink::Line } else { ink };
@@ -263,7 +263,7 @@ impl Drawing<'_> {
                 let bars = [[-0.5, -1.0, -0.5, 1.0], [0.5, -1.0, 0.5, 1.0]];
                 strokes(pen, ink(Ink::Wait), &bars);
             }
-            // A flash.
+            // A lightning bolt.
             MarkKind::Fault => {
                 let flash = [
                     [0.35, -1.2, -0.55, 0.15],
@@ -290,7 +290,7 @@ impl Drawing<'_> {
         }
     }
 
-    /// What the messages say, where there is room for it.
+    /// Labels the arrows where there is space.
     pub fn words(&mut self, ways: &[Drawn], labels: &[Say]) {
         let told = ways.iter().filter(|drawn| {
             !drawn.way.arrow.background && self.wanted.of_way(&drawn.way) != Some(Relation::Apart)
@@ -303,7 +303,7 @@ impl Drawing<'_> {
         };
         let mut said = Vec::new();
         for drawn in told {
-            // What leaves together and says the same is named once.
+            // A broadcast is labeled only once.
             let way = &drawn.way;
             let alike = (way.arrow.from, way.arrow.sent, way.label);
             if said.len() >= WORDED_MAX || said.contains(&alike) {
@@ -314,7 +314,8 @@ impl Drawing<'_> {
             };
             let words = render(label, self.wanted.lang);
             let wide = width(&words, WORDS) + 4.0;
-            // Near the heads the arrows of one sender are farthest apart.
+            // Try the midpoint, then closer to the head, where a sender's arrows are farthest
+            // apart.
             let places = [0.5, 0.72, 0.3].map(|part| drawn.from.lerp(drawn.to, part));
             let free = places
                 .into_iter()
@@ -328,7 +329,7 @@ impl Drawing<'_> {
         }
     }
 
-    /// All on one line: what was wrong as a band with its name, and the line itself.
+    /// Draws the single-line timeline with its labeled fault bands.
     pub fn thin(&mut self, bands: &[Band]) {
         let middle = self.lines.middle(0.0).y;
         for band in bands {
@@ -354,7 +355,7 @@ impl Drawing<'_> {
     }
 }
 
-/// So many messages in the background, from where to where.
+/// A run of background messages from one sender, with its x range.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Fold {
     peer: Peer,
@@ -363,7 +364,7 @@ struct Fold {
     count: usize,
 }
 
-/// The folds of messages that are sent at these places, in the order of sending.
+/// Groups `(sender, x)` pairs, given in sending order, into runs.
 fn folds(sent: impl Iterator<Item = (Peer, f64)>) -> Vec<Fold> {
     let mut folds: Vec<Fold> = Vec::new();
     for (peer, x) in sent {

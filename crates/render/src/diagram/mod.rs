@@ -1,5 +1,6 @@
-//! The space-time diagram of a run: laid out and drawn here once. The line of time under the stage, the
-//! large diagram and what is saved all show this picture.
+//! The space-time (Lamport) diagram of a run.
+//!
+//! The timeline below the stage, the full-size diagram and the SVG export all use this module.
 
 pub mod drawing;
 pub mod spacetime;
@@ -19,11 +20,11 @@ use drawing::{Drawing, WORDY_PITCH};
 use spacetime::{Lines, Size};
 use timescale::Window;
 
-/// What a diagram is drawn on.
+/// The size, participants and time range of a diagram.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Sheet {
     pub size: Size,
-    /// In units.
+    /// Width and height, in units.
     pub room: (f64, f64),
     pub nodes: usize,
     pub clients: usize,
@@ -36,21 +37,21 @@ impl Sheet {
     }
 }
 
-/// What of a run is to be in it.
+/// Display options for a diagram.
 #[derive(Clone, Copy, Default)]
 pub struct Wanted<'a> {
     pub lang: Lang,
-    /// Messages in the background (heartbeats and the like) are counted, not shown one by one.
+    /// Whether background messages, such as heartbeats, are shown as counts instead of arrows.
     pub folded: bool,
-    /// Kinds of messages that are not shown.
+    /// Message kinds to omit.
     pub hidden: &'a [TextKey],
-    /// What has to do with the event that was chosen.
+    /// The happens-before relation to the selected event, if any.
     pub causes: Option<&'a Causes>,
 }
 
 impl Wanted<'_> {
     fn is_shown(&self, way: &Way) -> bool {
-        // What the chosen event itself received or sent is never only counted.
+        // Messages that the selected event sent or received are never collapsed.
         let own = |causes: &Causes| way.sent_in == causes.step || way.taken_in == Some(causes.step);
         (!self.folded || !way.arrow.background || self.causes.is_some_and(own))
             && !self.hidden.contains(&way.kind)
@@ -60,7 +61,7 @@ impl Wanted<'_> {
         self.causes.map(|causes| causes.of(peer, step))
     }
 
-    /// A message belongs to what led to the chosen event, to what followed, or to neither.
+    /// Classifies a message as happening before, after or concurrently with the selected event.
     fn of_way(&self, way: &Way) -> Option<Relation> {
         let sent = self.of(way.arrow.from, way.sent_in)?;
         let taken = way.taken_in.and_then(|step| self.of(way.arrow.to, step));
@@ -72,26 +73,28 @@ impl Wanted<'_> {
     }
 }
 
-/// Something in a diagram.
+/// The result of hit testing a diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Found {
     Event(Spot),
     Way(Way),
-    /// By its place among the marks.
+    /// An index into [`Diagram::marks`].
     Mark(usize),
+    /// The name at the start of a lifeline.
     Line(Peer),
 }
 
-/// A message on its way, as far as it is in the picture.
+/// A message arrow, clipped to the visible time range.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Drawn {
     pub from: Point,
     pub to: Point,
     pub way: Way,
-    /// Its end is in the picture.
+    /// Whether the arrow ends within the visible range.
     ends: bool,
 }
 
+/// A drawn diagram, with the positions needed for hit testing.
 #[derive(Clone, Debug, Default)]
 pub struct Diagram {
     pub picture: Picture,
@@ -101,14 +104,14 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// `labels` is the table that the ways' labels are in.
+    /// Draws a diagram. `labels` is the table that the messages' label indices refer to.
     pub fn new(content: Spacetime, sheet: &Sheet, wanted: Wanted<'_>, labels: &[Say]) -> Diagram {
         let lines = sheet.lines();
         let x = |when| lines.x(sheet.window, when);
         let place = |mark: &Mark| match mark.peer {
             _ if sheet.size == Size::Thin => lines.middle(x(mark.moment.at)),
             Some(peer) => at(x(mark.moment.at), lines.y(peer)),
-            // Over the lines, before the words of the band that begins there.
+            // Cluster-wide markers go above the lifelines, in front of their band's label.
             None => at(x(mark.moment.at), 7.0),
         };
         let Timeline {
@@ -141,7 +144,7 @@ impl Diagram {
         if sheet.size == Size::Thin {
             drawing.thin(&bands);
         } else {
-            // What must be there comes first; words have what room is left.
+            // Reserve space for the markers first. Labels use what is left.
             for (place, _) in &diagram.marks {
                 drawing.room.keep_free(Rect::around(*place, 13.0, 13.0));
             }
@@ -163,12 +166,12 @@ impl Diagram {
         diagram
     }
 
-    /// The mark at a place.
+    /// Returns the index of the nearest marker within `reach` of `p`.
     pub fn mark_at(&self, p: Point, reach: f64) -> Option<usize> {
         nearest(self.marks.iter().map(|(at, _)| at.distance(p)), reach)
     }
 
-    /// What is at a place: an event, a mark, a message, or a line by its name.
+    /// Returns the object at `p`. Events take priority over markers, and markers over messages.
     pub fn found(&self, lines: &Lines, p: Point, reach: f64) -> Option<Found> {
         if p.x < lines.left - reach {
             let mut peers = lines.peers();
@@ -183,7 +186,8 @@ impl Diagram {
             .or_else(|| nearest(ways, reach * 0.8).map(|way| Found::Way(self.ways[way].way)))
     }
 
-    /// What lies under the diagram where something is pointed at, here or on the stage.
+    /// Draws the highlight layer behind the diagram for the object hovered in it (`found`) or on
+    /// the stage (`lit`).
     pub fn pointed(&self, sheet: &Sheet, found: Option<Found>, lit: Option<Target>) -> Picture {
         let lines = sheet.lines();
         let mut pen = Picture::new(sheet.room.0, sheet.room.1, "");
@@ -215,20 +219,20 @@ impl Diagram {
     }
 }
 
-/// The place of the nearest of several things that is not too far.
+/// Returns the index of the smallest distance that is at most `reach`.
 fn nearest(far: impl Iterator<Item = f64>, reach: f64) -> Option<usize> {
     let near = far.enumerate().filter(|(_, far)| *far <= reach);
     near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(i, _)| i)
 }
 
-/// What the thin line tells: what was asked, decided and broken.
+/// Returns whether this kind of marker is shown on the single-line timeline.
 fn is_news(kind: MarkKind) -> bool {
     use MarkKind::{Asked, Broke, Decided, Leads};
     matches!(kind, Asked | Decided | Broke | Leads)
 }
 
 impl Drawn {
-    /// `None` for what is outside of the window.
+    /// Returns `None` if the arrow is entirely outside the window.
     fn new(way: Way, lines: &Lines, window: Window) -> Option<Drawn> {
         let (from, to) = lines.way(window, &way.arrow);
         if to.x < lines.left || from.x > lines.right {

@@ -1,4 +1,5 @@
-//! Where the lines of a space-time diagram are: one for everybody, time to the right.
+//! Geometry of a space-time diagram: one horizontal lifeline per client and node, with time running
+//! to the right.
 
 use quorate_core::ids::{ClientId, NodeId, Peer};
 use quorate_run::view_model::Arrow;
@@ -6,37 +7,37 @@ use quorate_run::view_model::Arrow;
 use super::timescale::Window;
 use crate::geometry::{Point, at};
 
-/// How much room a diagram has, and with it how much it says.
+/// The size of a diagram, which determines its level of detail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Size {
-    /// One line for all.
+    /// A single line shared by all participants.
     Thin,
     #[default]
     Small,
-    /// With long names, and words between the lines.
+    /// Full names, event dots and more space for labels.
     Large,
 }
 
-/// The lines of clients and nodes, in units of the diagram.
+/// The positions of the lifelines.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lines {
     pub nodes: usize,
     pub clients: usize,
-    /// Where the first line is.
+    /// The y coordinate of the first lifeline.
     top: f64,
+    /// Vertical distance between lifelines.
     pitch: f64,
-    /// Where lines start and end.
     pub left: f64,
     pub right: f64,
 }
 
-/// Over the lines: bands of faults of the whole cluster.
+/// Top of the strip above the lifelines that shows cluster-wide faults.
 pub const BAND_TOP: f64 = 15.0;
 pub const BAND_HEIGHT: f64 = 7.0;
 const HEAD: f64 = 32.0;
-/// Under the lines: times.
+/// Space below the lifelines for the time axis.
 pub const FOOT: f64 = 23.0;
-/// Lines any further apart are hard to follow.
+/// Lifelines farther apart than this are hard to follow.
 const PITCH_MAX: f64 = 34.0;
 const LARGE_PITCH_MAX: f64 = 96.0;
 const NAME_PITCH_MIN: f64 = 11.5;
@@ -60,7 +61,7 @@ impl Lines {
         let count = (nodes + clients).max(1);
         let room = (height - HEAD - FOOT).max(10.0);
         let pitch = (room / (count as f64 - 1.0).max(1.0)).min(pitch_max);
-        // A few lines stand in the middle of what is left.
+        // Center the lifelines if they do not fill the height.
         let spare = (room - pitch * (count as f64 - 1.0)).max(0.0);
         Lines {
             nodes,
@@ -72,7 +73,7 @@ impl Lines {
         }
     }
 
-    /// Everybody from the top: clients, then nodes.
+    /// Returns the participants from top to bottom: clients, then nodes.
     pub fn peers(&self) -> impl Iterator<Item = Peer> {
         let clients = (0..self.clients as u8).map(|i| Peer::Client(ClientId(i)));
         clients.chain((0..self.nodes as u8).map(|i| Peer::Node(NodeId(i))))
@@ -86,7 +87,7 @@ impl Lines {
         self.top + self.pitch * row as f64
     }
 
-    /// On the one line for all.
+    /// Returns the point at `x` on the single line of a [`Size::Thin`] diagram.
     pub fn middle(&self, x: f64) -> Point {
         at(x, self.top)
     }
@@ -95,8 +96,8 @@ impl Lines {
         self.pitch
     }
 
-    /// Whoever has room for a name, from the top: with many nodes 5, 10, 15 and so on, since
-    /// people count that way.
+    /// Returns the participants whose names fit, from top to bottom. In large clusters these are
+    /// node 1 and round numbers such as 5, 10 and 15.
     pub fn named(&self) -> Vec<Peer> {
         let every = [1, 5, 10, 20, 50]
             .into_iter()
@@ -117,12 +118,11 @@ impl Lines {
         named
     }
 
-    /// Whether every line can be told from the next.
+    /// Returns whether adjacent lifelines are far enough apart to be distinguished.
     pub fn is_airy(&self) -> bool {
         self.pitch >= 4.0
     }
 
-    /// How large a mark on a line may be.
     pub fn mark_size(&self) -> f64 {
         (self.pitch * 0.42).clamp(2.2, 5.5)
     }
@@ -131,13 +131,15 @@ impl Lines {
         self.left + (self.right - self.left) * window.part(at)
     }
 
-    /// The part of the window at a place.
+    /// Converts an x coordinate to a fraction of the time window.
     pub fn part(&self, x: f64) -> f64 {
         (x - self.left) / (self.right - self.left)
     }
 
-    /// Where a message goes: straight from line to line. One that was lost goes the same way, as far
-    /// as it came. That is never a line which it only passes: whoever has that has nothing to do with it.
+    /// Returns the endpoints of a message's arrow.
+    ///
+    /// A lost message follows the same line but stops midway between two lifelines, so that it does
+    /// not appear to reach a node that it only passes.
     pub fn way(&self, window: Window, arrow: &Arrow) -> (Point, Point) {
         let (from, to) = (self.y(arrow.from), self.y(arrow.to));
         let start = at(self.x(window, arrow.sent), from);
@@ -148,7 +150,7 @@ impl Lines {
         }
         let rows = ((to - from).abs() / self.pitch.max(1.0)).round().max(1.0);
         let part = ((reach * rows).floor().min(rows - 1.0) + 0.5) / rows;
-        // Lost at once, it would have arrived nobody knows when.
+        // Extrapolate the arrival time. The lower bound covers messages that were lost immediately.
         let whole = (end.x - start.x) / reach.max(0.1);
         (start, start.lerp(at(start.x + whole, to), part))
     }

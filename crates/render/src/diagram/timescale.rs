@@ -1,23 +1,23 @@
-//! The axis of the timeline: which stretch is shown, and where its ticks are.
+//! The time axis of a diagram: the visible range, panning, zooming and ticks.
 
 use quorate_core::ids::Micros;
 
-/// The stretch of time that is shown.
+/// The visible range of simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Window {
     pub from: Micros,
     pub to: Micros,
 }
 
-/// No one needs to see less than this…
+/// The shortest window, in microseconds.
 const SPAN_MIN: u64 = 5_000;
-/// …or more than this at once: a year, as a chain takes ten minutes for a block.
+/// The longest window: one year, since a blockchain takes ten minutes per block.
 const SPAN_MAX: u64 = 365 * 24 * 3_600_000_000;
 
-/// A run that has hardly begun has so much room.
+/// The span of a fitted window at the start of a run, in microseconds.
 const SHORTEST: u64 = 100_000;
 
-/// So much of a window is for what happened; the rest is for what is to come.
+/// Returns the part of a span used for the past. The rest is left for upcoming events.
 fn filled(span: u64) -> u64 {
     span * 9 / 10
 }
@@ -31,8 +31,8 @@ impl Window {
         }
     }
 
-    /// The window for all of a run, or for as much of its end as can be read at once. It grows in
-    /// steps, so that it is not another one at every event.
+    /// Returns a window that covers the run, or its end if the run needs more than `most`
+    /// microseconds. The span grows in steps of 20%, so that it does not change with every event.
     pub fn fitting(beginning: Micros, end: Micros, most: u64) -> Window {
         let length = end.minus(beginning).0;
         let mut span = SHORTEST;
@@ -43,38 +43,41 @@ impl Window {
         Window::new(end.minus(Micros(filled(span))).max(beginning), span)
     }
 
+    /// Returns the length in microseconds, at least 1.
     pub fn span(self) -> u64 {
         self.to.minus(self.from).0.max(1)
     }
 
-    /// Where a time is, as a part of the width; outside of 0 to 1 for what is not in the window.
+    /// Converts a time to a fraction of the window, which is outside `0..=1` for times that are not
+    /// visible.
     pub fn part(self, at: Micros) -> f64 {
         (at.0 as f64 - self.from.0 as f64) / self.span() as f64
     }
 
-    /// The time at a part of the width.
+    /// Converts a fraction of the window to a time.
     pub fn time(self, part: f64) -> Micros {
         let at = self.from.0 as f64 + part * self.span() as f64;
         Micros(at.max(0.0).round() as u64)
     }
 
-    /// The window to show for a cursor. It stands still while the cursor moves through it, and
-    /// turns like a page when the cursor leaves, so that most frames redraw nothing. Playing on,
-    /// a page is turned before its end, to show what is to come.
+    /// Returns the window to show for `cursor`.
+    ///
+    /// The window stays fixed until the cursor leaves its first 90% and then jumps, so that most
+    /// frames need no redraw.
     pub fn following(self, cursor: Micros, beginning: Micros) -> Window {
         let part = self.part(cursor);
         if (0.0..=0.9).contains(&part) && self.from >= beginning {
             return self;
         }
-        // Going on keeps half, so that it never stands there almost empty; going back shows what led
-        // there.
+        // Moving forward keeps half a window of history, so that it is never almost empty. Moving
+        // back keeps more, to show what led to the cursor.
         let keep = if part > 0.9 { 0.5 } else { 0.7 };
         let back = (self.span() as f64 * keep) as u64;
         let from = cursor.minus(Micros(back)).max(beginning);
         Window::new(from, self.span())
     }
 
-    /// A window so many times as long, with one time staying where it is.
+    /// Multiplies the span by `factor`, keeping the time `around` at the same position.
     pub fn zoomed(self, around: Micros, factor: f64, beginning: Micros) -> Window {
         let span = ((self.span() as f64 * factor) as u64).clamp(SPAN_MIN, SPAN_MAX);
         let part = self.part(around).clamp(0.0, 1.0);
@@ -82,13 +85,13 @@ impl Window {
         Window::new(from.max(beginning), span)
     }
 
-    /// Moved by a part of its length.
+    /// Shifts the window by a fraction of its span.
     pub fn panned(self, parts: f64, beginning: Micros) -> Window {
         let from = (self.from.0 as f64 + parts * self.span() as f64).max(0.0);
         Window::new(Micros(from as u64).max(beginning), self.span())
     }
 
-    /// Round times within the window, at most so many, equally far apart.
+    /// Returns up to `at_most` evenly spaced round times within the window.
     pub fn ticks(self, at_most: usize) -> Vec<Micros> {
         let step = nice_step(self.span(), at_most.max(1) as u64);
         let first = self.from.0.div_ceil(step) * step;
@@ -100,7 +103,8 @@ impl Window {
     }
 }
 
-/// The smallest of 1, 2, 5, 10, 20, … that covers a span in so many steps.
+/// Returns the smallest step in 1, 2, 5, 10, 20, ... that divides `span` into fewer than `at_most`
+/// whole steps.
 fn nice_step(span: u64, at_most: u64) -> u64 {
     let mut ten = 1;
     loop {
@@ -137,7 +141,7 @@ mod tests {
         }
         let long = Window::fitting(Micros(MS), Micros(90_000 * MS), 4_000 * MS);
         let shown = (long.from.0 / MS, long.span() / MS);
-        assert_eq!(shown, (86_400, 4_000), "the end of what is too long");
+        assert_eq!(shown, (86_400, 4_000), "a long run shows only its end");
     }
 
     #[test]

@@ -1,6 +1,8 @@
-//! A run as an animated picture (GIF, which slides and web pages play): frames of pixels, painted by
-//! whoever can paint, made small. The palette is made for our pictures: every ink, its shades on
-//! paper for smooth edges, the sides of a split, and a cube of colours for the rest.
+//! Encodes an animated GIF from RGBA frames that the caller rasterizes.
+//!
+//! The fixed palette contains every color token, its blends with the background (for anti-aliased
+//! edges), the two partition tints and a uniform color cube. Each frame stores only the pixels that
+//! changed.
 
 use std::borrow::Cow;
 
@@ -10,29 +12,29 @@ use quorate_core::ids::Micros;
 use super::Span;
 use crate::picture::{Ink, PALE, Theme};
 
-/// Hundredths of a second for each frame; browsers slow down what is quicker than two.
+/// Frame duration in centiseconds. Browsers slow down frames shorter than 2 cs.
 const FRAME_CS: u16 = 8;
-/// Where something happens it stands still, so that one can read what.
+/// Duration of a pause at a notable event, long enough to read its caption.
 const STOP_CS: u16 = 220;
-/// The last frame stays, so that one can read how it ended.
+/// Duration of the last frame, long enough to read the outcome.
 const LAST_CS: u16 = 250;
-/// This colour is none: the frame before shows through.
+/// The palette index that lets the previous frame show through.
 const CLEAR: u8 = 255;
-/// Shades of each ink on paper, besides paper and ink themselves.
+/// The number of intermediate blends between the background and each color token.
 const SHADES: u16 = 5;
-/// Colours along each edge of the cube.
+/// The number of levels per channel in the color cube.
 const CUBE: u16 = 5;
-/// Colours are looked up by this many bits of each part.
+/// Bits per channel in the key of the nearest-color cache.
 const BITS: u32 = 5;
 
-/// A moment of a run, and for how many hundredths of a second it is shown.
+/// The simulated time that a frame shows, and its duration in centiseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Shot {
     pub at: Micros,
     pub cs: u16,
 }
 
-/// What a film of this length shows of a part of a run that stops at some times.
+/// Schedules evenly spaced frames that play `span` in `seconds`, plus a pause at each of `stops`.
 pub fn shots(span: Span, seconds: u32, stops: &[Micros]) -> Vec<Shot> {
     let last = (seconds * 100 / u32::from(FRAME_CS)).max(2) - 1;
     let long = span.to.minus(span.from).0;
@@ -56,26 +58,30 @@ pub fn shots(span: Span, seconds: u32, stops: &[Micros]) -> Vec<Shot> {
     shots
 }
 
-/// A film in the making.
+/// An incremental GIF encoder.
 pub struct Film {
     encoder: Encoder<Vec<u8>>,
     width: u16,
     height: u16,
     palette: Vec<[u8; 3]>,
-    /// The nearest colour of the palette for each that was met.
+    /// The nearest palette index for each quantized color seen so far.
     nearest: Vec<Option<u8>>,
-    /// What is shown so far.
+    /// The palette indices of the previous frame's pixels.
     shown: Vec<u8>,
 }
 
 impl Film {
     pub fn new(width: u16, height: u16, theme: Theme) -> Result<Film, EncodingError> {
         let palette = palette(theme);
-        debug_assert!(palette.len() <= usize::from(CLEAR), "one colour is none");
+        debug_assert!(
+            palette.len() <= usize::from(CLEAR),
+            "the last palette index is reserved for transparency"
+        );
         let mut encoder = Encoder::new(Vec::new(), width, height, palette.as_flattened())?;
         encoder.set_repeat(Repeat::Infinite)?;
         let mut nearest = vec![None; 1 << (3 * BITS)];
-        // These are exact, whatever shade comes first; paper is in the palette first, and wins.
+        // Pre-fill the cache so that exact colors are not displaced by similar ones with the same
+        // key. The background is inserted last and wins any collision.
         let inks = Ink::ALL.iter().rev().map(|(ink, ..)| rgb(*ink, theme));
         for exact in sides(theme).into_iter().chain(inks) {
             let at = palette.iter().position(|colour| *colour == exact);
@@ -91,7 +97,7 @@ impl Film {
         })
     }
 
-    /// Adds a frame of red, green, blue and opacity, which is shown for so many hundredths of a second.
+    /// Appends a frame of RGBA pixels that is shown for `cs` centiseconds.
     pub fn add(&mut self, pixels: &[u8], cs: u16) -> Result<(), EncodingError> {
         debug_assert_eq!(
             pixels.len(),
@@ -108,12 +114,13 @@ impl Film {
         Ok(())
     }
 
-    /// The file.
+    /// Returns the bytes of the GIF file.
     pub fn finish(self) -> Result<Vec<u8>, EncodingError> {
         self.encoder.into_inner()
     }
 
-    /// The part of a frame that differs from what is shown.
+    /// Returns the bounding box of the changed pixels as a frame in which unchanged pixels are
+    /// transparent.
     fn change(&self, next: &[u8]) -> Frame<'static> {
         let wide = usize::from(self.width);
         let changed = |at: usize| self.shown.get(at) != Some(&next[at]);
@@ -127,7 +134,7 @@ impl Film {
                 right = right.max(x);
             }
         }
-        // A frame without a pixel is none; one that shows nothing new has one.
+        // A GIF frame cannot be empty, so an unchanged frame gets one transparent pixel.
         if top == usize::MAX {
             (top, bottom, left, right) = (0, 0, 0, 0);
         }
@@ -170,7 +177,7 @@ impl Film {
     }
 }
 
-/// Where the nearest colour of one is kept.
+/// Returns the index of a color in the nearest-color cache.
 fn place(colour: [u8; 3]) -> usize {
     let part = |value: u8| usize::from(value >> (8 - BITS));
     (part(colour[0]) << (2 * BITS)) | (part(colour[1]) << BITS) | part(colour[2])
@@ -199,12 +206,12 @@ fn palette(theme: Theme) -> Vec<[u8; 3]> {
     palette
 }
 
-/// The two sides of a split.
+/// Returns the tints of the two sides of a partition.
 fn sides(theme: Theme) -> [[u8; 3]; 2] {
     [Ink::Yes, Ink::No].map(|side| on_paper(side, PALE, theme))
 }
 
-/// An ink that lets paper through.
+/// Alpha-blends a color over the background.
 fn on_paper(ink: Ink, opacity: f64, theme: Theme) -> [u8; 3] {
     let (paper, ink) = (rgb(Ink::Paper, theme), rgb(ink, theme));
     [0, 1, 2].map(|part| {
@@ -213,7 +220,6 @@ fn on_paper(ink: Ink, opacity: f64, theme: Theme) -> [u8; 3] {
     })
 }
 
-/// The parts of an ink, which is written as `#rrggbb`.
 fn rgb(ink: Ink, theme: Theme) -> [u8; 3] {
     let hex = ink.hex(theme);
     let part = |at: usize| {
@@ -227,7 +233,7 @@ fn rgb(ink: Ink, theme: Theme) -> [u8; 3] {
 mod tests {
     use super::*;
 
-    /// A page of paper with a dot on it.
+    /// Returns a white frame with one accent-colored pixel at index `dot`.
     fn frame(dot: usize) -> Vec<u8> {
         let mut pixels = [0xff, 0xff, 0xff, 0xff].repeat(40 * 30);
         pixels[4 * dot..4 * dot + 4].copy_from_slice(&[0x2f, 0x5b, 0xd7, 0xff]);
@@ -251,24 +257,26 @@ mod tests {
 
     #[test]
     fn a_film_plays_what_was_added() {
-        let mut film = Film::new(40, 30, Theme::Light).expect("a film can be made");
+        let mut film = Film::new(40, 30, Theme::Light).expect("the encoder starts");
         let dots = [0, 41, 41, 1_199];
         for (number, dot) in (1..).zip(dots) {
             let added = film.add(&frame(dot), number);
-            added.expect("a frame can be added");
+            added.expect("the frame is encoded");
         }
-        let file = film.finish().expect("the film is whole");
+        let file = film.finish().expect("the GIF is finished");
         let mut options = gif::DecodeOptions::new();
         options.set_color_output(gif::ColorOutput::RGBA);
-        let mut decoder = options.read_info(&file[..]).expect("it is a film");
+        let mut decoder = options
+            .read_info(&file[..])
+            .expect("the GIF header is valid");
         assert_eq!((decoder.width(), decoder.height()), (40, 30));
         let mut shown = vec![0; 40 * 30 * 4];
         let mut delays = Vec::new();
         for dot in dots {
             let next = decoder
                 .read_next_frame()
-                .expect("it can be read")
-                .expect("it is there");
+                .expect("the frame decodes")
+                .expect("the frame exists");
             delays.push(next.delay);
             for (at, pixel) in next
                 .buffer
@@ -280,13 +288,18 @@ mod tests {
                 let place = (usize::from(next.top) + y) * 40 + usize::from(next.left) + x;
                 shown[4 * place..4 * place + 4].copy_from_slice(pixel);
             }
-            assert_eq!(shown, frame(dot), "inks and paper are exact");
+            assert_eq!(shown, frame(dot), "token colors are reproduced exactly");
         }
-        assert!(decoder.read_next_frame().expect("it ends").is_none());
+        assert!(
+            decoder
+                .read_next_frame()
+                .expect("the trailer decodes")
+                .is_none()
+        );
         assert_eq!(delays, [1, 2, 3, 4]);
         assert!(
             file.len() < 1_500,
-            "only what changes is kept: {} bytes",
+            "frames store only changed pixels: {} bytes",
             file.len()
         );
     }
@@ -301,8 +314,8 @@ mod tests {
     #[test]
     fn the_sides_of_a_split_keep_their_colours() {
         for theme in [Theme::Light, Theme::Dark] {
-            let mut film = Film::new(1, 1, theme).expect("a film can be made");
-            // Others that are much like them come first.
+            let mut film = Film::new(1, 1, theme).expect("the encoder starts");
+            // Look up near matches first, to try to pollute the cache.
             for [red, green, blue] in film.palette.clone() {
                 film.colour(red ^ 3, green ^ 3, blue ^ 3);
             }

@@ -1,12 +1,12 @@
-//! What the clients saw, as a table for spreadsheets (RFC 4180).
+//! Exports the client history as CSV (RFC 4180).
 
 use quorate_core::i18n::{Lang, command};
 use quorate_run::Run;
 
-/// More operations than a run keeps.
+/// A history limit that includes every retained operation.
 const ALL: usize = usize::MAX;
 
-/// One line an operation, times in microseconds; an empty cell is something that nobody knows.
+/// Returns one row per operation. Times are in microseconds, and unknown values are empty cells.
 pub fn history(player: &Run, lang: Lang) -> String {
     let mut out = String::from("client,number,command,call_us,return_us,outcome,value\r\n");
     for seen in player.history(ALL) {

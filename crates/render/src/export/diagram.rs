@@ -1,4 +1,4 @@
-//! The space-time diagram as a picture of its own.
+//! Exports the space-time diagram as a standalone picture.
 
 use quorate_core::i18n::{span as time, t};
 use quorate_core::ids::Micros;
@@ -11,13 +11,13 @@ use crate::diagram::timescale::Window;
 use crate::diagram::{Diagram, Sheet, Wanted};
 use crate::picture::Picture;
 
-/// On a slide that is 1,200 pixels wide, no word is smaller than 20.
+/// Chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
 const WIDTH: f64 = 720.0;
 const PITCH: f64 = 52.0;
-/// Over and under the lines.
+/// Total space above and below the lifelines.
 const AROUND: f64 = 60.0;
 const HEIGHT_MAX: f64 = 960.0;
-/// Before and after what happened, as a part of its length.
+/// The time axis is padded on both sides by its length divided by this value.
 const AROUND_TIME: u64 = 40;
 
 pub fn picture(player: &Run, options: Options) -> Picture {
@@ -26,7 +26,7 @@ pub fn picture(player: &Run, options: Options) -> Picture {
     let (nodes, clients) = (stage.nodes.len(), stage.clients.len());
     let height = ((nodes + clients) as f64 * PITCH + AROUND).min(HEIGHT_MAX);
     let mut content = player.spacetime(span.from, span.to);
-    // What is sent at the very end would be a word without an arrow.
+    // A message sent at the very end would have a label but no visible arrow.
     content.ways.retain(|way| way.arrow.sent < span.to);
     let sheet = Sheet {
         size: Size::Large,
@@ -50,7 +50,7 @@ pub fn picture(player: &Run, options: Options) -> Picture {
     picture
 }
 
-/// From the first to the last thing that happened, with a little room around it.
+/// Returns a slightly padded window from the first to the last event in `span`.
 fn fitting(content: &Spacetime, span: Span) -> Window {
     let ways = content
         .ways

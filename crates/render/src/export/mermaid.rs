@@ -1,4 +1,4 @@
-//! Mermaid text, for slides and course pages: <https://mermaid.js.org>.
+//! Exports sequence diagrams and flowcharts in [Mermaid](https://mermaid.js.org) syntax.
 
 use std::fmt::Write;
 
@@ -10,21 +10,21 @@ use quorate_run::view_model::MarkKind;
 
 use super::Span;
 
-/// A diagram with more lines than this cannot be read, and Mermaid refuses to draw it.
+/// Longer diagrams are unreadable, and Mermaid refuses to render them.
 const LINES_MAX: usize = 400;
 
-/// So many background messages in a row are worth a note.
+/// The number of collapsed background messages that must accumulate before a note reports them.
 const FOLD_MIN: u32 = 5;
 
-/// One line of the diagram, in the order of time.
 enum Line {
     Message(String),
     Note(String),
-    /// Background messages, so many in a row.
+    /// A count of collapsed background messages.
     Folded(u32),
 }
 
-/// Who sent what to whom; if wanted with heartbeats and the like folded into notes.
+/// Returns a sequence diagram of `span`. With `fold`, background messages such as heartbeats are
+/// summarized in notes.
 pub fn sequence(player: &Run, span: Span, fold: bool, lang: Lang) -> String {
     let mut out = String::from("sequenceDiagram\n");
     let stage = player.stage();
@@ -70,12 +70,13 @@ fn note_over_all(out: &mut String, nodes: usize, text: &str) {
     let _ = writeln!(out, "    Note over {over}: {}", escaped(text));
 }
 
-/// Messages where they end and marks where they are, the background drawn together.
+/// Returns the messages and markers in `span` as statements, in chronological order.
 fn lines(player: &Run, span: Span, fold: bool, lang: Lang) -> Vec<Line> {
     let arrows = player.arrows(span.from, span.to);
     let marks = player.timeline(span.from, span.to).marks;
-    // A message stands where it arrives, so that what it causes comes after it; one that is lost
-    // or still under way stands where it was sent. Of one time, marks come last.
+    // Entries are (time, 0 for a message or 1 for a marker, index), so markers sort last at equal
+    // times. A delivered message is listed at its arrival, before its effects. A lost or in-flight
+    // message is listed when it was sent.
     let mut events: Vec<(Micros, u8, usize)> = Vec::new();
     for (at, arrow) in arrows.iter().enumerate() {
         let arrives = !arrow.lost && arrow.end <= span.to;
@@ -98,7 +99,7 @@ fn lines(player: &Run, span: Span, fold: bool, lang: Lang) -> Vec<Line> {
             folded += 1;
             continue;
         }
-        // A single heartbeat among other messages is not worth a line.
+        // Smaller counts carry over to the next note.
         if folded >= FOLD_MIN {
             lines.push(Line::Folded(std::mem::take(&mut folded)));
         }
@@ -129,7 +130,8 @@ fn lines(player: &Run, span: Span, fold: bool, lang: Lang) -> Vec<Line> {
     lines
 }
 
-/// The protocol's phases as a chart: those that lie behind ticked, those that the run is in marked.
+/// Returns a flowchart of the protocol's phases, with completed phases checked and active ones
+/// highlighted.
 pub fn phases(player: &Run, lang: Lang) -> String {
     let spec = player.spec();
     let progress = player.stage().scene.progress;
@@ -152,7 +154,7 @@ pub fn phases(player: &Run, lang: Lang) -> String {
     out
 }
 
-/// A name that Mermaid takes for a name. Node names are words, since a number alone is none.
+/// Returns a Mermaid identifier for a participant. A bare number would not be valid.
 fn id(peer: Peer) -> String {
     match peer {
         Peer::Node(node) => format!("n{}", node.label()),
@@ -160,7 +162,7 @@ fn id(peer: Peer) -> String {
     }
 }
 
-/// Words as Mermaid text: what would end a statement or be taken for markup is spelt as an entity.
+/// Replaces characters that would end a statement or start markup with Mermaid entity codes.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in text.chars() {

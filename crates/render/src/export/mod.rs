@@ -1,5 +1,6 @@
-//! A run for other programs: as Mermaid text, pictures, tables and data. Everything comes from the
-//! same run that the page shows, so an export never says what the page does not.
+//! Exports a run as Mermaid text, SVG, GIF, JSON or CSV.
+//!
+//! Exports are built from the same view models as the page, so the two always agree.
 
 pub mod animation;
 pub mod csv;
@@ -18,24 +19,23 @@ use quorate_sim::scenario::file::Layout;
 
 use crate::picture::{Picture, Theme};
 
-/// What can be made of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Format {
-    /// Who sent what to whom, as a Mermaid `sequenceDiagram`.
+    /// The messages, as a Mermaid `sequenceDiagram`.
     Sequence,
     /// The protocol's phases, as a Mermaid `flowchart`.
     Phases,
-    /// The space-time diagram.
+    /// The space-time diagram, as SVG.
     Diagram,
-    /// The stage at the moment shown.
+    /// The stage at the cursor, as SVG.
     Stage,
-    /// Everything that happened.
+    /// Events, messages, the client history and property statuses.
     Json,
-    /// What the clients saw.
+    /// The client history.
     Csv,
 }
 
-/// A format, its name in commands, and the end of the names of its files.
+/// Each format with its CLI name and file extension.
 pub const FORMATS: [(Format, &str, &str); 6] = [
     (Format::Sequence, "mermaid", "mmd"),
     (Format::Phases, "flowchart", "mmd"),
@@ -45,30 +45,29 @@ pub const FORMATS: [(Format, &str, &str); 6] = [
     (Format::Csv, "csv", "csv"),
 ];
 
-/// The part of a run between two times, both included.
+/// An inclusive range of simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Span {
     pub from: Micros,
     pub to: Micros,
 }
 
-/// What is to be made of it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Options {
-    /// Of the run; the stage and the phases are of the moment shown.
+    /// The time range to export. The stage and phase formats use the cursor instead.
     pub span: Span,
     pub lang: Lang,
     pub theme: Theme,
-    /// Of the stage.
+    /// The stage layout.
     pub layout: Layout,
-    /// Heartbeats and the like are counted, in diagrams.
+    /// Whether diagrams show background messages, such as heartbeats, as counts.
     pub folded: bool,
-    /// When a question about it is asked that is still open.
+    /// The time at which an unanswered quiz question is asked. The export then hides the answer.
     pub asks: Option<Micros>,
 }
 
 impl Options {
-    /// Everything up to the moment shown, as most want it.
+    /// Returns the default options, which cover the run from its start to the cursor.
     pub fn all(player: &Run, lang: Lang) -> Options {
         let span = Span {
             from: Micros::ZERO,
@@ -85,10 +84,9 @@ impl Options {
     }
 }
 
-/// A run in one format.
 pub fn export(player: &Run, format: Format, options: Options) -> String {
     let Options { span, lang, .. } = options;
-    debug_assert!(span.from <= span.to, "a span does not end before it begins");
+    debug_assert!(span.from <= span.to, "the time span is reversed");
     match format {
         Format::Sequence => mermaid::sequence(player, span, options.folded, lang),
         Format::Phases => mermaid::phases(player, lang),
@@ -99,7 +97,7 @@ pub fn export(player: &Run, format: Format, options: Options) -> String {
     }
 }
 
-/// The picture of a format that has one.
+/// Returns the picture for an image format, or `None` for a text format.
 pub fn picture(player: &Run, format: Format, options: Options) -> Option<Picture> {
     match format {
         Format::Diagram => Some(diagram::picture(player, options)),

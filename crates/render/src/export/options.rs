@@ -1,4 +1,4 @@
-//! What a run can be made into, and how much of it.
+//! The settings of the export dialog, and saving a run as a scenario file.
 
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
@@ -12,19 +12,20 @@ use super::{Format, Options, Span, export, picture};
 use crate::diagram::timescale::Window;
 use crate::picture::{Picture, Theme};
 
-/// Everything that can be saved.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum What {
-    /// The scenario, as a file that opens here again.
+    /// A scenario file that can be loaded again.
     #[default]
     Scenario,
     Stage,
     Diagram,
     Sequence,
     Phases,
+    /// The client history, as CSV.
     History,
+    /// The run's events and messages, as JSON.
     Run,
-    /// A part of the run, as it is on the stage.
+    /// An animated GIF of the stage.
     Film,
 }
 
@@ -40,7 +41,7 @@ impl What {
         What::Run,
     ];
 
-    /// A word for attributes and file names; never shown.
+    /// Returns an untranslated identifier for HTML attributes and file names.
     pub fn word(self) -> &'static str {
         match self {
             What::Scenario => "scenario",
@@ -54,7 +55,7 @@ impl What {
         }
     }
 
-    /// The keys of its name and of what it is for.
+    /// Returns the message keys of the name and the description.
     pub fn texts(self) -> (TextKey, TextKey) {
         match self {
             What::Scenario => (key!("export.scenario"), key!("export.scenario.for")),
@@ -72,7 +73,7 @@ impl What {
         matches!(self, What::Stage | What::Diagram | What::Film)
     }
 
-    /// Whether it is about a part of the run.
+    /// Returns whether the export covers a selectable time range.
     pub fn has_span(self) -> bool {
         matches!(
             self,
@@ -80,7 +81,7 @@ impl What {
         )
     }
 
-    /// The end of its file's name, and its kind.
+    /// Returns the file extension and the MIME type.
     pub fn ending(self) -> (&'static str, &'static str) {
         match self {
             What::Scenario | What::Run => ("json", "application/json"),
@@ -104,17 +105,17 @@ impl What {
     }
 }
 
-/// Which part of the run.
+/// How the exported time range is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Part {
-    /// From the beginning to the moment shown.
+    /// From the start of the run to the cursor.
     #[default]
     SoFar,
-    /// What the timeline shows.
+    /// The range visible in the timeline.
     Shown,
-    /// The last events before the moment shown.
+    /// The last events before the cursor.
     Last,
-    /// Between two times.
+    /// An explicit start and end time.
     Between,
 }
 
@@ -127,22 +128,22 @@ impl Part {
     ];
 }
 
-/// What was chosen.
+/// The user's selections in the export dialog.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Choice {
     pub what: What,
     pub part: Part,
-    /// So many events of [`Part::Last`].
+    /// The number of events for [`Part::Last`].
     pub last: u32,
-    /// The times of [`Part::Between`], in milliseconds.
+    /// The start of the range for [`Part::Between`].
     pub from_ms: u32,
     pub to_ms: u32,
     pub folded: bool,
-    /// How long a film is.
+    /// The length of a GIF, excluding pauses.
     pub seconds: u32,
-    /// It stops where something happens, and says what.
+    /// Whether a GIF pauses at notable events and shows a caption.
     pub tells: bool,
-    /// A scenario says what came of it, and is its own test.
+    /// Whether a scenario file records the outcome, so that it can be replayed as a test.
     pub expect: bool,
 }
 
@@ -163,7 +164,8 @@ impl Default for Choice {
 }
 
 impl Choice {
-    /// For whoever has asked for this by its name: a film is of the whole story, which ends then.
+    /// Returns the defaults for `what`. A GIF covers the scenario from its start to `end`, if
+    /// given.
     pub fn of(what: What, end: Option<Micros>) -> Choice {
         let choice = Choice {
             what,
@@ -180,20 +182,21 @@ impl Choice {
     }
 }
 
-/// How the page stands, as far as it shows in what is saved.
+/// The page state that affects an export.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Setting {
     pub lang: Lang,
     pub theme: Theme,
     pub layout: Layout,
-    /// The stretch that the timeline shows.
+    /// The range visible in the timeline.
     pub window: Window,
-    /// When a question about the run is asked that is still open.
+    /// The time at which an unanswered quiz question is asked.
     pub asks: Option<Micros>,
 }
 
 impl Choice {
-    /// Another part; times to choose between begin with the part that was chosen before.
+    /// Changes the range mode. An explicit range is initialized from `span`, the previous
+    /// selection.
     pub fn of_part(self, part: Part, span: Span) -> Choice {
         let (from_ms, to_ms) = match part {
             Part::Between => (span.from.0 / 1_000, span.to.0.div_ceil(1_000)),
@@ -208,7 +211,7 @@ impl Choice {
         }
     }
 
-    /// The part of the run that is meant. What has not been run yet is in none.
+    /// Returns the selected time range, limited to what has been simulated.
     pub fn span(&self, player: &Run, window: Window) -> Span {
         let now = player.moment();
         let (from, to) = match self.part {
@@ -225,7 +228,7 @@ impl Choice {
                 (time(self.from_ms), time(self.to_ms))
             }
         };
-        // Times that were typed in may be the wrong way round.
+        // The user may have entered the times in reverse order.
         Span {
             from: from.min(to),
             to: from.max(to),
@@ -243,13 +246,13 @@ impl Choice {
         }
     }
 
-    /// The picture that is meant, if it is one.
+    /// Returns the export as a picture, or `None` for text formats.
     pub fn picture(&self, player: &Run, setting: Setting) -> Option<Picture> {
         let format = self.what.format()?;
         picture(player, format, self.options(player, setting))
     }
 
-    /// The text that is meant; `opened` is the file that the run came from.
+    /// Returns the export as text. `opened` is the file that the run was loaded from.
     pub fn text(&self, player: &Run, opened: Option<&ScenarioFile>, setting: Setting) -> String {
         match self.what.format() {
             Some(format) => export(player, format, self.options(player, setting)),
@@ -257,7 +260,7 @@ impl Choice {
         }
     }
 
-    /// `quorate-raft-diagram.svg` and the like.
+    /// Returns a name such as `quorate-raft-diagram.svg`.
     pub fn file_name(&self, player: &Run, ending: &str) -> String {
         let protocol = player.spec().id;
         match self.what {
@@ -267,7 +270,7 @@ impl Choice {
     }
 }
 
-/// What is on the stage as a scenario file, with everything that was done by hand in its plan.
+/// Serializes the run as a scenario file whose schedule includes the user's manual actions.
 pub fn scenario_text(
     player: &Run,
     opened: Option<&ScenarioFile>,
@@ -285,10 +288,11 @@ pub fn scenario_text(
     file.layout = Some(layout);
     file.expect = expect.then(|| expected(player, opened)).flatten();
     let text = serde_json::to_string_pretty(&file);
-    text.expect("a scenario is plain data") + "\n"
+    text.expect("a scenario is serializable") + "\n"
 }
 
-/// What the file says comes of the run: what it said, as long as nothing was done, or what has come of it.
+/// Returns the original file's expectations if the scenario is unchanged, and otherwise the
+/// observed outcome.
 fn expected(player: &Run, opened: Option<&ScenarioFile>) -> Option<Expect> {
     let said = opened.and_then(|opened| Some((opened, opened.expect.as_ref()?)));
     if let Some((opened, said)) = said
@@ -303,7 +307,7 @@ fn expected(player: &Run, opened: Option<&ScenarioFile>) -> Option<Expect> {
     Some(expect)
 }
 
-/// What its author said of some moments, as far as it is the case in this run, too.
+/// Returns the original file's assertions that still hold for this run.
 fn still_true(player: &Run, until: Micros, moments: &[Facts]) -> Vec<Facts> {
     let Ok(mut again) = quorate_run::open(&player.scenario()) else {
         return Vec::new();
@@ -315,8 +319,10 @@ fn still_true(player: &Run, until: Micros, moments: &[Facts]) -> Vec<Facts> {
     moments.cloned().collect()
 }
 
-/// What came of the run by the moment shown. The moment may lie between events of one time, and
-/// what is done by hand later is in the plan as well, so the scenario is run once more.
+/// Returns the outcome at the cursor's time.
+///
+/// The scenario is replayed because the cursor may lie between simultaneous events, and the
+/// schedule also includes later manual actions.
 fn came_of(player: &Run) -> Option<Expect> {
     let until = player.moment().at;
     let mut again = quorate_run::open(&player.scenario()).ok()?;
@@ -371,16 +377,17 @@ mod tests {
             }),
             ..ScenarioFile::of(catalog::opening())
         };
-        let player = quorate_run::open(&opened.scenario()).expect("the opening is sound");
+        let player = quorate_run::open(&opened.scenario()).expect("the default scenario is valid");
         let text = scenario_text(&player, Some(&opened), Layout::Logs, false);
-        let saved: ScenarioFile = serde_json::from_str(&text).expect("it opens again");
+        let saved: ScenarioFile = serde_json::from_str(&text).expect("the saved file parses");
         let layout = Some(Layout::Logs);
         assert_eq!(saved, ScenarioFile { layout, ..opened });
     }
 
     #[test]
     fn a_part_between_two_times_lies_in_what_has_run() {
-        let mut player = quorate_run::open(&catalog::opening()).expect("the opening is sound");
+        let mut player =
+            quorate_run::open(&catalog::opening()).expect("the default scenario is valid");
         let end = Micros::from_millis(400);
         player.advance_to(end);
         let window = Window::new(Micros::ZERO, 1_000_000);

@@ -1,4 +1,4 @@
-//! The stage at the moment shown, as a picture: what is on the page, with what is said under it.
+//! Exports the stage at the cursor, with the status line below it.
 
 use quorate_core::i18n::{Lang, render, span};
 use quorate_core::ids::Micros;
@@ -16,33 +16,34 @@ use crate::stage::{self, Backdrop, Flight, Net};
 use crate::status_line::{sign, summary};
 use crate::viewport::Frame;
 
-/// The shape of a slide. On one that is 1,200 pixels wide, no word is smaller than 20.
+/// Chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
 const WIDTH: f64 = 780.0;
 const HEIGHT: f64 = 335.0;
-/// Under the stage: what is the case, in words.
+/// Height of the status area below the stage.
 const STRIP: f64 = 104.0;
 
-/// Where the stage is drawn.
+/// The viewport of the stage, excluding the status area.
 pub const FRAME: Frame = Frame {
     width: WIDTH,
     height: HEIGHT,
     scale: 1.0,
 };
 
-/// What it is a picture for.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Kind<'a> {
+    /// A still image, with all transitions completed.
     Still,
-    /// What has just changed is still on its way.
+    /// An animation frame, with transitions in progress.
     Film,
-    /// A film that says under the stage what happens.
+    /// An animation frame with a caption below the stage.
     Told(&'a str),
 }
 
-/// Room for two lines of that.
+/// Space for two lines of caption.
 const TOLD: f64 = 46.0;
 
-/// A question about the run may be open, and is asked at a time: nothing here answers it.
+/// Draws the stage and its status line. If `asks` gives the time of an unanswered quiz question,
+/// anything that would reveal the answer is hidden.
 pub fn picture(
     player: &Run,
     advice: &Advice,
@@ -116,7 +117,8 @@ pub fn picture(
     pen
 }
 
-/// What the page keeps to itself as well: who cannot go on answers most questions before they are asked.
+/// Replaces the status with a prompt to guess, as the page does. A blocked or violated status is
+/// hidden even before the question is asked, since it would answer most questions.
 fn hide_answer(scene: &mut Scene, is_asked: bool) {
     let verdict = &mut scene.verdict;
     verdict.more = None;

@@ -1,5 +1,5 @@
-//! Pictures as SVG. Colours and sizes stand in the picture itself, so that it looks the same
-//! wherever it is opened.
+//! Serializes a picture as a standalone SVG file. All styles are inline, so it looks the same in
+//! any viewer.
 
 use std::fmt::Write;
 
@@ -7,7 +7,7 @@ use crate::geometry::Point;
 use crate::geometry::outline::Outline;
 use crate::picture::{Ink, Paint, Picture, Shape, TextStyle, Theme};
 
-/// The fonts that a picture asks for, those of Chinese among them.
+/// The `font-family` list, including fonts with Chinese glyphs.
 pub const FONTS: &str = "Inter, 'Segoe UI', Roboto, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
 
 pub fn write(picture: &Picture, theme: Theme) -> String {
@@ -22,7 +22,7 @@ pub fn write(picture: &Picture, theme: Theme) -> String {
         Ink::Paper.hex(theme)
     );
     for shape in &picture.shapes {
-        // Writing to a string cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = match shape {
             Shape::Drawn(outline, paint) => write_path(&mut out, outline, *paint, theme),
             Shape::Text { at, text, style } => write_text(&mut out, *at, text, *style, theme),
@@ -83,7 +83,7 @@ fn write_opacity(out: &mut String, opacity: f64) -> std::fmt::Result {
     Ok(())
 }
 
-/// A length with at most one digit after the point; never more than a picture can show.
+/// Formats a length with at most one decimal place.
 fn number(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
     let (whole, rest) = (tenths / 10, (tenths % 10).abs());
@@ -94,7 +94,7 @@ fn number(value: f64) -> String {
     }
 }
 
-/// Text between tags.
+/// Escapes text for use as XML element content.
 fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for letter in text.chars() {
@@ -102,7 +102,7 @@ fn escaped(text: &str) -> String {
             '<' => out.push_str("&lt;"),
             '>' => out.push_str("&gt;"),
             '&' => out.push_str("&amp;"),
-            // XML has no way to write control characters at all.
+            // XML 1.0 cannot represent most control characters.
             control if control < ' ' => out.push(' '),
             _ => out.push(letter),
         }

@@ -1,21 +1,21 @@
-//! Points, boxes, curves, and what they have to do with each other.
+//! 2D geometry primitives. The y axis points down, so angles increase clockwise.
 
 pub mod outline;
 
-/// A place, or the way from one place to another.
+/// A point or a displacement vector.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
     pub x: f64,
     pub y: f64,
 }
 
-/// Shorthand for a [`Point`].
+/// Shorthand for constructing a [`Point`].
 pub const fn at(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
 impl Point {
-    /// The place at an angle (0 is to the right, growing clockwise as y points down) and distance.
+    /// Returns the point at `distance` from `centre`, where an angle of 0 points to the right.
     pub fn polar(centre: Point, angle: f64, distance: f64) -> Point {
         at(
             centre.x + distance * libm::cos(angle),
@@ -51,7 +51,7 @@ impl Point {
         self.x * other.x + self.y * other.y
     }
 
-    /// The same direction with length 1; a way of no length points down.
+    /// Returns the unit vector in this direction. The zero vector yields one that points down.
     pub fn unit(self) -> Point {
         let length = self.length();
         if length < 1e-9 {
@@ -61,12 +61,12 @@ impl Point {
         }
     }
 
-    /// Turned by a quarter, to the left of the direction of travel as seen on the screen.
+    /// Returns the vector rotated by 90° counterclockwise on screen.
     pub fn left(self) -> Point {
         at(self.y, -self.x)
     }
 
-    /// The place a part of the way to another: 0 is here, 1 is there.
+    /// Interpolates linearly from `self` (at 0) to `other` (at 1).
     pub fn lerp(self, other: Point, part: f64) -> Point {
         at(
             self.x + (other.x - self.x) * part,
@@ -75,7 +75,7 @@ impl Point {
     }
 }
 
-/// An upright box.
+/// An axis-aligned rectangle.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Rect {
     pub x: f64,
@@ -94,7 +94,7 @@ impl Rect {
         }
     }
 
-    /// With these points at opposite corners.
+    /// Returns the rectangle with opposite corners `a` and `b`.
     pub fn spanned(a: Point, b: Point) -> Rect {
         let (w, h) = ((a.x - b.x).abs(), (a.y - b.y).abs());
         Rect::around(a.lerp(b, 0.5), w, h)
@@ -112,7 +112,7 @@ impl Rect {
         self.y + self.h
     }
 
-    /// Grown on every side, or shrunk by a negative amount.
+    /// Moves every edge outwards by `by`, or inwards if it is negative.
     pub fn grown(self, by: f64) -> Rect {
         Rect {
             x: self.x - by,
@@ -140,14 +140,14 @@ impl Rect {
             && other.y < self.bottom()
     }
 
-    /// How far a point is from the box; 0 inside.
+    /// Returns the distance to `p`, which is 0 if `p` is inside.
     pub fn distance(self, p: Point) -> f64 {
         let dx = (self.x - p.x).max(p.x - self.right()).max(0.0);
         let dy = (self.y - p.y).max(p.y - self.bottom()).max(0.0);
         (dx * dx + dy * dy).sqrt()
     }
 
-    /// How far the rim is from the centre, going in a direction.
+    /// Returns the distance from the center to the edge in the given direction.
     pub fn reach(self, way: Point) -> f64 {
         let way = way.unit();
         let to_side = self.w / 2.0 / way.x.abs().max(1e-9);
@@ -156,7 +156,7 @@ impl Rect {
     }
 }
 
-/// A bow from `a` to `b` that leans towards `c`: a quadratic Bézier curve.
+/// A quadratic Bézier curve.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Curve {
     pub a: Point,
@@ -165,7 +165,6 @@ pub struct Curve {
 }
 
 impl Curve {
-    /// The place after a part of the way.
     pub fn at(self, part: f64) -> Point {
         let rest = 1.0 - part;
         self.a
@@ -174,14 +173,14 @@ impl Curve {
             .plus(self.b.times(part * part))
     }
 
-    /// Where one is heading after a part of the way, with length 1.
+    /// Returns the unit tangent at parameter `part`.
     pub fn heading(self, part: f64) -> Point {
         let rest = 1.0 - part;
         let way = self.c.minus(self.a).times(rest);
         way.plus(self.b.minus(self.c).times(part)).unit()
     }
 
-    /// As the `d` of an SVG path.
+    /// Returns SVG path data for the curve.
     pub fn path(self) -> String {
         let (a, c, b) = (self.a, self.c, self.b);
         format!(
@@ -190,7 +189,7 @@ impl Curve {
         )
     }
 
-    /// As a few straight pieces, for questions about nearness and crossing.
+    /// Approximates the curve by line segments, for distance and intersection tests.
     pub fn pieces(self) -> impl Iterator<Item = (Point, Point)> {
         const PIECES: u32 = 12;
         (0..PIECES).map(move |i| {
@@ -206,7 +205,7 @@ impl Curve {
     }
 }
 
-/// How far a point is from a straight line between two points.
+/// Returns the distance from `p` to the segment `a`–`b`.
 pub fn to_segment(p: Point, a: Point, b: Point) -> f64 {
     let way = b.minus(a);
     let squared = way.dot(way);
@@ -217,20 +216,20 @@ pub fn to_segment(p: Point, a: Point, b: Point) -> f64 {
     p.distance(a.lerp(b, part))
 }
 
-/// Whether two straight lines cross. Touching at an end counts.
+/// Returns whether the segments `a`–`b` and `c`–`d` intersect. Touching at an endpoint counts.
 pub fn segments_cross(a: Point, b: Point, c: Point, d: Point) -> bool {
     let side = |p: Point, q: Point, r: Point| q.minus(p).cross(r.minus(p));
     let (s1, s2) = (side(a, b, c), side(a, b, d));
     let (s3, s4) = (side(c, d, a), side(c, d, b));
     if s1 == 0.0 && s2 == 0.0 {
-        // On one line: they meet when either has an end on the other.
+        // Collinear segments intersect if either contains an endpoint of the other.
         return [c, d].iter().any(|&p| to_segment(p, a, b) < 1e-9)
             || [a, b].iter().any(|&p| to_segment(p, c, d) < 1e-9);
     }
     s1 * s2 <= 0.0 && s3 * s4 <= 0.0
 }
 
-/// Whether a point lies within a closed line, by counting crossings to the right of it.
+/// Tests whether `p` is inside `polygon` by ray casting (the even-odd rule).
 pub fn within(polygon: &[Point], p: Point) -> bool {
     let mut inside = false;
     for (i, &a) in polygon.iter().enumerate() {
@@ -242,7 +241,7 @@ pub fn within(polygon: &[Point], p: Point) -> bool {
     inside
 }
 
-/// Straight lines as the `d` of one SVG path.
+/// Returns SVG path data for a set of line segments.
 pub fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> String {
     let mut path = String::new();
     for (a, b) in lines {
@@ -251,7 +250,7 @@ pub fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> String {
     path
 }
 
-/// A part of a circle as the `d` of an SVG path, from one angle clockwise to another.
+/// Returns SVG path data for a circular arc, clockwise from angle `from` to angle `to`.
 pub fn arc_path(centre: Point, radius: f64, from: f64, to: f64) -> String {
     let a = Point::polar(centre, from, radius);
     let b = Point::polar(centre, to, radius);
@@ -293,7 +292,10 @@ mod tests {
         };
         assert_eq!(curve.at(0.0), curve.a);
         assert_eq!(curve.at(1.0), curve.b);
-        assert!((curve.at(0.5).y - 10.0).abs() < 1e-9, "half of the lean");
+        assert!(
+            (curve.at(0.5).y - 10.0).abs() < 1e-9,
+            "the apex is halfway to the control point"
+        );
         assert!(curve.distance(at(50., 10.)) < 0.2);
     }
 

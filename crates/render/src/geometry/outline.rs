@@ -1,4 +1,4 @@
-//! The outlines of shapes: as they are measured and compared, and as the `d` of an SVG path.
+//! Shape geometry and its conversion to SVG path data.
 
 use std::f64::consts::TAU;
 use std::fmt::Write;
@@ -7,24 +7,25 @@ use super::{Curve, Point, Rect, arc_path, at, lines_path};
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Outline {
-    /// Straight lines that are alike.
+    /// Independent line segments.
     Lines(Vec<(Point, Point)>),
     Curve(Curve),
     Arc(Arc),
+    /// A center and a radius.
     Circle(Point, f64),
-    /// With corners that are so round.
+    /// A rectangle and its corner radius.
     Rect(Rect, f64),
-    /// Through its corners, and closed.
+    /// A closed polygon.
     Polygon(Vec<Point>),
-    /// The same small form at many places.
+    /// A marker shape and size, repeated at several positions.
     Marks(Form, f64, Vec<Point>),
-    /// An icon from a box of 16 by 16, in a box of another size.
+    /// Path data on a 16×16 grid, scaled to the rectangle.
     Icon(&'static str, Rect),
-    /// In the words of an SVG path, which canvases know as well.
+    /// Raw SVG path data, which a canvas also accepts.
     Path(String),
 }
 
-/// A part of a circle, from one angle clockwise to another.
+/// A circular arc, clockwise from angle `from` to angle `to`.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Arc {
     pub centre: Point,
@@ -33,7 +34,7 @@ pub struct Arc {
     pub to: f64,
 }
 
-/// What a mark looks like, so that colour is not its only sign.
+/// The shape of a marker, which distinguishes markers without relying on color.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Form {
     Circle,
@@ -43,9 +44,10 @@ pub enum Form {
 }
 
 impl Form {
-    /// The size with which the form stands so far outside of itself.
+    /// Returns the size at which every edge lies `by` farther out.
     pub fn grown(self, size: f64, by: f64) -> f64 {
-        // Sides are nearer to the middle than corners, from which the size is counted.
+        // The size of a diamond or triangle is measured to its corners, which move faster than its
+        // edges.
         size + by
             * match self {
                 Form::Circle | Form::Square => 1.0,
@@ -54,7 +56,7 @@ impl Form {
             }
     }
 
-    /// The corners of a form that has some.
+    /// Returns the shape's corners. A circle has none.
     pub fn corners(self, middle: Point, size: f64) -> impl Iterator<Item = Point> {
         let (count, turn, reach) = match self {
             Form::Circle => (0, 0.0, size),
@@ -72,7 +74,7 @@ impl Outline {
         Outline::Lines(vec![(from, to)])
     }
 
-    /// As the `d` of an SVG path.
+    /// Returns the outline as SVG path data.
     pub fn path(&self) -> String {
         match self {
             Outline::Lines(lines) => lines_path(lines.iter().copied()),
@@ -128,14 +130,15 @@ fn closed_path(corners: impl Iterator<Item = Point>) -> String {
     let mut path = String::new();
     for (number, corner) in corners.enumerate() {
         let letter = if number == 0 { 'M' } else { 'L' };
-        // Writing to a string cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = write!(path, "{letter}{:.1} {:.1}", corner.x, corner.y);
     }
     path.push('Z');
     path
 }
 
-/// Icons are written in letters and pairs of numbers, with a space between any two.
+/// Scales an icon's path data from a 16×16 grid to `room`. The data must consist of absolute
+/// commands and coordinate pairs, with all tokens separated by spaces.
 fn icon_path(icon: &str, room: Rect) -> String {
     let mut path = String::new();
     let mut across = None;

@@ -1,20 +1,20 @@
-//! What a line drawn across the stage cuts, and whom a loop drawn on it catches.
+//! Gestures on the stage: a line that cuts links, and a lasso that selects nodes.
 
 use quorate_core::ids::{NodeId, NodeSet, Peer};
 
 use crate::geometry::{Point, segments_cross, within};
 use crate::layout::{Arrangement, Plan};
 
-/// What a drawn line comes to.
+/// The effect of a cut gesture.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Cut {
     Nothing,
-    /// The line parts these nodes from all others: one action, one sentence.
+    /// A partition between these nodes (the smaller side) and the rest.
     Split(NodeSet),
     Links(Vec<(Peer, Peer)>),
 }
 
-/// The links among those given that a line crosses.
+/// Returns the links in `links` that `line` crosses.
 pub fn crossed(plan: &Plan, links: &[(Peer, Peer)], line: [Point; 2]) -> Vec<(Peer, Peer)> {
     if plan.arrangement == Arrangement::Number {
         return parted(plan, links, line);
@@ -29,8 +29,8 @@ pub fn crossed(plan: &Plan, links: &[(Peer, Peer)], line: [Point; 2]) -> Vec<(Pe
         .collect()
 }
 
-/// Who draws through the plain picture for the first time wants to part the network, however far the line goes
-/// and whatever node it touches: each node belongs to the side that its middle is on.
+/// The lenient variant for the introductory scene: the line is extended infinitely, and each node
+/// belongs to the side that its center is on. Lines shorter than a node's diameter are ignored.
 fn parted(plan: &Plan, links: &[(Peer, Peer)], [from, to]: [Point; 2]) -> Vec<(Peer, Peer)> {
     let way = to.minus(from);
     let side = |peer| Some(plan.place(peer)?.minus(from).dot(way.left()) > 0.0);
@@ -41,8 +41,8 @@ fn parted(plan: &Plan, links: &[(Peer, Peer)], [from, to]: [Point; 2]) -> Vec<(P
         .collect()
 }
 
-/// Cutting exactly the links between some nodes and all others is a split, and is better said and
-/// undone as one.
+/// Interprets a set of cut links. If they are exactly the links between two sets of nodes, the
+/// result is a partition, which is described and undone as one action.
 pub fn meaning(plan: &Plan, crossed: Vec<(Peer, Peer)>) -> Cut {
     if crossed.is_empty() {
         return Cut::Nothing;
@@ -56,7 +56,7 @@ pub fn meaning(plan: &Plan, crossed: Vec<(Peer, Peer)>) -> Cut {
         cut[a.index()].insert(b);
         cut[b.index()].insert(a);
     }
-    // If it is a split, then whoever the first node is not cut from is on its side.
+    // In a partition, node 0's side consists of the nodes that it is not cut from.
     let side = NodeSet::all(nodes).difference(cut[0]);
     let other = cut[0];
     let clean = (0..nodes).map(NodeId).all(|node| {
@@ -75,7 +75,7 @@ pub fn meaning(plan: &Plan, crossed: Vec<(Peer, Peer)>) -> Cut {
     }
 }
 
-/// The nodes whose middle lies within a loop.
+/// Returns the nodes whose centers lie inside `lasso`.
 pub fn caught(plan: &Plan, lasso: &[Point]) -> NodeSet {
     (0..plan.nodes.len() as u8)
         .map(NodeId)
@@ -104,7 +104,7 @@ mod tests {
     #[test]
     fn a_line_between_two_sides_is_a_split() {
         let (plan, links) = five();
-        // Left of the middle, from top to bottom: nodes 4 and 5 are on that side.
+        // A vertical line left of the center separates nodes 4 and 5 from the rest.
         let x = plan.nodes[3].at.lerp(plan.nodes[2].at, 0.3).x;
         let line = [at(x, 0.0), at(x, plan.frame.height)];
         let cut = meaning(&plan, crossed(&plan, &links, line));
@@ -155,7 +155,7 @@ mod tests {
             .collect();
         let (centre, ring) = (plan.centre, plan.nodes[0].at.distance(plan.centre));
         let cut = |from: Point, to: Point| meaning(&plan, crossed(&plan, &links, [from, to]));
-        // Short of the last node, and over the middle of another.
+        // This line stops short of one node and passes over the center of another.
         let line = [at(-ring, -0.2 * ring), at(0.6 * ring, 0.5 * ring)].map(|p| centre.plus(p));
         assert!(matches!(cut(line[0], line[1]), Cut::Split(_)));
         assert_eq!(cut(centre, centre.plus(at(4.0, 3.0))), Cut::Nothing);

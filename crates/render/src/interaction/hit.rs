@@ -1,5 +1,4 @@
-//! What a person pointed at. Small things win over large ones under them, and a finger is allowed
-//! to be further off than a mouse.
+//! Hit testing on the stage. Small objects take priority over larger ones beneath them.
 
 use quorate_core::ids::{ClientId, NodeId, Peer};
 use quorate_run::view_model::MessageNo;
@@ -7,7 +6,7 @@ use quorate_run::view_model::MessageNo;
 use crate::geometry::{Point, to_segment};
 use crate::layout::Plan;
 
-/// Something on the stage.
+/// A selectable object on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Target {
     Message(MessageNo),
@@ -25,10 +24,11 @@ impl From<Peer> for Target {
     }
 }
 
-/// How far off one may point, in units.
+/// The maximum distance from each kind of object that still counts as a hit, in units.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Reach {
     pub message: f64,
+    /// For nodes and clients.
     pub body: f64,
     pub link: f64,
 }
@@ -46,7 +46,7 @@ impl Reach {
     };
 }
 
-/// What is at a point: the nearest message, else a node or client, else a link.
+/// Returns the object at `p`, trying messages first, then nodes, clients and links.
 pub fn target(
     plan: &Plan,
     messages: &[(MessageNo, Point)],
@@ -55,7 +55,7 @@ pub fn target(
     reach: Reach,
 ) -> Option<Target> {
     message_at(messages, p, reach.message)
-        // A message over a node is hard to mean: the node wins in its middle.
+        // Near its center, a node takes priority over messages passing above it.
         .filter(|_| !plan.nodes.iter().any(|d| d.at.distance(p) < d.r * 0.7))
         .or_else(|| node_at(plan, p, reach.body))
         .or_else(|| client_at(plan, p, reach.body))
@@ -89,7 +89,7 @@ fn link_at(plan: &Plan, links: &[(Peer, Peer)], p: Point, reach: f64) -> Option<
     nearest(far, reach).map(|(a, b)| Target::Link(a, b))
 }
 
-/// The nearest of some things that is not too far; the first of equals.
+/// Returns the nearest candidate within `reach`. The first one wins a tie.
 fn nearest<T>(things: impl Iterator<Item = (T, f64)>, reach: f64) -> Option<T> {
     let mut best: Option<(T, f64)> = None;
     for (thing, far) in things {
@@ -111,7 +111,7 @@ mod tests {
     fn small_things_win_and_fingers_reach_further() {
         let plan = Plan::new(Frame::of_pixels(812., 520.), Arrangement::Ring, 5, 1);
         let (a, b) = (Peer::Node(NodeId(0)), Peer::Node(NodeId(2)));
-        let (from, to) = plan.link(a, b).expect("both stand there");
+        let (from, to) = plan.link(a, b).expect("both nodes exist");
         let middle = from.lerp(to, 0.5);
         let links = [(a, b)];
         let messages = [(MessageNo(7), middle)];

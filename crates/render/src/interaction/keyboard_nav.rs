@@ -1,11 +1,10 @@
-//! Going about the stage with the arrow keys.
+//! Arrow-key navigation between the nodes and clients on the stage.
 
 use quorate_core::ids::{ClientId, NodeId, Peer};
 
 use crate::geometry::{Point, at};
 use crate::layout::Plan;
 
-/// An arrow key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Way {
     Left,
@@ -14,7 +13,7 @@ pub enum Way {
     Down,
 }
 
-/// Whoever is next in a direction: near, and not too far to the side.
+/// Returns the nearest node or client in a direction, counting sideways distance double.
 pub fn next(plan: &Plan, from: Peer, way: Way) -> Option<Peer> {
     let here = plan.place(from)?;
     let heading = match way {
@@ -26,7 +25,7 @@ pub fn next(plan: &Plan, from: Peer, way: Way) -> Option<Peer> {
     let cost = |place: Point| {
         let off = place.minus(here);
         let ahead = off.dot(heading);
-        // Twice as far to the side as ahead is another direction.
+        // Ignore peers that are more than twice as far to the side as they are ahead.
         let aside = off.cross(heading).abs();
         (ahead > 1.0 && aside <= 2.0 * ahead).then_some(ahead + 2.0 * aside)
     };

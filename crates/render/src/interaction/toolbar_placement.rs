@@ -1,19 +1,21 @@
-//! Where the toolbar of the selected node goes: beside it, and over as little else as possible.
+//! Positions the selected node's toolbar so that it covers as little as possible.
 
 use quorate_core::ids::NodeId;
 
 use crate::geometry::{Point, Rect, at};
 use crate::layout::Plan;
 
-/// The size of the bar in pixels: it does not grow with the stage.
+/// Toolbar width in pixels. The toolbar does not scale with the stage.
 pub const WIDTH: f64 = 124.0;
 pub const HEIGHT: f64 = 42.0;
 
-/// Room between a node's rim, with its selection ring, and the bar.
+/// Distance from the node's edge to the toolbar, in units. Leaves space for the selection ring.
 const GAP: f64 = 16.0;
 
-/// The bar's place in pixels. The sides are tried in a fixed order, the one towards the middle
-/// first, since a node's words are on the other; the first that covers the least wins.
+/// Returns the toolbar's bounds in pixels.
+///
+/// The side with the least overlap wins. Ties go to the side facing the stage's center, since the
+/// node's caption is on the opposite side.
 pub fn place(plan: &Plan, node: NodeId) -> Option<Rect> {
     let disc = plan.node(node)?;
     let scale = plan.frame.scale;
@@ -43,7 +45,7 @@ pub fn place(plan: &Plan, node: NodeId) -> Option<Rect> {
     best.map(|(_, bar)| bar)
 }
 
-/// How deep the bar reaches into nodes and clients, in pixels, all told.
+/// Returns the total depth, in pixels, by which the toolbar overlaps nodes and clients.
 fn covers(plan: &Plan, bar: Rect, scale: f64) -> f64 {
     let nodes = plan.nodes.iter().map(|disc| {
         let centre = at(disc.at.x * scale, disc.at.y * scale);
@@ -57,7 +59,6 @@ fn covers(plan: &Plan, bar: Rect, scale: f64) -> f64 {
     nodes.chain(clients).sum()
 }
 
-/// The point of a block that is nearest to a point.
 fn nearest(block: Rect, p: Point) -> Point {
     at(
         p.x.clamp(block.x, block.right()),
@@ -89,7 +90,7 @@ mod tests {
                     let frame = Frame::of_pixels(width, height);
                     let plan = Plan::new(frame, arrangement, n.into(), 1);
                     for node in (0..n).map(NodeId) {
-                        let bar = place(&plan, node).expect("the node is there");
+                        let bar = place(&plan, node).expect("the node exists");
                         let name = format!("{width}×{height}, node {node:?} of {n}, {bar:?}");
                         for disc in &plan.nodes {
                             let scale = plan.frame.scale;

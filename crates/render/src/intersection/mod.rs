@@ -1,5 +1,10 @@
-//! Two groups of nodes that are pulled apart: each goes to its side, and whoever is in both stays between
-//! them, half in each colour. Where nobody is, the network tears there.
+//! An animation that demonstrates quorum intersection.
+//!
+//! Two groups of nodes are pulled to opposite sides. Nodes that belong to both stay in the middle
+//! and hold the groups together. If the groups are disjoint, a partition line opens between them.
+//!
+//! Lengths in this module are in pixels, and times are in wall-clock milliseconds. Unless stated
+//! otherwise, a time is measured from the start of the separation.
 
 pub mod ease;
 pub mod positions;
@@ -12,35 +17,37 @@ use positions::FOLLOW_MS;
 pub use shapes::Letter;
 use shapes::WAVE_MS;
 
-/// The groups stand for a while, then they part.
+/// The pause before the groups start to separate.
 pub const STANDS_MS: f64 = 800.0;
+/// The duration of the separation.
 pub const PARTS_MS: f64 = 800.0;
-/// The shared nodes follow later, and only then it is told what they are.
+/// The time at which the shared nodes start moving to the middle.
 pub const FOLLOWS_MS: f64 = 550.0;
-/// Groups that share nothing have torn apart by then.
+/// The time at which the partition line appears between disjoint groups.
 pub const TORN_MS: f64 = PARTS_MS * 0.6;
-/// From then on everybody stands still.
+/// The time by which all nodes have come to rest.
 pub const SETTLED_MS: f64 = 2_000.0;
-/// Where a client then asks the second group, all replies are there.
+/// The time by which all replies have arrived, if a client reads from the second group.
 pub const HEARD_MS: f64 = 4_500.0;
 
-/// What is to be drawn.
+/// The two groups to show, and the state of the animation.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Pair {
     pub nodes: u8,
-    /// Of how many columns the grid is, if it is one.
+    /// The number of columns, for a grid quorum system.
     pub columns: Option<u8>,
-    /// How many votes the first node has.
+    /// The number of votes of the first node.
     pub weight: u8,
     pub one: NodeSet,
     pub other: NodeSet,
-    /// Which of the two is a quorum already.
+    /// Whether each group is a quorum.
     pub closed: [bool; 2],
-    /// How long they have been apart; less than nothing while they stand before that.
+    /// Time since the separation started. Negative during the preceding pause, and `None` if none
+    /// is scheduled.
     pub apart_ms: Option<f64>,
-    /// The first group goes to the left, wherever it stood.
+    /// Whether the first group always goes to the left, wherever its nodes started.
     pub in_order: bool,
-    /// A client asks the second group.
+    /// Whether a client reads from the second group.
     pub asks: bool,
 }
 
@@ -49,7 +56,7 @@ impl Pair {
         self.one.intersection(self.other)
     }
 
-    /// From then on everybody stands still, and all is told.
+    /// Returns the time at which the animation ends.
     fn settles_at(&self) -> f64 {
         if self.asks { HEARD_MS } else { SETTLED_MS }
     }
@@ -59,14 +66,13 @@ impl Pair {
     }
 }
 
-/// The room there is, in pixels.
+/// The size of the drawing area, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Room {
     pub w: f64,
     pub h: f64,
 }
 
-/// Which group a node is in.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Member {
     Nobody,
@@ -75,7 +81,7 @@ pub enum Member {
     Both,
 }
 
-/// A node as it is drawn now.
+/// A node's current appearance.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Shown {
     pub at: Point,
@@ -90,19 +96,19 @@ struct Body {
     scale: f64,
 }
 
-/// Nodes on their way to where they belong, as if on springs.
+/// Moves nodes towards their target positions on damped springs.
 pub struct Motion {
     pair: Pair,
     room: Room,
     bodies: Vec<Body>,
-    /// How long each group has been a quorum.
+    /// Time since each group became a quorum.
     closed_ms: [f64; 2],
-    /// The first group goes to the left.
     first_left: bool,
-    /// How far each group is pulled by hand, and which is held.
+    /// Each group's horizontal displacement from dragging.
     pull: [f64; 2],
+    /// The index of the group being dragged.
     held: Option<usize>,
-    /// Everybody is where they belong at once.
+    /// Whether nodes jump to their targets without animation.
     calm: bool,
 }
 
@@ -124,9 +130,9 @@ impl Motion {
         self.room
     }
 
-    /// There is more room or less; everybody is where they belong in it.
+    /// Resizes the drawing area. Nodes jump to their new positions on the next step.
     pub fn fit(&mut self, room: Room) {
-        // Where somebody stands can only be told in a room.
+        // Sides depend on node positions, which are unknown until the area has a size.
         let had_none = self.room.w == 0.0;
         self.room = room;
         self.bodies.clear();
@@ -135,7 +141,7 @@ impl Motion {
         }
     }
 
-    /// Something else is to be drawn.
+    /// Switches to a new pair of groups. Nodes move on from their current positions.
     pub fn follow(&mut self, pair: Pair, calm: bool) {
         let before = std::mem::replace(&mut self.pair, pair);
         self.calm = calm;
@@ -153,7 +159,7 @@ impl Motion {
         }
     }
 
-    /// Each group goes to where most of it is already, so that nobody has to pass through the others.
+    /// Sends each group to the side that it is already closer to, so that the groups do not cross.
     fn face(&mut self) {
         let home = self.homes();
         let shared = self.pair.shared();
@@ -168,7 +174,7 @@ impl Motion {
         self.first_left = self.pair.in_order || middle(self.pair.one) <= middle(self.pair.other);
     }
 
-    /// Lets time pass; false when nothing moves any more.
+    /// Advances the animation by `ms` milliseconds. Returns `false` once it has come to rest.
     pub fn pass(&mut self, ms: f64) -> bool {
         if let Some(apart_ms) = &mut self.pair.apart_ms {
             *apart_ms += ms;
@@ -188,7 +194,7 @@ impl Motion {
         } else {
             (190.0, 17.0)
         };
-        // A frame that comes late must not throw anybody off the screen.
+        // Cap the time step so that a late frame cannot make the spring integration diverge.
         let seconds = ms.min(32.0) / 1_000.0;
         let mut moves = self.held.is_some() || self.pull != [0.0; 2];
         for (id, goal) in (0..).map(NodeId).zip(&goals) {
@@ -229,7 +235,7 @@ impl Motion {
         moves || waves || parts
     }
 
-    /// A shared node swells once when it has arrived.
+    /// Returns the extra scale of the shared nodes, which pulse once on arrival.
     fn pulse(&self) -> f64 {
         let since = self.pair.apart_ms.unwrap_or_default() - FOLLOWS_MS - FOLLOW_MS;
         match self.calm {
@@ -251,15 +257,13 @@ impl Motion {
         }
     }
 
-    // ---- Hands ----
-
-    /// Somebody takes hold of the group on one side of the middle.
+    /// Starts dragging the group on the same side of the center as `x`.
     pub fn hold(&mut self, x: f64) {
         let left = x < self.room.w / 2.0;
         self.held = Some(usize::from(left != self.first_left));
     }
 
-    /// And pulls: a shared node lets the groups go only so far.
+    /// Drags the grabbed group, with increasing resistance. Groups that share a node move less far.
     pub fn drag(&mut self, by: f64) {
         let part = if self.pair.shared().is_empty() {
             0.16
@@ -304,12 +308,12 @@ mod tests {
         }
     }
 
-    /// Everybody where they have come to rest.
+    /// Runs the animation until it comes to rest.
     fn settled(pair: Pair, calm: bool) -> Motion {
         let mut motion = Motion::new(pair, calm);
         motion.fit(ROOM);
         let frames = (0..1_000).take_while(|_| motion.pass(16.0)).count();
-        assert!(frames < 400, "it comes to rest");
+        assert!(frames < 400, "the animation comes to rest");
         motion
     }
 
@@ -319,7 +323,7 @@ mod tests {
             let motion = settled(pair(5, set(&[0, 1, 2]), set(&[2, 3, 4])), calm);
             let place: Vec<Point> = motion.nodes().map(|(_, node)| node.at).collect();
             assert!((place[2].x - ROOM.w / 2.0).abs() < 1.0, "{place:?}");
-            // The first group stood at the right.
+            // The first group started on the right.
             assert!(place[0].x > place[2].x + 100.0 && place[4].x < place[2].x - 100.0);
             assert_eq!(motion.shapes().tear, None);
             let motion = settled(pair(5, set(&[0, 1]), set(&[3, 4])), calm);
@@ -327,7 +331,6 @@ mod tests {
         }
     }
 
-    /// From three nodes to as many as a cluster can have, in a wide window and on a phone.
     #[test]
     fn nobody_stands_on_anybody_or_leaves_the_picture() {
         for room in [ROOM, Room { w: 390.0, h: 354.0 }] {

@@ -1,4 +1,4 @@
-//! Where everybody belongs: on the ring, and then each group on its side.
+//! Target positions of the nodes before and during the separation.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
@@ -6,7 +6,7 @@ use super::ease::glide;
 use super::{FOLLOWS_MS, Motion, PARTS_MS, Room};
 use crate::geometry::{Point, at};
 
-/// The shared nodes take so long.
+/// The time that the shared nodes take to move to the middle.
 pub(super) const FOLLOW_MS: f64 = 450.0;
 
 impl Motion {
@@ -19,7 +19,7 @@ impl Motion {
             _ => 0.72,
         };
         let usual = (h * 0.086).min(w * 0.082).max(17.0) * fewer;
-        // On the ring nobody stands on anybody.
+        // Keep neighbors on the ring from overlapping.
         usual.min(self.ring() * 2.6 / nodes).max(3.0)
     }
 
@@ -31,7 +31,7 @@ impl Motion {
         at(self.room.w / 2.0, self.room.h / 2.0)
     }
 
-    /// Where they stand before they part: in a ring, or in their grid.
+    /// Returns the positions before the separation: a ring, or a grid for grid quorums.
     pub(super) fn homes(&self) -> Vec<Point> {
         let (nodes, centre) = (self.pair.nodes, self.centre());
         if let Some(columns) = self.pair.columns {
@@ -61,7 +61,7 @@ impl Motion {
         (0..nodes).map(place).collect()
     }
 
-    /// Where they belong now.
+    /// Returns each node's target position at the current time.
     pub(super) fn places(&self) -> Vec<Point> {
         let homes = self.homes();
         let Some(apart_ms) = self.pair.apart_ms.filter(|ms| *ms > 0.0) else {
@@ -76,7 +76,7 @@ impl Motion {
             centre.y - r * 0.45
         };
         let side = if self.first_left { -1.0 } else { 1.0 };
-        // When the shared nodes come, the groups have been pulled a little too far for them.
+        // The groups overshoot, and are pulled back when the shared nodes start to move.
         let slack = match shared.is_empty() {
             true => 1.0,
             false => 1.0 + 0.12 * libm::exp(-(apart_ms - FOLLOWS_MS).max(0.0) / 240.0),
@@ -102,7 +102,7 @@ impl Motion {
                 goals[node.index()] = place;
             }
         }
-        // Whoever is in neither waits below.
+        // Nodes in neither group line up along the bottom.
         let step = (r * 2.1).min(self.room.w * 0.9 / f64::from(others.len().max(1)));
         let gap = if shared.len() > 2 { r * 1.2 } else { 0.0 };
         for (place, node) in others.iter().enumerate() {
@@ -120,7 +120,7 @@ impl Motion {
             .collect()
     }
 
-    /// A group as a block: in a column as long as that fits, then in several.
+    /// Arranges a group around `middle` in as few columns as fit.
     fn block(&self, group: NodeSet, middle: Point, homes: &[Point]) -> Vec<(NodeId, Point)> {
         let r = self.radius();
         let mut group: Vec<NodeId> = group.iter().collect();

@@ -1,4 +1,5 @@
-//! What two groups look like at a moment: their areas, the tear between them, and what a client hears.
+//! The shapes of the quorum intersection animation: group regions, the partition line and client
+//! messages.
 
 use quorate_core::ids::NodeId;
 
@@ -7,34 +8,37 @@ use super::{Motion, Room, Shown, TORN_MS};
 use crate::geometry::{Point, at};
 use crate::partition::hull::Outline;
 
-/// When the first request leaves, how far apart they leave, and how long a reply that decides stays at its node.
+/// The time at which the client sends its first request.
 const ASKS_MS: f64 = 900.0;
+/// The interval between requests.
 const NEXT_MS: f64 = 130.0;
+/// How long a shared node's reply, which decides the read, pauses at that node.
 const STAYS_MS: f64 = 1_500.0;
-/// How long the wave of a group takes that has just become a quorum.
+/// The duration of the ripple emitted when a group becomes a quorum.
 pub(super) const WAVE_MS: f64 = 850.0;
-/// How far out of its nodes the area of a group goes, in radii.
+/// How far a group's region extends from its nodes' centers, in node radii.
 const AREA: f64 = 1.42;
 
-/// A request on its way to a node, or what that replies.
+/// A request or reply between the client and a node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Letter {
     pub at: Point,
     pub node: NodeId,
     pub is_reply: bool,
-    /// 1, or more while a reply that decides stands at its node.
+    /// Normally 1, and larger while a shared node's reply pauses at that node.
     pub scale: f64,
 }
 
-/// Everything that is drawn besides the nodes. All paths are the `d` of an SVG path.
+/// Everything drawn apart from nodes and messages. Strings are SVG path data.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Shapes {
     pub areas: [Option<String>; 2],
-    /// A wave that goes out from a group, and how much is left of it.
+    /// Each group's ripple and its opacity.
     pub waves: [Option<(String, f64)>; 2],
     pub tear: Option<String>,
-    /// Where it is written how large each group is, and over them what they have decided.
+    /// Positions of the labels that give each group's size.
     pub sides: [Point; 2],
+    /// Positions of the labels that give each group's decision.
     pub over: [Point; 2],
 }
 
@@ -56,7 +60,7 @@ impl Motion {
             let own = groups[which]
                 .iter()
                 .filter_map(|node| self.bodies.get(node.index()));
-            // Rounded, so that nodes in a line stay in it.
+            // Round so that floating-point noise does not change the hull of collinear nodes.
             let round = |x: f64| (x * 10.0).round() / 10.0;
             let points = own.map(|body| at(round(body.at.x), round(body.at.y)));
             let air = if self.pair.closed[which] {
@@ -64,7 +68,7 @@ impl Motion {
             } else {
                 AREA * 0.93
             };
-            // The second is a little wider, so that both can be seen where they are one.
+            // The second region is slightly larger, so that both outlines show where they coincide.
             let wider = if which == 1 { 0.14 } else { 0.0 };
             Outline::around(points.collect(), r * (air + wider + more)).hull_path()
         };
@@ -83,7 +87,7 @@ impl Motion {
         }
     }
 
-    /// Where the client stands: beside the node at the top.
+    /// Returns the client's position, in an upper corner.
     pub fn client(&self) -> Point {
         let Room { w, h } = self.room;
         match w > h * 1.3 {
@@ -92,7 +96,7 @@ impl Motion {
         }
     }
 
-    /// What is on its way between the client and the second group.
+    /// Returns the messages in flight between the client and the second group.
     pub fn letters(&self) -> Vec<Letter> {
         let asks = self.pair.asks && self.pair.closed[1] && !self.calm;
         let Some(apart_ms) = self.pair.apart_ms.filter(|_| asks) else {
@@ -113,7 +117,7 @@ impl Motion {
                 true => ease((since - 800.0) / 220.0),
                 false => 1.0 - ease((since - 800.0 - stays) / 500.0),
             };
-            // It stops at the rim.
+            // Stop at the node's edge.
             let reach = 1.0 - r * 1.35 / client.distance(body.at).max(r * 1.35);
             (0.0..1_650.0 + stays).contains(&since).then(|| Letter {
                 at: client.lerp(body.at, part * reach),
@@ -126,7 +130,7 @@ impl Motion {
         asked.filter_map(letter).collect()
     }
 
-    /// The tear between two groups that share no node: it runs down from the top.
+    /// Returns the zigzag line between two disjoint groups, which grows from the top down.
     fn tear(&self) -> Option<String> {
         const TEETH: usize = 12;
         let apart_ms = self.pair.apart_ms.filter(|_| self.pair.closed[1])?;

@@ -1,4 +1,4 @@
-//! The words beside the nodes of a stage.
+//! Chooses and positions the captions next to nodes.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::{key, say};
@@ -12,18 +12,18 @@ use crate::text_metrics::{shorten, width};
 
 pub const WORDS_SIZE: f64 = 13.0;
 
-/// A line of words at a node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Line {
     pub text: String,
+    /// Whether the line names the node's role or status, as opposed to its protocol state.
     pub is_role: bool,
-    /// The middle of its foot, or the end that is near the node.
+    /// The anchor on the baseline: the center of the text, or its end nearest the node.
     pub foot: Point,
     pub side: Side,
 }
 
 impl Line {
-    /// The room that it takes.
+    /// Returns the estimated bounding box.
     pub fn block(&self) -> Rect {
         let w = width(&self.text, WORDS_SIZE);
         let x = match self.side {
@@ -40,7 +40,8 @@ impl Line {
     }
 }
 
-/// The lines of every node, but for those that would lie on a node, on a client or on other words.
+/// Returns each node's caption lines, omitting those that would overlap a node, a client or another
+/// caption.
 pub fn captions(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Vec<Line>> {
     let mut room = Room::default();
     for disc in &plan.nodes {
@@ -50,7 +51,7 @@ pub fn captions(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Vec<Line>> {
         room.keep_free(*client);
     }
     let mut captions = vec![Vec::new(); stage.nodes.len()];
-    // Whoever coordinates has the first word.
+    // The coordinator's caption is placed first, so it has priority.
     let coordinates = |node: &&NodeDetail| stage.scene.coordinator == Some(node.id);
     let first = stage.nodes.iter().filter(coordinates);
     let others = stage.nodes.iter().filter(|node| !coordinates(node));
@@ -73,10 +74,11 @@ pub fn captions(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Vec<Line>> {
     captions
 }
 
-/// The role where it sets the node apart, then what it says about itself; and which is the role.
+/// Returns `(text, is_role)` pairs: the node's role or status if notable, then the protocol's own
+/// caption.
 fn words(node: &NodeDetail, coordinates: bool, lang: Lang) -> Vec<(String, bool)> {
     let role = || render(&node.face.role, lang);
-    // Whoever collects something, as those who lead or want to, and services.
+    // Leaders and candidates, which collect votes.
     let collects = matches!(node.face.tone, Tone::Accent | Tone::Wait);
     let role = match node.condition {
         Condition::Down => Some(t(lang, down(node)).to_owned()),
@@ -93,7 +95,7 @@ fn words(node: &NodeDetail, coordinates: bool, lang: Lang) -> Vec<(String, bool)
     both.filter(|(text, _)| !text.is_empty()).collect()
 }
 
-/// What is said of a node that is down.
+/// Returns the status label of a crashed node.
 pub fn down(node: &NodeDetail) -> TextKey {
     match node.disk_lost {
         true => key!("stage.disk_lost"),

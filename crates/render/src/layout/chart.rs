@@ -1,7 +1,6 @@
-//! The stage as the documents draw it: client over coordinator over all nodes over commit.
+//! The flowchart layout: clients on top, then the coordinator, the voting nodes and a commit box.
 //!
-//! The documents' charts have the coordinator's own vote among the votes, so its seat stands in
-//! the row as a ghost, tied to where it sits.
+//! The coordinator also votes, so the voter rows contain a placeholder that is linked to it.
 
 use quorate_core::ids::NodeId;
 
@@ -12,15 +11,15 @@ use crate::viewport::Frame;
 const RADIUS_MAX: f64 = 28.0;
 const RADIUS_MIN: f64 = 3.0;
 const MARGIN: f64 = 10.0;
-/// Room for a coordinator's arcs.
+/// Space around the coordinator for its vote arcs.
 const HALO: f64 = 12.0;
-/// Room for words below a node.
+/// Space for a caption below a node.
 const WORDS: f64 = 34.0;
 const COMMIT_HEIGHT: f64 = 40.0;
-/// Room for "✓ Commit · 101 votes, 51 needed", on the smallest stage too.
+/// Wide enough for "✓ Commit · 101 votes, 51 needed".
 const COMMIT_WIDTH: f64 = 260.0;
 
-/// How the seats stand: as many rows and columns, and what each takes.
+/// The grid of voters and their radius.
 struct Rows {
     columns: usize,
     rows: usize,
@@ -37,12 +36,11 @@ pub(crate) fn plan(
     let middle = bounds.centre().x;
     let (clients, clients_bottom) = seat_clients(bounds, clients);
 
-    // The desk shrinks on low stages before the seats do.
+    // On a short stage, the coordinator shrinks before the voters do.
     let desk_r = (bounds.h * 0.055).clamp(14.0, RADIUS_MAX);
     let captioned = nodes <= CAPTIONED_MAX;
-    // On a low stage there is no room for air between the levels.
     let air = (bounds.h * 0.05).clamp(6.0, 34.0);
-    // A request has to be seen on its short way.
+    // Leave enough distance for a client request to be visible in flight.
     let way = (bounds.h * 0.1).clamp(6.0, 64.0);
     let desk = Disc {
         at: at(middle, clients_bottom + way + HALO + desk_r),
@@ -84,7 +82,7 @@ pub(crate) fn plan(
         .map(|i| {
             let disc = discs[i];
             let place = if sits_at_desk(i) {
-                // Beside the desk, above the way to the outermost seat.
+                // Beside the coordinator, above its link to the outermost voter.
                 CaptionPlace {
                     at: at(disc.at.x + disc.r + HALO + 4.0, disc.at.y - 9.0),
                     side: Side::Right,
@@ -119,7 +117,8 @@ pub(crate) fn plan(
     }
 }
 
-/// Clients in one row on top, or two when they are many. Returns where they end.
+/// Places the clients in rows at the top. Returns their boxes and the y coordinate of their bottom
+/// edge.
 fn seat_clients(bounds: Rect, count: usize) -> (Vec<Rect>, f64) {
     if count == 0 {
         return (Vec::new(), bounds.y);
@@ -146,7 +145,8 @@ fn seat_clients(bounds: Rect, count: usize) -> (Vec<Rect>, f64) {
     (boxes, bounds.y + rows as f64 * (h + 5.0) - 5.0)
 }
 
-/// The number of columns that leaves the seats largest; on a tie, the fewest rows.
+/// Chooses the grid with the largest nodes. More rows are used only if they increase the radius by
+/// over 10%.
 fn seat_rows(room: Rect, seats: usize, words: f64) -> Rows {
     let mut best = Rows {
         columns: seats,
@@ -158,13 +158,13 @@ fn seat_rows(room: Rect, seats: usize, words: f64) -> Rows {
         let across = room.w / columns as f64 / 2.5;
         let down = (room.h / rows as f64 - words) / 2.3;
         let r = across.min(down).clamp(RADIUS_MIN, RADIUS_MAX);
-        // Words need wider columns than circles do.
+        // Captions need wider columns than the nodes alone do.
         let cramped = words > 10.0 && room.w / (columns as f64) < 58.0 && down > 12.0;
         if r > best.r * 1.1 && !(cramped && rows < seats && room.h / (rows as f64 + 1.0) > 80.0) {
             best = Rows { columns, rows, r };
         }
     }
-    // Every layout may have been cramped: then one row it is, as small as it must be.
+    // If every grid was rejected as cramped, fall back to a single row.
     if best.r == 0.0 {
         best.r = (room.w / seats as f64 / 2.5).clamp(RADIUS_MIN, RADIUS_MAX);
     }

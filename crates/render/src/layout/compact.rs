@@ -1,5 +1,7 @@
-//! The ring on a small stage, with its only client in a corner: a column for it would push the ring
-//! aside, and a row would flatten it.
+//! The ring layout for small stages, with the only client in a corner.
+//!
+//! A separate column for the client would push the ring off center, and a separate row would
+//! flatten it.
 
 use super::ring::{BESIDE_MIN, MARGIN, Words, captions, seat_nodes};
 use super::{Arrangement, Plan};
@@ -7,11 +9,11 @@ use crate::geometry::{Rect, at};
 use crate::partition::label::is_free;
 use crate::viewport::Frame;
 
-/// Wider stages have room for a column.
+/// Wider stages have space for a client column.
 const WIDTH_MAX: f64 = 600.0;
 const CLIENT: (f64, f64) = (98.0, 46.0);
 
-/// A few nodes leave the upper corner free; `None` where they do not.
+/// Returns `None` if the stage is wide or the ring does not leave the top right corner free.
 pub(crate) fn plan(frame: Frame, nodes: usize) -> Option<Plan> {
     if frame.width > WIDTH_MAX || !(2..BESIDE_MIN).contains(&nodes) {
         return None;
@@ -32,7 +34,7 @@ pub(crate) fn plan(frame: Frame, nodes: usize) -> Option<Plan> {
         slots: None,
         tree: None,
     };
-    // With air for the arcs of a coordinator.
+    // Leave space for a coordinator's vote arcs.
     if !is_free(&plan, client.grown(MARGIN - 1.0)) {
         return None;
     }
@@ -52,7 +54,7 @@ mod tests {
                 let plan = Plan::new(frame, Arrangement::Ring, n, 1);
                 let what = format!("{width}×{height}, {n} nodes");
                 let off = (plan.centre.x - frame.width / 2.0).abs();
-                assert!(off < 1.0, "{what}: {off:.1} aside");
+                assert!(off < 1.0, "{what}: {off:.1} off center");
                 assert!(plan.clients[0].bottom() < plan.centre.y, "{what}");
             }
         }

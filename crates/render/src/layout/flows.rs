@@ -1,4 +1,4 @@
-//! The lines of a chart from the votes down to the commit that they lead to.
+//! The lines from the voters to the commit box in the chart layout.
 
 use quorate_core::ids::NodeId;
 use quorate_protocols::view_model::Tally;
@@ -6,18 +6,17 @@ use quorate_protocols::view_model::Tally;
 use super::{Arrangement, Plan};
 use crate::geometry::{Point, at};
 
-/// So much of the commit's width the lines end on, to either side of its middle.
+/// Lines end at most this fraction of the commit box's width from its center.
 const SPREAD: f64 = 0.42;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Flow {
     pub from: Point,
     pub to: Point,
-    /// The vote was a yes.
     pub lit: bool,
 }
 
-/// One for each node, in their order; none where nothing is laid out as a chart.
+/// Returns one line per node, in node order. Empty for other layouts.
 pub fn flows(plan: &Plan, tally: Option<&Tally>) -> Vec<Flow> {
     let (Some(chart), Arrangement::Chart { coordinator }) = (plan.chart, plan.arrangement) else {
         return Vec::new();
@@ -29,7 +28,7 @@ pub fn flows(plan: &Plan, tally: Option<&Tally>) -> Vec<Flow> {
     };
     let flow = |(number, disc)| {
         let id = NodeId(number as u8);
-        // The coordinator's own vote has a seat of its own among the others.
+        // The coordinator's line starts at the placeholder for its own vote.
         let seat = chart.ghost.filter(|_| coordinator == Some(id));
         let seat = seat.unwrap_or(disc);
         let x = seat.at.x.clamp(middle - spread, middle + spread);
@@ -75,11 +74,11 @@ mod tests {
             blocks: false,
         };
         let flows = flows(&plan, Some(&tally));
-        let chart = plan.chart.expect("it is a chart");
+        let chart = plan.chart.expect("the layout is a chart");
         assert!(flows.iter().all(|flow| flow.to.y == chart.commit.y));
         let lit = flows.iter().map(|flow| flow.lit);
         assert_eq!(lit.collect::<Vec<_>>(), [false, true, false, true, false]);
-        // The coordinator's begins at the seat of its vote and not at its desk.
+        // The coordinator's line starts at its placeholder among the voters.
         let ghost = chart.ghost.expect("there is a coordinator");
         assert!(flows[1].from.y > ghost.at.y && ghost.at.y > chart.desk.at.y);
     }

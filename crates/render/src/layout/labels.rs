@@ -1,23 +1,22 @@
-//! Where the words beside messages go, so that they cover neither each other nor the nodes.
+//! Greedy placement of labels so that they overlap neither each other nor other objects.
 
 use crate::geometry::{Point, Rect};
 
-/// Beyond this many messages no words are shown: they would only be noise.
+/// With more messages in flight than this, none are labeled.
 pub const LABELLED_MAX: usize = 60;
 
-/// Takes room as it is given away; reused from frame to frame.
+/// Tracks the areas that are already occupied. Can be reused between frames.
 #[derive(Default)]
 pub struct Room {
     taken: Vec<Rect>,
 }
 
 impl Room {
-    /// Forgets everything, and keeps the memory.
     pub fn clear(&mut self) {
         self.taken.clear();
     }
 
-    /// Room that no words may cover.
+    /// Marks an area that labels must not cover.
     pub fn keep_free(&mut self, block: Rect) {
         self.taken.push(block);
     }
@@ -26,7 +25,7 @@ impl Room {
         !self.taken.iter().any(|taken| taken.overlaps(block))
     }
 
-    /// Takes this very room, if nothing has any of it yet.
+    /// Reserves `block` if it is free, and returns whether it was.
     pub fn take(&mut self, block: Rect) -> bool {
         let free = self.is_free(block);
         if free {
@@ -35,8 +34,8 @@ impl Room {
         free
     }
 
-    /// The box for words of this size beside a point: the first free one of a few places round
-    /// it, or none. The order of places is fixed, so that words do not jump about.
+    /// Reserves the first free position around `beside` for a label of the given size. Candidates
+    /// are tried in a fixed order, so that labels do not jump between frames.
     pub fn place(&mut self, beside: Point, width: f64, height: f64, bounds: Rect) -> Option<Rect> {
         let off = 11.0;
         let (x, y) = (beside.x, beside.y);
@@ -98,9 +97,13 @@ mod tests {
     #[test]
     fn the_first_choice_is_up_and_right_and_the_next_when_that_is_taken() {
         let mut room = Room::default();
-        let first = room.place(at(100., 100.), 50., 16., BOUNDS).expect("free");
+        let first = room
+            .place(at(100., 100.), 50., 16., BOUNDS)
+            .expect("the first position is free");
         assert!(first.x > 100.0 && first.bottom() < 100.0);
-        let second = room.place(at(100., 100.), 50., 16., BOUNDS).expect("free");
+        let second = room
+            .place(at(100., 100.), 50., 16., BOUNDS)
+            .expect("the second position is free");
         assert!(second.right() < 100.0);
         room.clear();
         room.keep_free(BOUNDS);

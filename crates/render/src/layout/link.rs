@@ -1,22 +1,23 @@
-//! Where a link is: straight between two rims, but over the seats between in a row of the chart.
+//! The geometry of network links, which are straight unless they would pass through other nodes.
 
 use quorate_core::ids::Peer;
 
 use super::Plan;
 use crate::geometry::{Curve, Point, lines_path, to_segment};
 
-/// A bent link is told from a straight one in so many pieces.
+/// The number of segments that approximate a curved link.
 const PIECES: u8 = 8;
 
 impl Plan {
-    /// The ends of a link, at the rims of two peers.
+    /// Returns the endpoints of the straight link between the edges of two peers.
     pub fn link(&self, a: Peer, b: Peer) -> Option<(Point, Point)> {
         let (from, to) = (self.place(a)?, self.place(b)?);
         let way = to.minus(from);
         Some((self.rim(a, from, way), self.rim(b, to, way.times(-1.0))))
     }
 
-    /// The way of a link that would run through others if it were straight.
+    /// Returns the curve of a link in the log layout, or of one that would pass through a node in
+    /// the chart layout. Returns `None` for straight links.
     pub fn bent(&self, a: Peer, b: Peer) -> Option<Curve> {
         let (a, b) = (a.min(b), a.max(b));
         if let (Some(_), Peer::Node(_), Peer::Node(_)) = (self.slots, a, b) {
@@ -32,7 +33,7 @@ impl Plan {
         self.way(a, b)
     }
 
-    /// The middle of a link as it is drawn, and where it heads there.
+    /// Returns the midpoint of a link as drawn, and its unit tangent there.
     pub fn middle_of_link(&self, a: Peer, b: Peer) -> Option<(Point, Point)> {
         if let Some(curve) = self.bent(a, b) {
             return Some((curve.at(0.5), curve.heading(0.5)));
@@ -41,7 +42,7 @@ impl Plan {
         Some((from.lerp(to, 0.5), to.minus(from).unit()))
     }
 
-    /// A link as straight pieces, to measure by.
+    /// Approximates a link by line segments, for distance and intersection tests.
     pub fn pieces(&self, a: Peer, b: Peer) -> Vec<(Point, Point)> {
         let Some(curve) = self.bent(a, b) else {
             return self.link(a, b).into_iter().collect();
@@ -50,7 +51,7 @@ impl Plan {
         (0..PIECES).map(|i| (at(i), at(i + 1))).collect()
     }
 
-    /// Links as the `d` of an SVG path.
+    /// Returns SVG path data for the given links.
     pub fn links_path(&self, links: impl IntoIterator<Item = (Peer, Peer)>) -> String {
         let drawn = links.into_iter().map(|(a, b)| match self.bent(a, b) {
             Some(curve) => curve.path(),

@@ -1,4 +1,5 @@
-//! The stage as rows: a node, and beside it the slots of its log. Messages go in arcs at the left.
+//! The log layout: one row per node, with its log entries to the right. Messages travel in arcs on
+//! the left.
 
 use std::collections::BTreeMap;
 
@@ -18,37 +19,36 @@ use crate::viewport::Frame;
 
 const MARGIN: f64 = 10.0;
 const RADIUS_MAX: f64 = 25.0;
-/// Rows that are lower than this leave no room for nodes.
+/// The smallest row height that fits a node.
 const PITCH_MIN: f64 = 17.0;
-/// Over the rows: the numbers of the slots.
+/// Space above the rows for slot numbers.
 const HEAD: f64 = 34.0;
-/// Under them: what the signs mean.
+/// Space below the rows for the legend.
 const FOOT: f64 = 26.0;
-/// Room for a timer round a node, where rows are high enough.
+/// Upper bound on the space around a node for its timer.
 const HALO_MAX: f64 = 9.0;
 const WORDS: f64 = 92.0;
 const CLIENT: (f64, f64) = (74.0, 38.0);
-/// In narrower frames there are no words beside nodes.
+/// Narrower stages have no node captions.
 const WIDTH_MIN: f64 = 480.0;
 const SLOT_WIDTH: f64 = 74.0;
 const SLOT_GAP: f64 = 7.0;
-/// An arc gets half as far out as its middle point.
+/// Upper bound on the offset of an arc's control point. The arc itself extends half as far.
 const WIDE_MAX: f64 = 170.0;
 
-/// Where the slots of all logs are.
+/// The grid in which log slots are drawn.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct SlotRoom {
     pub left: f64,
     pub top: f64,
     pub bottom: f64,
-    /// How high a slot is.
     pub height: f64,
-    /// So many fit beside each other.
+    /// The number of columns that fit.
     pub count: usize,
 }
 
 impl SlotRoom {
-    /// The box of a slot, counted from the first that is shown, in the row of a node.
+    /// Returns the cell in a node's row. Column 0 is the first visible slot.
     pub fn slot(&self, place: usize, row: Disc) -> Rect {
         Rect {
             x: self.left + place as f64 * (SLOT_WIDTH + SLOT_GAP),
@@ -58,14 +58,14 @@ impl SlotRoom {
         }
     }
 
-    /// Where the number of a slot stands, over the rows.
+    /// Returns the position of a column's slot number.
     pub fn number(&self, place: usize) -> Point {
         let left = self.left + place as f64 * (SLOT_WIDTH + SLOT_GAP);
         at(left + SLOT_WIDTH / 2.0, self.top - 6.0)
     }
 }
 
-/// `None` where there are too many nodes for the height.
+/// Returns `None` if the stage is too short for this many nodes.
 pub(crate) fn plan(
     frame: Frame,
     leader: Option<NodeId>,
@@ -85,7 +85,7 @@ pub(crate) fn plan(
         .iter()
         .map(|seat| seat.right())
         .fold(bounds.x, f64::max);
-    // The arcs of messages need room of their own.
+    // Reserve space for the message arcs.
     let arcs = (bounds.w * 0.12).clamp(30.0, 110.0);
     let x = seats_end + arcs + r + halo;
     let discs: Vec<Disc> = (0..nodes)
@@ -94,7 +94,7 @@ pub(crate) fn plan(
             r,
         })
         .collect();
-    // On a phone the slots need the room.
+    // On a phone, omit captions to leave space for the slots.
     let has_words = pitch > 20.0 && bounds.w > WIDTH_MIN;
     let caption = |disc: &Disc| CaptionPlace {
         at: at(disc.at.x + r + halo + 4.0, disc.at.y),
@@ -127,7 +127,7 @@ pub(crate) fn plan(
     })
 }
 
-/// Clients in columns at the left edge.
+/// Places the clients in columns at the left edge.
 fn seat_clients(bounds: Rect, count: usize) -> Vec<Rect> {
     let (w, h) = CLIENT;
     let fits = ((bounds.h / (h + 8.0)) as usize).max(1);
@@ -143,11 +143,11 @@ fn seat_clients(bounds: Rect, count: usize) -> Vec<Rect> {
     (0..count).map(seat).collect()
 }
 
-/// The way between two nodes, in an arc at their left: the further, the wider.
+/// Returns the message path between two rows. The arc widens with their distance.
 pub(crate) fn arc(a: Disc, b: Disc) -> Curve {
     let far = (a.at.y - b.at.y).abs();
     let wide = (22.0 + far * 0.42).min(WIDE_MAX);
-    // Back and forth do not lie on each other.
+    // Offset the two directions so that they do not overlap.
     let aside = if a.at.y < b.at.y { 0.0 } else { 9.0 };
     let rim = |disc: Disc| disc.at.minus(at(disc.r + 2.0, 0.0));
     let c = at(a.at.x - a.r - wide - aside, (a.at.y + b.at.y) / 2.0);
@@ -158,14 +158,14 @@ pub(crate) fn arc(a: Disc, b: Disc) -> Curve {
     }
 }
 
-/// How it stands with a slot of one node's log.
+/// The replication state of a slot in one node's log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SlotState {
     Committed,
     Open,
-    /// The leader has it, and this node does not yet.
+    /// The leader has this entry, but the node has not received it yet.
     Coming,
-    /// The leader has something else there.
+    /// The entry differs from the leader's or from the committed one, and will be overwritten.
     Doomed,
 }
 
@@ -178,30 +178,30 @@ pub struct ShownSlot {
     pub command: Command,
 }
 
-/// What the rows show.
+/// The visible part of all nodes' logs.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Logs {
-    /// The first slot there is room for.
+    /// The first visible slot.
     pub first: Slot,
     pub slots: Vec<ShownSlot>,
-    /// All slots below are committed.
+    /// All slots below this one are committed.
     pub commit: Slot,
-    /// The attempts in which the entries were written, by number.
+    /// The labels of the terms or ballots in which the visible entries were written.
     pub attempts: BTreeMap<u32, Say>,
 }
 
-/// A sign under the rows, and what it means.
+/// An entry in the legend below the rows.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Meaning {
     pub state: SlotState,
-    /// `None` for what is the same in every attempt.
+    /// The term or ballot, or `None` for an entry that explains a slot state.
     pub attempt: Option<u32>,
     pub words: String,
     pub at: Point,
 }
 
 impl Logs {
-    /// Behind the slots that every node will have in the end.
+    /// Returns the background area of the committed columns, if any are visible.
     pub fn committed(&self, room: SlotRoom) -> Option<Rect> {
         let count = self.commit.checked_sub(self.first)? as usize;
         let count = count.min(room.count) as f64;
@@ -213,7 +213,7 @@ impl Logs {
         })
     }
 
-    /// What the colours and shapes mean, in a line as long as there is room for.
+    /// Returns the legend entries that fit to the left of x coordinate `end`.
     pub fn legend(&self, room: SlotRoom, end: f64, lang: Lang) -> Vec<Meaning> {
         let meaning = |state, attempt, words| Meaning {
             state,
@@ -235,7 +235,7 @@ impl Logs {
                 signs.push(meaning(state, None, t(lang, key).to_owned()));
             }
         }
-        // Where not all fit, the oldest terms go first.
+        // Drop the oldest terms until the legend fits.
         let wide = |sign: &Meaning| 34.0 + width(&sign.words, 13.0);
         while signs.len() > 1 && signs.iter().map(wide).sum::<f64>() > end - room.left {
             signs.remove(0);
@@ -250,14 +250,14 @@ impl Logs {
 }
 
 impl ShownSlot {
-    /// What it says, where there is room for it.
+    /// Returns the cell's text, or `None` if the row is too short for text.
     pub fn words(&self, room: SlotRoom, lang: Lang) -> Option<String> {
         let words = || shorten(&command(self.command, lang), 13.0, SLOT_WIDTH - 8.0);
         (room.height >= 16.0).then(words)
     }
 }
 
-/// The newest slots of all logs, as many as there is room for.
+/// Returns the newest slots of all logs that fit in `count` columns, leaving the last column empty.
 pub fn logs(stage: &Stage, count: usize) -> Logs {
     let logs = || {
         stage
@@ -268,7 +268,7 @@ pub fn logs(stage: &Stage, count: usize) -> Logs {
     let end = logs().map(|(_, log)| log.end()).max().unwrap_or_default();
     let first = end.saturating_sub(count.saturating_sub(1) as Slot);
     let commit = logs().map(|(_, log)| log.commit).max().unwrap_or_default();
-    // Who only wants to lead overwrites nothing.
+    // Compare only with an elected leader, since a candidate overwrites nothing.
     let leader = stage
         .scene
         .coordinator
@@ -293,7 +293,7 @@ pub fn logs(stage: &Stage, count: usize) -> Logs {
                 })
             };
             let (entry, state) = match (own, theirs) {
-                // What lies before is folded, and was committed long ago.
+                // This slot was committed and then compacted away.
                 (None, _) if slot < log.first => continue,
                 (Some(entry), _) if slot < log.commit || same(entry, decided(slot)) => {
                     (entry, SlotState::Committed)

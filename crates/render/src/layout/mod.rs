@@ -1,4 +1,5 @@
-//! Where everything on the stage stands, and the ways between.
+//! Stage layout: the positions of nodes, clients and captions, and the paths of messages between
+//! them.
 
 pub mod caption;
 pub mod chart;
@@ -19,20 +20,19 @@ use crate::stage::intro;
 use crate::viewport::Frame;
 use logs::SlotRoom;
 
-/// How the nodes are arranged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Arrangement {
     Ring,
-    /// As in the documents: client over coordinator over nodes over commit. Without a coordinator
-    /// every node stands in the rows.
+    /// A top-down flowchart: clients, the coordinator, the voting nodes and a commit box. Without a
+    /// coordinator, all nodes are in the voter rows.
     Chart {
         coordinator: Option<NodeId>,
     },
-    /// A row for each node, with the slots of its log. Links are drawn to whoever leads.
+    /// One row per node, showing its log. Only the leader's links are drawn.
     Logs {
         leader: Option<NodeId>,
     },
-    /// A ring of large nodes with the number that each keeps, and nothing beside them.
+    /// The introductory scene: a ring of large nodes that show only their stored value.
     Number,
 }
 
@@ -48,14 +48,14 @@ impl Arrangement {
     }
 }
 
-/// A round thing.
+/// A circle, usually a node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Disc {
     pub at: Point,
     pub r: f64,
 }
 
-/// On which side of a node its words are.
+/// The side of a node on which its caption is drawn.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Side {
     Above,
@@ -64,20 +64,20 @@ pub enum Side {
     Right,
 }
 
-/// Where the words of a node go.
+/// The space available for a node's caption.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct CaptionPlace {
-    /// The middle of the words' near edge.
+    /// The midpoint of the caption's edge that faces the node.
     pub at: Point,
     pub side: Side,
-    /// Longer words are shortened.
+    /// Longer text is truncated.
     pub width: f64,
-    /// One line or two.
+    /// Either 1 or 2.
     pub lines: u8,
 }
 
 impl CaptionPlace {
-    /// The room that words of the usual length take: "voted x = 7", and what it is.
+    /// Returns the bounds of a caption of typical length, such as "voted x = 7".
     pub fn usual(&self) -> Rect {
         let (w, line) = (self.width.min(USUAL_WORDS), USUAL_LINE);
         let h = line * f64::from(self.lines);
@@ -91,23 +91,23 @@ impl CaptionPlace {
     }
 }
 
-/// What only the chart has.
+/// The parts of a layout that are specific to [`Arrangement::Chart`].
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ChartParts {
-    /// Where a coordinator stands, whether or not there is one.
+    /// The coordinator's position, which is drawn empty if there is no coordinator.
     pub desk: Disc,
-    /// The seat of the coordinator's own vote among the others.
+    /// A placeholder among the voters for the coordinator's own vote.
     pub ghost: Option<Disc>,
     pub commit: Rect,
 }
 
-/// The whole arrangement.
+/// The positions of everything on the stage.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Plan {
     pub frame: Frame,
     pub arrangement: Arrangement,
     pub nodes: Vec<Disc>,
-    /// One for each node; `None` where there is no room for words.
+    /// One entry per node, `None` where there is no space for a caption.
     pub captions: Vec<Option<CaptionPlace>>,
     pub clients: Vec<Rect>,
     pub centre: Point,
@@ -116,21 +116,20 @@ pub struct Plan {
     pub tree: Option<TreePlan>,
 }
 
-/// Up to so many nodes carry words; more are told by colour and badge alone.
+/// In larger clusters, node state is shown only by color and badge.
 pub const CAPTIONED_MAX: usize = 16;
 
-/// How long the words of nodes mostly are, and how high a line of them is.
 const USUAL_WORDS: f64 = 68.0;
 const USUAL_LINE: f64 = 15.0;
 
-/// How far a message's way leans from the straight line, as a part of its length.
+/// How far a message's path deviates from the straight line, as a fraction of its length.
 const LEAN: f64 = 0.05;
 const LEAN_MIN: f64 = 4.0;
 const LEAN_MAX: f64 = 15.0;
 
 impl Plan {
-    /// The cluster as it is: a tree of blocks has an arrangement of its own. With `settled`, what moves is
-    /// shown where it is going.
+    /// Lays out a cluster. Blockchain protocols ignore `arrangement` and use the block tree layout,
+    /// whose transitions are skipped if `settled` is set.
     pub fn of(frame: Frame, arrangement: Arrangement, stage: &Stage, settled: bool) -> Plan {
         let clients = stage.clients.len();
         match &stage.blocktree {
@@ -145,7 +144,7 @@ impl Plan {
             Arrangement::Ring => ring::plan(frame, nodes, clients),
             Arrangement::Number => intro::plan(frame, nodes),
             Arrangement::Chart { coordinator } => {
-                // A coordinator that is not in the cluster is none.
+                // Ignore a coordinator that is not a cluster member.
                 let coordinator = coordinator.filter(|node| node.index() < nodes);
                 chart::plan(frame, coordinator, nodes, clients)
             }
@@ -154,7 +153,8 @@ impl Plan {
         }
     }
 
-    /// Clients that ask nodes on the left stand there, where a wide stage has room on both sides.
+    /// Moves clients whose target node is on the left of the ring to that side, if the stage is
+    /// wide enough. `asked` has each client's target node.
     fn with_clients_at(mut self, asked: &[NodeId]) -> Plan {
         let middle = self.centre.x;
         let asks_left = |node: &NodeId| self.node(*node).is_some_and(|d| d.at.x < middle - d.r);
@@ -167,7 +167,7 @@ impl Plan {
         if !moved.contains(&true) || !in_a_column || !is_ring || moved.len() != self.clients.len() {
             return self;
         }
-        // Both columns are as far from the ring, and leave room for words beside it.
+        // Keep both columns equally far from the ring, with space for captions in between.
         let reach = self.nodes.iter().map(|d| (d.at.x - middle).abs() + d.r);
         let reach = reach.fold(0.0, f64::max) + ring::BESIDE;
         let aside = (first.x - middle).min(self.frame.width / 2.0 - ring::MARGIN - first.w);
@@ -203,6 +203,7 @@ impl Plan {
         self.nodes.get(node.index()).copied()
     }
 
+    /// Returns the center of a node or client.
     pub fn place(&self, peer: Peer) -> Option<Point> {
         match peer {
             Peer::Node(node) => self.node(node).map(|disc| disc.at),
@@ -210,8 +211,8 @@ impl Plan {
         }
     }
 
-    /// The way a message takes: it leans to its left, so that the two directions of a link never
-    /// cover each other.
+    /// Returns the path of a message. It curves to the left of its direction of travel, so that the
+    /// two directions of a link never overlap.
     pub fn way(&self, from: Peer, to: Peer) -> Option<Curve> {
         let (a, b) = (self.place(from)?, self.place(to)?);
         if from == to {
@@ -223,10 +224,10 @@ impl Plan {
         let straight = b.minus(a);
         let lean = match (from, to) {
             (Peer::Node(_), Peer::Node(_)) => self.lean(straight),
-            // Past the nodes on its way, and not to them.
+            // Client messages bend less, so that they do not appear to head for another node.
             _ => self.lean(straight) * 0.5,
         };
-        // A curve reaches half of its control point's distance.
+        // The apex of a quadratic curve is halfway to its control point.
         let c = a
             .lerp(b, 0.5)
             .plus(straight.unit().left().times(2.0 * lean));
@@ -243,14 +244,14 @@ impl Plan {
         let r = self.radius();
         let in_a_row = self.chart.is_some() && straight.y.abs() < r && length > 4.0 * r;
         if in_a_row {
-            // Over or under the seats between.
+            // Arc around the nodes in between.
             usual.max(r + 10.0).min(length * 0.5)
         } else {
             usual
         }
     }
 
-    /// What a node sends to itself goes round above it.
+    /// Returns the loop above a node for a message that it sends to itself.
     fn loop_at(&self, centre: Point) -> Curve {
         let r = self.radius();
         Curve {
@@ -260,6 +261,8 @@ impl Plan {
         }
     }
 
+    /// Returns the point on the edge of `peer` in direction `way`, limited to 45% of that vector's
+    /// length.
     pub(crate) fn rim(&self, peer: Peer, centre: Point, way: Point) -> Point {
         let reach = match peer {
             Peer::Node(node) => self.nodes[node.index()].r + 1.0,
@@ -268,7 +271,7 @@ impl Plan {
         centre.plus(way.unit().times(reach.min(way.length() * 0.45)))
     }
 
-    /// The radius of most nodes.
+    /// Returns the smallest node radius.
     pub fn radius(&self) -> f64 {
         self.nodes
             .iter()
@@ -276,8 +279,8 @@ impl Plan {
             .fold(f64::INFINITY, f64::min)
     }
 
-    /// The links that are drawn when they are sound: all pairs in a ring, and among peers, and the
-    /// coordinator's in a chart.
+    /// Returns the links that are drawn even when healthy: those of the coordinator or leader in
+    /// the chart and log layouts, and otherwise all pairs.
     pub fn links(&self) -> Vec<(NodeId, NodeId)> {
         let n = self.nodes.len() as u8;
         match self.arrangement {
@@ -308,7 +311,7 @@ mod tests {
 
     use super::*;
 
-    /// Stages from a phone to a projector, in pixels.
+    /// Stage sizes in pixels, from a phone to a projector.
     const STAGES: [(f64, f64); 8] = [
         (812., 520.),
         (1290., 700.),
@@ -417,7 +420,7 @@ mod tests {
             );
             assert!(
                 (top.x - plan.centre.x).abs() < 1.0,
-                "n={n}: it stands in the middle"
+                "n={n}: node 1 is horizontally centered"
             );
         }
     }
@@ -462,7 +465,7 @@ mod tests {
         );
         let way = plan
             .way(Peer::Node(NodeId(0)), Peer::Node(NodeId(4)))
-            .expect("both stand there");
+            .expect("both nodes exist");
         for between in &plan.nodes[1..4] {
             assert!(way.distance(between.at) > between.r, "{between:?}");
         }

@@ -1,7 +1,7 @@
-//! The nodes in a ring, as wide as the stage allows, and the clients outside it.
+//! The ring layout: nodes on an ellipse that fills the stage, with the clients outside it.
 //!
-//! Many nodes stand in two or three staggered rows, like teeth of a zip: a row of 101 would leave
-//! each a dot, while two rows nearly double the room for a number.
+//! Large clusters use two or three staggered concentric rows. A single row of 101 nodes would
+//! reduce each to a dot, while two rows nearly double their size.
 
 use std::f64::consts::TAU;
 
@@ -11,34 +11,34 @@ use crate::viewport::Frame;
 
 const RADIUS_MAX: f64 = 34.0;
 const RADIUS_MIN: f64 = 3.0;
-/// Three digits fit into this.
+/// The smallest radius that fits a three-digit node number.
 const READABLE: f64 = 14.0;
-/// The least distance of neighbours in radii: room for the arcs of a coordinator.
+/// Minimum distance between neighboring centers, in radii. Leaves space for a coordinator's vote
+/// arcs.
 const PITCH: f64 = 2.45;
-/// Room kept for a coordinator's arcs and the mark of what is selected.
+/// Space around a node for vote arcs and the selection ring.
 const HALO: f64 = 13.0;
-/// Room for two lines of words above or below a node.
+/// Space for a two-line caption above or below a node.
 const WORDS: f64 = 36.0;
-/// A line of a few words, as most are: "voted x = 7".
+/// The width of a caption such as "voted x = 7".
 const SHORT_WORDS: f64 = 68.0;
 const LINE: f64 = 13.0;
 pub(crate) const MARGIN: f64 = 8.0;
-/// The least room between the ring and clients on both sides of it.
+/// Minimum gap between the ring and the clients when they are on both sides.
 pub(crate) const BESIDE: f64 = 56.0;
-/// Room for words beside a node, and from how many nodes on they stand there.
 const SIDE_WORDS: f64 = 92.0;
+/// From this many nodes on, captions go around the ring if the stage is wide enough.
 pub(crate) const BESIDE_MIN: usize = 7;
-/// A stage that is lower, as when it is presented, is low.
+/// Stages shorter than this, as in presentation mode, also prefer captions around the ring.
 const LOW: f64 = 340.0;
-/// Up to how many nodes there is room between them for words below.
+/// Up to this many nodes, there is space for captions below them.
 const BELOW_MAX: usize = 8;
 
-/// Where nodes have their words.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Words {
     None,
     Below,
-    /// Outwards, whatever that is for a node.
+    /// On the side of each node that faces away from the center.
     Around,
 }
 
@@ -50,8 +50,8 @@ pub(crate) fn plan(frame: Frame, nodes: usize, clients: usize) -> Plan {
     }
     let (mut clients, room) = seat_clients(frame, clients);
     let captioned = nodes <= CAPTIONED_MAX;
-    // With many nodes, or on a low stage, there is no room for words between them, but at the sides of
-    // a wide one.
+    // With many nodes or a short stage, captions do not fit between the nodes, but a wide stage has
+    // space at the sides.
     let close = nodes >= BESIDE_MIN || nodes > 3 && frame.height < LOW;
     let beside = close && room.w > room.h * 1.2;
     let words = match (captioned, beside) {
@@ -88,8 +88,8 @@ pub(crate) fn plan(frame: Frame, nodes: usize, clients: usize) -> Plan {
     }
 }
 
-/// Clients at the right, beyond eight at both sides; below on a tall stage. Returns their boxes
-/// and what is left for the ring.
+/// Places the clients on the right, on both sides if one column is not enough, or at the bottom of
+/// a portrait stage. Returns their boxes and the area left for the ring.
 fn seat_clients(frame: Frame, count: usize) -> (Vec<Rect>, Rect) {
     let bounds = frame.bounds().grown(-MARGIN);
     if count == 0 {
@@ -124,14 +124,14 @@ fn seat_clients(frame: Frame, count: usize) -> (Vec<Rect>, Rect) {
     let columns = if count > 8.min(fits) { 2 } else { 1 };
     let per_column = count.div_ceil(columns);
     let pitch = (bounds.h / per_column as f64).min(h + 22.0);
-    // A column that is too low for its clients makes them flatter.
+    // Flatten the boxes if the column is too short for them.
     let h = h.min(pitch - 4.0);
     let boxes = (0..count)
         .map(|i| {
             let (column, row) = (i / per_column, i % per_column);
             let in_column = per_column.min(count - column * per_column);
             let y = bounds.centre().y + (row as f64 - (in_column - 1) as f64 / 2.0) * pitch;
-            // One or two clients stand beside the first node, which they ask first.
+            // Put one or two clients near node 1, which they contact first.
             let y = if count <= 2 { y - bounds.h * 0.24 } else { y };
             let x = if column == 0 {
                 bounds.right() - w / 2.0
@@ -151,8 +151,9 @@ fn seat_clients(frame: Frame, count: usize) -> (Vec<Rect>, Rect) {
     (boxes, room)
 }
 
-/// On a wide stage, moves a column of clients to the ring and both to the middle, so that requests
-/// do not cross an empty half. Returns how far the ring has to move.
+/// On a wide stage, moves a single client column next to the ring and centers both, so that
+/// requests do not cross empty space. Returns the horizontal shift that the caller must apply to
+/// the ring.
 fn gather(frame: Frame, words: Words, discs: &[Disc], clients: &mut [Rect]) -> f64 {
     let in_one_column = clients.windows(2).all(|pair| pair[0].x == pair[1].x);
     let Some(w) = clients
@@ -183,7 +184,8 @@ fn gather(frame: Frame, words: Words, discs: &[Disc], clients: &mut [Rect]) -> f
     shift
 }
 
-/// The largest nodes that fit, in as few rows as do not cost much size.
+/// Finds the largest node radius that fits by bisection, adding rows only if that gains enough
+/// size. Returns the nodes and the ring's center.
 pub(crate) fn seat_nodes(room: Rect, nodes: usize, words: Words) -> (Vec<Disc>, Point) {
     let mut best: Option<(f64, Vec<Point>, Point)> = None;
     for rows in 1..=3 {
@@ -199,7 +201,7 @@ pub(crate) fn seat_nodes(room: Rect, nodes: usize, words: Words) -> (Vec<Disc>, 
                 high = middle;
             }
         }
-        // One row is easier to read round, until its numbers are not.
+        // A single row is easier to follow, so prefer it strongly while its numbers are legible.
         let gain = |r: f64| if r < READABLE { 1.08 } else { 1.45 };
         let better = best.as_ref().is_none_or(|(r, ..)| low > r * gain(*r));
         if better {
@@ -213,7 +215,7 @@ pub(crate) fn seat_nodes(room: Rect, nodes: usize, words: Words) -> (Vec<Disc>, 
 }
 
 fn fits(places: &[Point], r: f64, words: Words) -> bool {
-    // Words below a node must not lie on the next one.
+    // Leave space for captions between neighbors.
     let least = match words {
         Words::Below => (r * PITCH).max(2.0 * r + 26.0),
         Words::Around => (r * PITCH).max(2.0 * r + 22.0),
@@ -223,20 +225,21 @@ fn fits(places: &[Point], r: f64, words: Words) -> bool {
         .iter()
         .enumerate()
         .all(|(i, a)| places[i + 1..].iter().all(|b| a.distance(*b) >= least));
-    // Nor may they lie on the one after that, on a stage so low that it stands beside them.
+    // On a flat ring, a caption can also reach a node that is not a direct neighbor.
     let clear = |words: Rect| places.iter().all(|b| words.distance(*b) >= r);
     let below = |a: &Point| Rect::around(at(a.x, a.y + r + HALO + LINE / 2.0), SHORT_WORDS, LINE);
     apart && (words != Words::Below || places.iter().all(|a| clear(below(a))))
 }
 
-/// Places on an ellipse, equally far apart along it, in staggered rows from outside to inside.
+/// Returns evenly spaced positions on an ellipse, cycling through `rows` rows from the outside in,
+/// and the center.
 fn teeth(room: Rect, nodes: usize, rows: usize, r: f64, words: Words) -> (Vec<Point>, Point) {
     let captioned = words != Words::None;
     let over = if captioned { WORDS } else { 0.0 };
     let halo = if captioned { HALO } else { 5.0 };
     let side = match words {
         Words::None => r + halo,
-        // Words below the nodes at the sides reach out a bit.
+        // Captions below the leftmost and rightmost nodes extend beyond them.
         Words::Below => (r + halo).max(50.0),
         Words::Around => r + halo + SIDE_WORDS,
     };
@@ -250,7 +253,8 @@ fn teeth(room: Rect, nodes: usize, rows: usize, r: f64, words: Words) -> (Vec<Po
     a = a.min(b * stretch);
     b = b.min(a * stretch);
     let centre = room.centre();
-    // A full number of teeth, so that the last and the first are not in one row side by side.
+    // Round up to a multiple of `rows`, so that the first and last node are not adjacent in the
+    // same row.
     let slots = nodes.div_ceil(rows) * rows;
     let angles = equal_steps(a, b, slots);
     let depth = r * 2.3;
@@ -264,7 +268,8 @@ fn teeth(room: Rect, nodes: usize, rows: usize, r: f64, words: Words) -> (Vec<Po
     (places, centre)
 }
 
-/// Angles of points equally far apart along an ellipse, from the top clockwise.
+/// Returns the angles that divide an ellipse with semi-axes `a` and `b` into `count` arcs of equal
+/// length, clockwise from the top.
 fn equal_steps(a: f64, b: f64, count: usize) -> Vec<f64> {
     const SAMPLES: usize = 720;
     let angle = |i: usize| TAU * i as f64 / SAMPLES as f64 - TAU / 4.0;
@@ -288,7 +293,7 @@ fn equal_steps(a: f64, b: f64, count: usize) -> Vec<f64> {
         .collect()
 }
 
-/// Words point outwards: above what is on top, below the others, or beside them.
+/// Chooses the side and size of each node's caption.
 pub(crate) fn captions(discs: &[Disc], centre: Point, words: Words) -> Vec<Option<CaptionPlace>> {
     if words == Words::None {
         return vec![None; discs.len()];
@@ -318,12 +323,12 @@ pub(crate) fn captions(discs: &[Disc], centre: Point, words: Words) -> Vec<Optio
             let (at, width) = match side {
                 Side::Right => (at(disc.at.x + off, disc.at.y), SIDE_WORDS),
                 Side::Left => (at(disc.at.x - off, disc.at.y), SIDE_WORDS),
-                // Around the ring only the top node's words stand over it.
+                // In this mode, captions above the ring have no neighbors to collide with.
                 Side::Above if words == Words::Around => (at(disc.at.x, disc.at.y - off), 150.0),
                 Side::Above => (at(disc.at.x, disc.at.y - off), over_words(neighbour(disc))),
                 Side::Below => (at(disc.at.x, disc.at.y + off), over_words(neighbour(disc))),
             };
-            // Beside a node and over the ring nothing else stands.
+            // Captions outside the ring have space for two lines.
             let is_alone = match side {
                 Side::Left | Side::Right => disc.r > 17.0,
                 Side::Above => words == Words::Around && at.y > 36.0,
@@ -341,7 +346,8 @@ pub(crate) fn captions(discs: &[Disc], centre: Point, words: Words) -> Vec<Optio
         .collect()
 }
 
-/// Words of nodes side by side over or under neighbours must not run together.
+/// Returns the maximum width of a caption above or below a node, given the distance to its nearest
+/// neighbor.
 fn over_words(neighbour: f64) -> f64 {
     if neighbour < 110.0 {
         neighbour * 0.96

@@ -1,5 +1,7 @@
-//! The region round nodes that are cut off together. It holds all of them and nobody else: a
-//! rounded hull where that works, else circles joined by corridors that go round the others.
+//! Outlines of the components of a partitioned network.
+//!
+//! An outline encloses all members and no other node. It is a padded convex hull where possible,
+//! and otherwise a set of circles joined by corridors that avoid the other nodes.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
@@ -7,11 +9,11 @@ use super::label::label_place;
 use crate::geometry::{Curve, Point, to_segment, within};
 use crate::layout::{Disc, Plan};
 
-/// The outline of one island.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Outline {
-    /// All points within `pad` of a convex polygon (which may be a line or a single point).
+    /// All points within `pad` of a convex polygon, which may degenerate to a segment or a point.
     Hull { corners: Vec<Point>, pad: f64 },
+    /// A circle around each member, joined by corridors of the given width.
     Bridged {
         discs: Vec<Disc>,
         corridors: Vec<Curve>,
@@ -19,18 +21,18 @@ pub enum Outline {
     },
 }
 
-/// One island, with the place for its name.
+/// The outline of a network component and the position of its label.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Island {
     pub outline: Outline,
     pub label: Point,
 }
 
-/// Air between a node's rim and the outline.
+/// Upper bound on the gap between a node's edge and the outline.
 const AIR_MAX: f64 = 27.0;
 const AIR_MIN: f64 = 2.0;
 
-/// The island of some nodes; `None` for no nodes.
+/// Returns the region around `members`, or `None` if there are none.
 pub fn island(plan: &Plan, members: NodeSet) -> Option<Island> {
     let own: Vec<Disc> = members.iter().filter_map(|node| plan.node(node)).collect();
     if own.is_empty() {
@@ -41,7 +43,7 @@ pub fn island(plan: &Plan, members: NodeSet) -> Option<Island> {
         .map(|i| plan.nodes[i])
         .collect();
     let r = own.iter().map(|disc| disc.r).fold(0.0, f64::max);
-    // Less than half of the gap to the nearest stranger, so that two islands never touch.
+    // Use less than half the gap to the nearest non-member, so that two outlines never touch.
     let gap = own
         .iter()
         .flat_map(|a| others.iter().map(|b| a.at.distance(b.at) - a.r - b.r))
@@ -62,13 +64,13 @@ pub fn island(plan: &Plan, members: NodeSet) -> Option<Island> {
 }
 
 impl Outline {
-    /// The hull of these points, so much further out.
+    /// Returns the convex hull of `points`, padded by `pad`.
     pub fn around(points: Vec<Point>, pad: f64) -> Outline {
         let corners = convex_hull(points);
         Outline::Hull { corners, pad }
     }
 
-    /// How far a point is from the region; 0 inside.
+    /// Returns the distance from the region to `p`, which is 0 inside.
     pub fn distance(&self, p: Point) -> f64 {
         match self {
             Outline::Hull { corners, pad } => {
@@ -95,7 +97,8 @@ impl Outline {
         }
     }
 
-    /// The hull as the `d` of an SVG path: straight along the edges, round at the corners.
+    /// Returns SVG path data for a hull with rounded corners, or `None` if the outline is bridged
+    /// or empty.
     pub fn hull_path(&self) -> Option<String> {
         let Outline::Hull { corners, pad } = self else {
             return None;
@@ -115,7 +118,7 @@ impl Outline {
         let mut path = String::new();
         for i in 0..count {
             let (a, b) = (corners[i], corners[(i + 1) % count]);
-            // The corners go clockwise on the screen, so outside is to the left.
+            // The corners run clockwise on screen, so the outside is on the left.
             let out = b.minus(a).unit().left().times(*pad);
             let (from, to) = (a.plus(out), b.plus(out));
             path.push_str(&match i {
@@ -138,7 +141,7 @@ impl Outline {
     }
 }
 
-/// The corners of the convex hull, clockwise on the screen.
+/// Returns the convex hull in clockwise screen order, using Andrew's monotone chain algorithm.
 pub(crate) fn convex_hull(mut points: Vec<Point>) -> Vec<Point> {
     points.sort_by(|a, b| a.x.total_cmp(&b.x).then(a.y.total_cmp(&b.y)));
     if points.len() < 3 {
@@ -155,7 +158,7 @@ pub(crate) fn convex_hull(mut points: Vec<Point>) -> Vec<Point> {
             }
             chain.push(p);
         }
-        // The last point begins the other half.
+        // The last point is the first point of the other half.
         chain.pop();
         chain
     };
@@ -164,7 +167,8 @@ pub(crate) fn convex_hull(mut points: Vec<Point>) -> Vec<Point> {
     hull
 }
 
-/// Circles round the members, and a corridor to each from the nearest that is already joined.
+/// Surrounds each member with a circle and joins the circles along a minimum spanning tree (Prim's
+/// algorithm).
 fn bridged(plan: &Plan, own: &[Disc], others: &[Disc], air: f64) -> Outline {
     let r = own[0].r;
     let width = (r * 0.9).min(22.0);
@@ -182,7 +186,8 @@ fn bridged(plan: &Plan, own: &[Disc], others: &[Disc], air: f64) -> Outline {
             }
         }
         let to = waiting.swap_remove(nearest.2);
-        // Without a free way the member stays an island within the island: never a wrong picture.
+        // If no corridor avoids the other nodes, leave the member unconnected instead of drawing a
+        // misleading outline.
         corridors.extend(free_way(
             plan.centre,
             own[nearest.1],
@@ -206,12 +211,12 @@ fn bridged(plan: &Plan, own: &[Disc], others: &[Disc], air: f64) -> Outline {
     }
 }
 
-/// A way between two members that keeps clear of everybody else: straight, or bent inwards or
-/// outwards more and more.
+/// Finds a curve between two members that avoids `others`, trying a straight line first and then
+/// increasing inward and outward bends.
 fn free_way(centre: Point, a: Disc, b: Disc, others: &[Disc], width: f64) -> Option<Curve> {
     let middle = a.at.lerp(b.at, 0.5);
     let inwards = centre.minus(middle);
-    // In the very middle of the ring "inwards" has no direction: then to the side.
+    // At the center of the ring there is no inward direction, so bend sideways.
     let aside = if inwards.length() < 1.0 {
         b.at.minus(a.at).left().times(0.5)
     } else {
@@ -262,7 +267,13 @@ mod tests {
             if members.contains(NodeId(i as u8)) {
                 prop_assert!(far == 0.0, "member {} is outside", i);
             } else {
-                prop_assert!(far >= disc.r, "{} is swallowed: {} < {}", i, far, disc.r);
+                prop_assert!(
+                    far >= disc.r,
+                    "non-member {} overlaps the outline: {} < {}",
+                    i,
+                    far,
+                    disc.r
+                );
             }
         }
         Ok(())
@@ -290,7 +301,7 @@ mod tests {
     fn two_neighbours_of_five_have_a_capsule() {
         let members: NodeSet = [NodeId(3), NodeId(4)].into_iter().collect();
         let island = island(&plan(5, false), members).expect("there are members");
-        let path = island.outline.hull_path().expect("a hull will do");
+        let path = island.outline.hull_path().expect("the outline is a hull");
         assert_eq!(path.matches('A').count(), 2, "{path}");
         assert_eq!(island.outline.distance(island.label), 0.0);
     }
@@ -301,7 +312,7 @@ mod tests {
         let one = island(&plan, NodeSet::EMPTY.with(NodeId(2))).expect("one member");
         assert!(
             one.outline.distance(one.label) > 0.0,
-            "its number stays readable"
+            "the label does not cover the node"
         );
         assert_eq!(island(&plan, NodeSet::EMPTY), None);
     }

@@ -1,13 +1,14 @@
-//! Where the name of an island stands: where it covers neither nodes nor anybody's words.
+//! Positions a network component's label so that it covers no node, client or caption.
 
 use super::hull::Outline;
 use crate::geometry::{Point, Rect, at};
 use crate::layout::{Disc, Plan};
 
-/// Room for the name of an island: "cut off".
+/// Width and height of the "cut off" label.
 const LABEL: (f64, f64) = (52.0, 16.0);
 
-/// In the middle where that is free, else over, under or beside the region.
+/// Returns the center of the region if it is free, and otherwise a position above, below or beside
+/// the region.
 pub(crate) fn label_place(plan: &Plan, own: &[Disc], outline: &Outline) -> Point {
     let sum = own
         .iter()
@@ -35,13 +36,13 @@ pub(crate) fn label_place(plan: &Plan, own: &[Disc], outline: &Outline) -> Point
         furthest(way).at.plus(off)
     };
     let (over, under) = (beside(0.0, -1.0), beside(0.0, 1.0));
-    // The words of nodes stand below them, except for what is on top.
+    // Captions are below their nodes, except for the topmost node.
     let top = furthest(at(0.0, -1.0)).at;
     let is_top = plan.nodes.iter().all(|disc| disc.at.y >= top.y) && plan.chart.is_none();
     let (first, second) = if is_top { (under, over) } else { (over, under) };
     let within = own.len() > 1 && outline.distance(middle) == 0.0;
     let places = [
-        // A single node's number stays readable.
+        // Do not cover the number of a single node.
         if within { middle } else { first },
         first,
         second,
@@ -57,7 +58,7 @@ pub(crate) fn label_place(plan: &Plan, own: &[Disc], outline: &Outline) -> Point
     first
 }
 
-/// Whether something there covers nobody, nor anybody's words.
+/// Returns whether `block` is inside the viewport and clear of nodes, captions and clients.
 pub(crate) fn is_free(plan: &Plan, block: Rect) -> bool {
     if !plan.frame.bounds().holds(block) {
         return false;

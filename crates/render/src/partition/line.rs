@@ -1,5 +1,7 @@
-//! The tear of a network that has split in two: a jagged line between the two sides, along the widest
-//! straight gap between their nodes or, where that is narrow, round the smaller side.
+//! The zigzag line drawn between the two sides of a network partition.
+//!
+//! It follows the widest straight gap between the sides or, if that is too narrow, curves around
+//! the smaller side.
 
 use std::f64::consts::PI;
 
@@ -9,26 +11,27 @@ use super::hull::Outline;
 use crate::geometry::{Point, at};
 use crate::layout::{Disc, Plan};
 
-/// How far it goes beyond the outermost nodes, and how far its teeth lean to the sides.
+/// How far the line extends beyond the outermost nodes.
 const BEYOND: f64 = 26.0;
+/// The amplitude of the zigzag.
 const LEAN: f64 = 7.0;
-/// A tooth is about so long.
+/// The approximate length of one zigzag segment.
 const TOOTH: f64 = 44.0;
-/// Closer to a node there is no room for it.
+/// No line is drawn if it would pass closer than this to a node.
 const ROOM_MIN: f64 = 4.0;
-/// So far it keeps from nodes, if it can.
+/// The preferred distance from nodes.
 const CLEAR: f64 = 12.0;
-/// Nor does it go further off when it leads round them.
+/// The maximum distance of a curved line from the side that it surrounds.
 const OFF_MAX: f64 = 34.0;
+/// The number of directions tried in the search for the widest gap.
 const ANGLES: usize = 72;
-/// The bow round the smaller side has so many pieces.
 const STEPS: u32 = 24;
 
-/// The corners of the tear, all round; `None` where nodes of both sides stand among each other.
+/// Returns the line as a closed polygon, or `None` if the two sides are interleaved.
 pub fn tear(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Vec<Point>> {
     let gap = widest_gap(plan, one, other)?;
     let straight = straight(plan, one.union(other), gap);
-    // Its teeth and its thickness have to fit in as well.
+    // The clearance must accommodate the zigzag and the line's thickness.
     let room = |way: &[Point]| {
         let points = way.windows(2).flat_map(|piece| {
             let place = |part: u8| piece[0].lerp(piece[1], f64::from(part) / 8.0);
@@ -45,7 +48,7 @@ pub fn tear(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Vec<Point>> {
     if room(&way) < CLEAR + 2.0 * LEAN {
         let round = round(plan, one, other, gap.along);
         if room(&round) > room(&way) {
-            // A bow is finer, or it would not look like one.
+            // A curve needs a finer zigzag to remain recognizable.
             (way, size) = (round, 0.55);
         }
     }
@@ -64,7 +67,7 @@ pub fn tear(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Vec<Point>> {
     let teeth = (long / (TOOTH * size)).round().max(3.0) as usize;
     let corner = |at: usize, side: f64| {
         let (place, along) = along(&way, long * at as f64 / teeth as f64);
-        // Pointed at both ends, and never quite regular.
+        // Taper both ends, and vary the amplitude so that the line looks torn.
         let body = if at == 0 || at == teeth {
             0.0
         } else {
@@ -86,7 +89,7 @@ pub fn tear(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Vec<Point>> {
     Some(there.chain(back).map(within).collect())
 }
 
-/// The place so far along a way, and where it is heading there.
+/// Returns the point at distance `far` along a polyline, and the unit tangent there.
 fn along(way: &[Point], mut far: f64) -> (Point, Point) {
     for piece in way.windows(2) {
         let (from, heading) = (piece[0], piece[1].minus(piece[0]));
@@ -114,7 +117,7 @@ fn straight(plan: &Plan, all: NodeSet, gap: Gap) -> Vec<Point> {
     vec![place(from - BEYOND), place(to + BEYOND)]
 }
 
-/// Round the smaller side, at most half-way to the others.
+/// Returns a curve around the smaller side that extends at most halfway to the other side.
 fn round(plan: &Plan, one: NodeSet, other: NodeSet, along: Point) -> Vec<Point> {
     let discs = |nodes: NodeSet| -> Vec<Disc> {
         let discs = nodes.iter().filter_map(|node| plan.node(node));
@@ -136,7 +139,8 @@ fn round(plan: &Plan, one: NodeSet, other: NodeSet, along: Point) -> Vec<Point> 
     let middle = middle_of(&small);
     let others = middle_of(&large).minus(middle);
     let across = along.left().times(others.dot(along.left()).signum());
-    // As seen from the middle of the smaller side, from one side over the front to the other.
+    // Sweep a ray from the smaller side's center across the direction of the other side, and bisect
+    // along it for the point at the desired distance.
     let corner = |step: u32| {
         let angle = PI * 1.1 * (f64::from(step) / f64::from(STEPS) - 0.5);
         let way = across
@@ -156,15 +160,17 @@ fn round(plan: &Plan, one: NodeSet, other: NodeSet, along: Point) -> Vec<Point> 
     (0..=STEPS).map(corner).collect()
 }
 
+/// A straight gap between two sets of nodes.
 #[derive(Clone, Copy)]
 struct Gap {
     along: Point,
-    /// How far to the left of the origin it lies.
+    /// Signed distance of the gap's center line from the origin, perpendicular to `along`.
     offset: f64,
     width: f64,
 }
 
-/// The line with the most room on both sides. It may cut into nodes, but not through their middles.
+/// Finds the separating line with the largest margin. It may graze nodes but not pass through their
+/// centers.
 fn widest_gap(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Gap> {
     let reach = |nodes: NodeSet, across: Point| {
         let discs = nodes.iter().filter_map(|node| plan.node(node));
@@ -221,14 +227,17 @@ mod tests {
                 .filter(|node| !one.contains(*node))
                 .collect();
             let tear = tear(&plan, one, other);
-            let tear = tear.unwrap_or_else(|| panic!("{n} nodes: neighbours can be parted"));
+            let tear = tear.unwrap_or_else(|| panic!("{n} nodes: contiguous sides are separable"));
             for (id, disc) in plan.nodes.iter().enumerate() {
-                assert!(!within(&tear, disc.at), "{n} nodes: it crosses node {id}");
+                assert!(
+                    !within(&tear, disc.at),
+                    "{n} nodes: the line crosses node {id}"
+                );
                 let near = tear
                     .iter()
                     .map(|corner| corner.distance(disc.at))
                     .fold(f64::INFINITY, f64::min);
-                assert!(near > disc.r, "{n} nodes: it touches node {id}");
+                assert!(near > disc.r, "{n} nodes: the line touches node {id}");
             }
         }
     }

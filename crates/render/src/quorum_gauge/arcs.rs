@@ -1,5 +1,5 @@
-//! A quorum worn by the node that collects it: the seats of the hemicycle bent round the node,
-//! filling clockwise from the top, with a notch after as many as are needed.
+//! A quorum gauge drawn as a ring around the node that collects the votes. It fills clockwise from
+//! the top, and a notch marks the quorum size.
 
 use std::f64::consts::TAU;
 
@@ -10,7 +10,6 @@ use crate::geometry::Point;
 use crate::geometry::outline::Arc;
 use crate::layout::Disc;
 
-/// All arcs round a node: one for a vote, or for several equal ones.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Arcs {
     pub arcs: Vec<(Vote, Arc)>,
@@ -18,7 +17,7 @@ pub struct Arcs {
     pub width: f64,
 }
 
-/// Beyond this, neighbours with equal votes share one arc.
+/// With more votes than this, adjacent equal votes are merged into one arc.
 const SINGLE_MAX: usize = 24;
 const TOP: f64 = -TAU / 4.0;
 
@@ -29,7 +28,7 @@ impl Arcs {
         let width = (disc.r * 0.15).clamp(2.5, 5.0);
         let radius = disc.r + 2.5 + width;
         let angle = |seat: usize| TOP + TAU * seat as f64 / count;
-        // Round line ends stick out by half their width on both sides.
+        // Round caps extend each arc by half the stroke width at both ends.
         let gap = if votes.len() > 1 {
             ((width + 2.0) / radius).min(TAU / count * 0.45)
         } else {

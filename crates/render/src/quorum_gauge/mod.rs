@@ -1,6 +1,8 @@
-//! The sign of the product and the meter of every quorum: a half circle of seats that fill from
-//! the left as votes arrive, and a line after as many seats as are needed. The quorum is reached
-//! when the yes seats reach the line, and lost when yes and possible together stop short of it.
+//! The quorum gauge, which is also the logo: a semicircle with one seat per vote.
+//!
+//! Yes votes fill it from the left, and a threshold line marks the quorum size. The quorum is
+//! reached when the yes votes reach the line, and becomes impossible when yes and pending votes
+//! together fall short of it.
 
 pub mod arcs;
 pub mod shapes;
@@ -12,68 +14,65 @@ use quorate_protocols::view_model::Tally;
 
 use crate::geometry::{Point, Rect, at};
 
-/// How one vote stands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Vote {
     Yes,
-    /// Has not answered and still can.
+    /// The node has not answered yet, but still can.
     Possible,
-    /// Has not answered and cannot.
+    /// The node has not answered and is unable to.
     Gone,
     No,
 }
 
-/// What a seat looks like.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum SeatShape {
-    /// A piece of a half ring between two angles and two radii.
+    /// An annular sector between two angles.
     Wedge { from: f64, to: f64 },
-    /// A round seat in one of several rows.
+    /// A circle, used when there are several rows.
     Round { r: f64 },
 }
 
-/// One seat of the seating.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Seat {
     pub node: NodeId,
-    /// Which of the node's seats, if it has several.
+    /// The index among this node's seats. A weighted node has several.
     pub part: u8,
     pub vote: Vote,
     pub at: Point,
     pub shape: SeatShape,
 }
 
-/// The whole seating, ready to draw.
+/// The computed geometry of a quorum gauge.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Seating {
     pub size: Rect,
-    /// The middle of the half circle.
     pub centre: Point,
     pub inner: f64,
     pub outer: f64,
     pub seats: Vec<Seat>,
-    /// The line after the seats that are needed, from the inside outwards. With several rows it
-    /// has a step wherever the rows' seats do not end at one angle.
+    /// The threshold polyline, from the inside out. With several rows, it steps sideways between
+    /// them.
     pub threshold: Vec<Point>,
     pub have: u8,
     pub need: u8,
-    /// Whether the seats that are open can still fill it up to the line.
+    /// Whether the pending votes can still complete the quorum.
     pub can: bool,
-    /// There is always room for one more.
+    /// Whether the gauge counts block confirmations, which have no upper limit.
     pub endless: bool,
 }
 
-/// Up to so many seats stand in one row as wedges.
+/// Larger gauges use several rows of round seats.
 const WEDGES_MAX: usize = 15;
-/// The drawing's size: the same for every seating, so that the page can reserve room.
+/// All gauges have the same size, so that the page can reserve space for one.
 const WIDTH: f64 = 150.0;
 const HEIGHT: f64 = 86.0;
 const OUTER: f64 = 64.0;
 const INNER: f64 = 38.0;
-/// Several rows need more depth than one.
+/// The inner radius when there are several rows, which need more depth.
 const INNER_OF_ROWS: f64 = 29.0;
 
-/// The votes in the order of their seats: yes from the left, no from the right.
+/// Returns the votes in seat order: yes, pending, unavailable, no. A weighted node appears once per
+/// vote.
 pub fn votes(tally: &Tally) -> Vec<(NodeId, Vote)> {
     let yes = tally.yes.intersection(tally.members);
     let no = tally.no.intersection(tally.members).difference(yes);
@@ -142,7 +141,6 @@ impl Seating {
         }
     }
 
-    /// With its corner at another place.
     pub fn moved(mut self, by: Point) -> Seating {
         self.centre = self.centre.plus(by);
         for seat in &mut self.seats {
@@ -155,7 +153,7 @@ impl Seating {
     }
 }
 
-/// The line between the first seats and the rest, row by row.
+/// Returns the polyline that separates the first `need` seats from the rest.
 fn threshold(centre: Point, inner: f64, places: &[Place], need: usize) -> Vec<Point> {
     let mut rows: Vec<f64> = places.iter().map(|place| place.distance).collect();
     rows.sort_by(f64::total_cmp);
@@ -171,7 +169,8 @@ fn threshold(centre: Point, inner: f64, places: &[Place], need: usize) -> Vec<Po
                 angles.next_back()
             }
         };
-        // Between the last seat needed and the next; at an end when all or none are needed.
+        // Midway between the last required seat and the next, or at an end if the row has all or
+        // none of them.
         let angle = match (
             in_row(&places[..need], false),
             in_row(&places[need..], true),
@@ -208,7 +207,7 @@ fn wedge_seats(count: usize) -> Vec<Place> {
     (0..count).map(wedge).collect()
 }
 
-/// Each takes the same part of what is left, so that the seating grows fuller and never full.
+/// Gives each seat a fixed fraction of the remaining angle, so that the gauge never fills up.
 fn narrowing_seats(count: usize) -> Vec<Place> {
     const PART: f64 = 0.2;
     let seats = (0..count).scan(PI, |left, _| {
@@ -231,7 +230,7 @@ fn wedge(from: f64, step: f64) -> Place {
     }
 }
 
-/// Seats in rows like a parliament's, in the order from the left to the right.
+/// Arranges seats in concentric rows, like a parliament chart, ordered from left to right.
 fn row_seats(count: usize) -> Vec<Place> {
     let (rows, r) =
         (2..=7)
@@ -243,7 +242,7 @@ fn row_seats(count: usize) -> Vec<Place> {
     let mut places: Vec<Place> = seats_by_row(rows, count)
         .into_iter()
         .flat_map(|(distance, in_row)| {
-            // Half a seat of room at both ends keeps the seats above the ground line.
+            // A margin of half a seat at both ends keeps the seats above the baseline.
             let margin = r / distance;
             (0..in_row).map(move |i| {
                 let part = if in_row == 1 {
@@ -259,7 +258,7 @@ fn row_seats(count: usize) -> Vec<Place> {
             })
         })
         .collect();
-    // By angle; of those on one line, the outer ones first.
+    // Sort by angle, with outer seats first on a tie.
     places.sort_by(|a, b| {
         let outer_first = b.distance.total_cmp(&a.distance);
         a.angle.total_cmp(&b.angle).then(outer_first)
@@ -267,7 +266,7 @@ fn row_seats(count: usize) -> Vec<Place> {
     places
 }
 
-/// The radii of the rows and how many sit in each, in proportion to their lengths.
+/// Returns each row's radius and seat count. Seats are distributed in proportion to row length.
 fn seats_by_row(rows: usize, count: usize) -> Vec<(f64, usize)> {
     let depth = (OUTER - INNER_OF_ROWS) / rows as f64;
     let radii: Vec<f64> = (0..rows)
@@ -279,7 +278,7 @@ fn seats_by_row(rows: usize, count: usize) -> Vec<(f64, usize)> {
         .into_iter()
         .map(|radius| {
             along += radius;
-            // Rounding the running total hands out every seat exactly once.
+            // Rounding the running total ensures that the counts add up exactly.
             let upto = (count as f64 * along / length).round() as usize;
             let here = upto - seated;
             seated = upto;
@@ -321,7 +320,7 @@ mod tests {
     fn angle(seating: &Seating, p: Point) -> f64 {
         let way = p.minus(seating.centre);
         let angle = libm::atan2(way.y, way.x);
-        // From the left end over the top to the right end: π to 2π.
+        // Map the semicircle from left to right onto π..=2π.
         if angle < -1e-9 {
             angle + 2.0 * PI
         } else if angle < 0.5 {
@@ -331,7 +330,7 @@ mod tests {
         }
     }
 
-    /// Whether a seat is to the left of the line where the line passes its row.
+    /// Returns whether a seat is left of the threshold line in its row.
     fn is_left(seating: &Seating, seat: &Seat) -> bool {
         let row = seat.at.distance(seating.centre);
         let passes = |pair: &&[Point]| {
@@ -381,7 +380,7 @@ mod tests {
             prop_assert_eq!(left, usize::from(need), "seats to the left of the line");
             for (i, seat) in seating.seats.iter().enumerate() {
                 let SeatShape::Round { r } = seat.shape else { continue };
-                prop_assert!(r > 1.5, "seat {} is a dust grain: {}", i, r);
+                prop_assert!(r > 1.5, "seat {} is too small: {}", i, r);
                 prop_assert!(seating.size.grown(-r).contains(seat.at));
                 for other in &seating.seats[i + 1..] {
                     prop_assert!(seat.at.distance(other.at) > 1.9 * r);

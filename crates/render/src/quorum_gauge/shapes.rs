@@ -1,17 +1,17 @@
-//! The hemicycle as shapes: seats, the line after as many as are needed, and how many there are of all.
+//! Draws a quorum gauge: its seats, the threshold line and the vote count.
 
 use super::{Seat, SeatShape, Seating, Vote};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, at};
 use crate::picture::{Anchor, Ink, Paint, Shape, TextStyle};
 
-/// Free room between wedges, in units at the middle of the ring.
+/// The gap between adjacent wedges, in units.
 const GAP: f64 = 3.0;
 
 impl Seating {
     pub fn shapes(&self) -> Vec<Shape> {
         let seats = self.seats.iter().flat_map(|seat| self.seat(seat));
-        // After the last seat a line would separate nothing.
+        // Omit the threshold line if all seats are required.
         let separates = usize::from(self.need) < self.seats.len();
         let corners = self.threshold.windows(2).filter(|_| separates);
         let threshold = Outline::Lines(corners.map(|pair| (pair[0], pair[1])).collect());
@@ -21,14 +21,14 @@ impl Seating {
             .collect()
     }
 
-    /// How many votes there are, and of how many seats.
+    /// Returns the label with the yes votes and the total, such as "2/5".
     fn count(&self) -> Shape {
         let seats = self.seats.len();
         let text = match self.endless {
             true => format!("{}/∞", self.have),
             false => format!("{}/{seats}", self.have),
         };
-        // Several digits on both sides need more room than the half circle leaves.
+        // Two-digit counts need a smaller font to fit inside the semicircle.
         let is_long = seats > 9 && !self.endless;
         let ink = match (self.have >= self.need, self.can) {
             (true, _) => Ink::Yes,
@@ -43,11 +43,11 @@ impl Seating {
         }
     }
 
-    /// A seat, and the sign next to its colour.
+    /// Returns the shapes of a seat and its symbol.
     fn seat(&self, seat: &Seat) -> impl Iterator<Item = Shape> {
         let (outline, is_round) = match seat.shape {
             SeatShape::Wedge { from, to } => (Outline::Path(self.wedge_path(from, to)), false),
-            // Small seats are told apart by their size and filling: a full disc, a ring, a dot.
+            // Round seats differ in size and fill as well as color: a disc, a ring or a dot.
             SeatShape::Round { r } if seat.vote == Vote::Gone => {
                 (Outline::Circle(seat.at, r * 0.5), true)
             }
@@ -70,8 +70,8 @@ impl Seating {
         [Shape::Drawn(outline, paint)].into_iter().chain(sign)
     }
 
-    /// The sign next to the colour of a seat (a tick, a cross, a dot or a stroke), as the `d` of an SVG
-    /// path, and how wide it is drawn. Small seats have none.
+    /// Returns the SVG path data and stroke width of a seat's symbol: a check mark, cross, dot or
+    /// dash. Round seats have one only for yes and no votes.
     fn sign(&self, seat: &Seat) -> Option<(String, f64)> {
         let said = matches!(seat.vote, Vote::Yes | Vote::No);
         let r = match seat.shape {
@@ -90,7 +90,7 @@ impl Seating {
             ],
             Vote::Gone => &[&[(-0.8, 0.0), (0.8, 0.0)]],
             Vote::Possible => {
-                // A circle as wide as its line is a dot.
+                // A circle whose diameter equals the stroke width renders as a solid dot.
                 let (x, y, r) = (seat.at.x - r * 0.2, seat.at.y, r * 0.2);
                 let half = format!("a{r:.2} {r:.2} 0 0 1");
                 let path = format!("M{x:.2} {y:.2}{half} {0:.2} 0{half} -{0:.2} 0", 2.0 * r);
@@ -108,9 +108,10 @@ impl Seating {
         Some((path.collect(), (r * 0.42).min(2.4)))
     }
 
-    /// The outline of a wedge as the `d` of an SVG path.
+    /// Returns SVG path data for a wedge.
     fn wedge_path(&self, from: f64, to: f64) -> String {
-        // Equal gaps at both rims, in place of equal angles, keep the sides of a gap parallel.
+        // Inset both arcs by the same length, not the same angle, so that the sides of a gap are
+        // parallel.
         let corner = |angle: f64, radius: f64, sign: f64| {
             Point::polar(self.centre, angle + sign * GAP / 2.0 / radius, radius)
         };

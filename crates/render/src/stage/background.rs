@@ -1,4 +1,4 @@
-//! What is behind the nodes: the chart that votes flow through, and the slots of logs.
+//! Draws the backgrounds of the chart and log layouts.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
@@ -15,14 +15,15 @@ use crate::layout::{Arrangement, CAPTIONED_MAX, Plan};
 use crate::picture::{Anchor, Ink, Paint, TextStyle};
 use crate::text_metrics::width;
 
-/// The coordinator's desk, the seat of its own vote, and the commit that all votes lead to.
+/// Draws the vote lines, the commit box, and the placeholders for a missing coordinator or for the
+/// coordinator's own vote.
 pub fn chart(plan: &Plan, scene: &Scene, lang: Lang) -> Vec<Group> {
     let (Some(chart), Arrangement::Chart { coordinator }) = (plan.chart, plan.arrangement) else {
         return Vec::new();
     };
     let mut back = Group::new(Owner::Nobody, Kind::Chart);
     let flows = flows(plan, scene.tally.as_ref());
-    // Those that said yes are lit.
+    // The lines of yes votes are highlighted.
     let looks = [
         Paint::line(Ink::Line, 1.4).dashed(&[2.0, 5.0]),
         Paint::line(Ink::Yes, 2.2),
@@ -46,7 +47,7 @@ pub fn chart(plan: &Plan, scene: &Scene, lang: Lang) -> Vec<Group> {
         let style = TextStyle::new(WORDS_SIZE, Anchor::Start, Ink::Soft).halo(7.0);
         back.write(beside, t(lang, key!("stage.no_coordinator")), style);
     }
-    // A number here would make two nodes of one.
+    // The placeholder has no node number, which would make it look like a second node.
     if let Some(ghost) = chart.ghost {
         back.draw(Outline::Circle(ghost.at, ghost.r), soft.dashed(&[3.0, 4.0]));
         if ghost.r >= 20.0 {
@@ -81,13 +82,13 @@ fn commit(block: Rect, scene: &Scene, lang: Lang) -> Group {
     group
 }
 
-/// "2 of 3 votes".
+/// Formats the votes received and required, such as "2 of 3 votes".
 pub fn tally_words(tally: &Tally, lang: Lang) -> String {
     let words = say!("stage.tally", have = tally.have(), need = tally.need);
     render(&words, lang)
 }
 
-/// The logs of all nodes in rows: slots in the colours of their terms.
+/// Draws each node's log as a row of cells, colored by term.
 pub fn logs(plan: &Plan, stage: &Stage, lang: Lang) -> Vec<Group> {
     let Some(room) = plan.slots else {
         return Vec::new();
@@ -95,7 +96,7 @@ pub fn logs(plan: &Plan, stage: &Stage, lang: Lang) -> Vec<Group> {
     let logs = shown(stage, room.count);
     let mut slots = Group::new(Owner::Nobody, Kind::Slots);
     let style = |anchor, ink| TextStyle::new(WORDS_SIZE, anchor, ink).halo(0.0);
-    // The slots that every node will have in the end.
+    // Shade the committed columns.
     if let Some(block) = logs.committed(room) {
         slots.draw(
             Outline::Rect(block, 10.0),
@@ -148,7 +149,7 @@ pub fn logs(plan: &Plan, stage: &Stage, lang: Lang) -> Vec<Group> {
     groups
 }
 
-/// How a slot is painted, and the ink for words in it.
+/// Returns the paint of a log cell and the color of its text.
 fn cell(state: SlotState, ink: Ink) -> (Paint, Ink) {
     let on = |ground| Paint::fill(ground).rim(ink, 2.0);
     match state {

@@ -1,4 +1,4 @@
-//! The sign at a node's shoulder.
+//! The status badge at a node's upper right.
 
 use quorate_protocols::view_model::{Condition, Tone};
 use quorate_run::view_model::NodeDetail;
@@ -14,6 +14,7 @@ pub enum Badge {
     Dead,
     Paused,
     Crown,
+    /// The node's clock is skewed.
     Clock,
     Tick,
     Cross,
@@ -22,12 +23,14 @@ pub enum Badge {
 }
 
 impl Badge {
+    /// Returns the node's most important badge. `leads` is whether the node that collects votes
+    /// acts as a leader.
     pub fn of(node: &NodeDetail, leads: bool) -> Option<Badge> {
         match (node.condition, node.face.tone) {
             (Condition::Down, _) => Some(Badge::Dead),
             (Condition::Paused, _) => Some(Badge::Paused),
             _ if !node.stories.is_empty() => Some(Badge::Mask),
-            // Whoever stands for election does not lead yet.
+            // A candidate does not get the leader's badge.
             (_, Tone::Accent) if leads => Some(Badge::Crown),
             _ if node.skew_permille != 0 => Some(Badge::Clock),
             (_, Tone::Yes) => Some(Badge::Tick),
@@ -37,7 +40,8 @@ impl Badge {
         }
     }
 
-    /// Its colour, and its icon: lines, but for the crown and the mask.
+    /// Returns the badge's color and its icon on a 16×16 grid. The crown and mask icons are filled,
+    /// and the others are stroked.
     fn look(self) -> (Ink, &'static str) {
         match self {
             Badge::Dead => (Ink::Soft, "M 4.5 4.5 L 11.5 11.5 M 11.5 4.5 L 4.5 11.5"),
@@ -61,7 +65,7 @@ impl Badge {
     }
 
     pub(super) fn draw(self, node: &NodeDetail, disc: Disc) -> Group {
-        // On small nodes a badge would hide the number; their rim says enough.
+        // Scale with the node, so that the badge does not hide a small node's number.
         let size = (disc.r * 0.62).clamp(7.0, 19.0);
         let line = size / 8.0;
         let middle = Point::polar(disc.at, -std::f64::consts::FRAC_PI_4, disc.r * 1.02);

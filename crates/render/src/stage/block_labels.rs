@@ -1,5 +1,5 @@
-//! What is said of blocks: what they pay, how safe that is, and what votes have made final. Words stand where
-//! they cover nothing, and are shorter or left out where there is no such place.
+//! Labels for blocks: payments, confirmation counts and finality. A label that does not fit is
+//! shortened or omitted.
 
 use quorate_core::i18n::{command, render, t};
 use quorate_core::{key, say};
@@ -14,17 +14,15 @@ use crate::geometry::{Point, Rect, at};
 use crate::picture::{Anchor, Ink, Paint, Shape, TextStyle};
 use crate::text_metrics::{shorten, width};
 
-/// On the label of a payment, and beside it.
 const SMALL: f64 = 13.0;
 const WORDS: f64 = 14.0;
-/// How high the label of a payment is.
 const LABEL: f64 = 18.0;
 
-/// Words that look for a place.
+/// A label that has yet to be placed.
 struct Wanted {
-    /// The fullest first.
+    /// Alternative texts, longest first.
     texts: Vec<String>,
-    /// The best first.
+    /// Candidate positions, best first.
     places: Vec<(Point, Anchor)>,
     ink: Ink,
 }
@@ -34,7 +32,7 @@ impl Drawing<'_> {
         let mut labels = Group::new(Owner::Nobody, Kind::Words);
         let mut wanted = Vec::new();
         let mut lines = Group::new(Owner::Nobody, Kind::Ribbons);
-        // Words come when a block is there, and go before it leaves the picture.
+        // Skip blocks that are still growing or are shrinking at the edge.
         let is_there = |place: &BlockPlace| place.size > self.places.size * 0.8;
         for (place, block) in self.blocks().filter(|(place, _)| is_there(place)) {
             if self.tree.needed.is_none() && block.height > 0 {
@@ -74,7 +72,8 @@ impl Drawing<'_> {
         vec![lines, labels, words]
     }
 
-    /// A line along what is final, and words where that ends.
+    /// Underlines a finalized block, and returns a label if it is the latest finalized or justified
+    /// one.
     fn finality(&self, place: &BlockPlace, block: &BlockFace, lines: &mut Group) -> Option<Wanted> {
         let (ends, is_tall) = (self.ends_of(block), self.places.is_tall);
         let done = ends.iter().map(|end| end.done).max()?;
@@ -94,7 +93,7 @@ impl Drawing<'_> {
             height if height == justified => key!("blocks.justified"),
             _ => return None,
         };
-        // What is final can be said anywhere along its line, or a little further back.
+        // The "final" label may move back along the underline by up to three blocks.
         let back = if block.height == done { 0..=3 } else { 0..=0 };
         let along = back.map(|step| -place.size * STEP * f64::from(step));
         let places = along.map(|along| match is_tall {
@@ -108,7 +107,7 @@ impl Drawing<'_> {
         })
     }
 
-    /// The label of what a block pays, and what there is to say of it.
+    /// Draws a block's payment tag and returns a label for the payment's status.
     fn payment(&self, place: &BlockPlace, block: &BlockFace, labels: &mut Group) -> Option<Wanted> {
         let (request, paid) = block.payment?;
         let is_dead = place.branch == Branch::Dead;
@@ -151,7 +150,8 @@ impl Drawing<'_> {
         })
     }
 
-    /// "confirmed 3×": its own block, and those on top. Where nodes vote, whether it is final.
+    /// Returns the confirmation count, which includes the block itself ("confirmed 3×"). With
+    /// finality votes, returns a label only while the block is not final.
     fn safety(&self, place: &BlockPlace, block: &BlockFace) -> Option<Vec<String>> {
         if place.branch == Branch::Dead || self.is_secret(place) {
             return None;

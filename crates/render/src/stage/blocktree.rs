@@ -1,5 +1,4 @@
-//! A tree of blocks: ribbons from block to block in the colours of the branches, the payments in them, and
-//! the nodes that build on each end.
+//! Draws a block tree: the blocks, the edges between them and the groups of nodes at each tip.
 
 use std::collections::BTreeSet;
 
@@ -21,10 +20,10 @@ use crate::partition::hull::Outline as Hull;
 use crate::picture::{Anchor, Ink, Paint, TextStyle};
 
 const WORDS: f64 = 13.0;
-/// Around the nodes of a crowd.
+/// Padding around a group of nodes.
 const AIR: f64 = 8.0;
 
-/// Two branches of equal right have colours of equal right; none is that of a decision.
+/// Returns a branch's color. Competing branches get neutral colors, so that none looks decided.
 pub fn ink(branch: Branch) -> Ink {
     match branch {
         Branch::Trunk => Ink::Term1,
@@ -33,7 +32,8 @@ pub fn ink(branch: Branch) -> Ink {
     }
 }
 
-/// The rim of a node: in the colour of the branch that it builds on, once it knows the last block there.
+/// Returns a node's border color: that of its branch, or gray while it lags behind the branch's
+/// tip. Returns `None` if the stage shows no block tree.
 pub fn rim(plan: &Plan, stage: &Stage, node: NodeId) -> Option<Ink> {
     let (places, tree) = (plan.tree.as_ref()?, stage.blocktree.as_ref()?);
     let crowd = places
@@ -48,7 +48,7 @@ pub fn rim(plan: &Plan, stage: &Stage, node: NodeId) -> Option<Ink> {
     })
 }
 
-/// The block tree under the nodes.
+/// Draws the layer behind the nodes.
 pub fn draw(plan: &Plan, tree: Option<&Blocktree>, lang: Lang) -> Vec<Group> {
     let (Some(places), Some(tree)) = (&plan.tree, tree) else {
         return Vec::new();
@@ -71,9 +71,10 @@ pub(super) struct Drawing<'a> {
     pub places: &'a TreePlan,
     pub tree: &'a Blocktree,
     pub lang: Lang,
-    /// What all could know of, and the payments that count somewhere.
+    /// The ancestors of all public tips, including the tips themselves.
     public: BTreeSet<BlockName>,
     public_ends: BTreeSet<BlockName>,
+    /// The payments included in at least one public chain.
     pub paid: BTreeSet<RequestId>,
 }
 
@@ -105,7 +106,7 @@ impl<'a> Drawing<'a> {
         place.branch != Branch::Dead && !self.public.contains(&place.name)
     }
 
-    /// The ends of all chains that it is in.
+    /// Returns the tips of all public chains that contain `block`.
     pub fn ends_of(&self, block: &BlockFace) -> Vec<&'a BlockFace> {
         let ends = self.public_ends.iter();
         let ends = ends.filter(|end| {
@@ -128,7 +129,7 @@ impl<'a> Drawing<'a> {
         Some(group)
     }
 
-    /// From each block to the one it is built on, and on to the nodes at the ends.
+    /// Draws the edges from blocks to their parents, and from tips to their node groups.
     fn ribbons(&self) -> Group {
         let mut group = Group::new(Owner::Nobody, Kind::Ribbons);
         let wide = (self.places.size * 0.1).max(2.5);
@@ -143,7 +144,7 @@ impl<'a> Drawing<'a> {
             let way = self.bow(end.at, middle.times(1.0 / count));
             group.draw(way, paint.dashed(&[2.0, 6.0]).round());
         }
-        // Dead branches under the others.
+        // Draw abandoned branches first, so that they are at the back.
         let dead = |place: &BlockPlace| place.branch == Branch::Dead;
         let (dead, alive): (Vec<_>, Vec<_>) = self.blocks().partition(|(place, _)| dead(place));
         for (place, block) in dead.into_iter().chain(alive) {
@@ -157,7 +158,7 @@ impl<'a> Drawing<'a> {
             };
             let from = match self.places.block(before) {
                 Some(before) => before.at,
-                // The chain goes on behind the edge.
+                // The parent has scrolled out of view, so continue to the edge.
                 None if self.places.is_tall => at(place.at.x, 0.0),
                 None => at(0.0, place.at.y),
             };
@@ -166,7 +167,7 @@ impl<'a> Drawing<'a> {
         group
     }
 
-    /// Leaves one place along the chain, and comes to the other so.
+    /// Returns an S-shaped cubic curve whose ends are parallel to the chain's axis.
     fn bow(&self, from: Point, to: Point) -> Outline {
         let half = from.lerp(to, 0.5);
         let (one, other) = match self.places.is_tall {
@@ -218,7 +219,7 @@ impl<'a> Drawing<'a> {
     }
 }
 
-/// A square with round corners, turned a little.
+/// Returns the block's rounded square, with its rotation applied.
 fn tipped(place: &BlockPlace) -> Outline {
     let (half, round) = (place.size / 2.0, place.size * 0.2);
     if place.turn == 0.0 {

@@ -1,4 +1,4 @@
-//! A client: a rounded box with what it waits for, or has just read.
+//! Draws a client as a rounded box that shows its pending request or latest read result.
 
 use quorate_core::i18n::{Lang, command, render};
 use quorate_core::say;
@@ -24,11 +24,11 @@ pub fn draw(client: &ClientDetail, plan: &Plan, lang: Lang) -> Vec<Group> {
     [body].into_iter().chain(queue).collect()
 }
 
-/// Its name, and its request where it has one.
+/// Draws the client's name and request.
 fn write(body: &mut Group, client: &ClientDetail, block: Rect, lang: Lang) {
     let middle = block.centre();
     let style = |size, ink| TextStyle::new(size, Anchor::Middle, ink).halo(0.0);
-    // A flat box has one line; a high one has its name over its request.
+    // A flat box has a single line. A taller one has the name above the request.
     let is_flat = block.h < 40.0;
     let room = block.w - 14.0;
     let letter = || client.id.letter().to_string();
@@ -54,7 +54,7 @@ fn write(body: &mut Group, client: &ClientDetail, block: Rect, lang: Lang) {
         false => (middle.plus(at(0.0, -4.0)), middle.plus(at(0.0, 13.5)), room),
     };
     let asks = command(asked, lang);
-    // After the first try, how many there were.
+    // Show the number of attempts once the request has been retried.
     let with_tries = format!("{asks} ({tries}×)");
     let asks = match tries > 1 && width(&with_tries, 13.0) <= room {
         true => with_tries,
@@ -64,6 +64,7 @@ fn write(body: &mut Group, client: &ClientDetail, block: Rect, lang: Lang) {
     body.write(asks_at, asks, style(13.0, Ink::Ink));
 }
 
+/// Draws the badge that counts queued requests.
 fn queue(owner: Owner, queued: usize, block: Rect) -> Group {
     let room = Rect {
         x: block.right() - 18.0,

@@ -1,5 +1,5 @@
-//! The plainest picture of a cluster: a few large nodes with the number that each keeps, and in their midst
-//! the number that is decided.
+//! The simplified introductory scene: a ring of large nodes that show their stored values, with the
+//! committed value in the center.
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};
@@ -15,15 +15,16 @@ use crate::layout::{Arrangement, Disc, Plan};
 use crate::picture::{Anchor, Ink, Paint, TextStyle};
 use crate::viewport::Frame;
 
-/// What is kept free over and under them, as parts of the stage's height.
+/// Top margin, as a fraction of the stage's height.
 const ABOVE: f64 = 0.08;
 const BELOW: f64 = 0.15;
-/// The ring and its nodes, as parts of what is left, and of the width.
+/// Limits on the ring's radius, as fractions of the usable height and of the width.
 const RING: (f64, f64) = (0.372, 0.3);
+/// Limits on a node's radius, as fractions of the usable height and of the width.
 const NODE: (f64, f64) = (0.105, 0.09);
-/// Wide stages have a ring that is a little wider than high.
+/// The ring's width relative to its height.
 const WIDE: f64 = 1.12;
-/// How far the number goes towards those who can go on, when the network is torn.
+/// How far the committed value moves towards the majority side of a partition, in ring radii.
 const ASIDE: f64 = 0.22;
 
 pub fn plan(frame: Frame, nodes: usize) -> Plan {
@@ -98,7 +99,7 @@ fn body(node: &NodeDetail, disc: Disc, ink: Ink, lang: Lang) -> Group {
     group
 }
 
-/// What is decided, large in the midst of the nodes, or of those of them who can go on.
+/// Draws the committed value in the center, shifted towards the majority during a partition.
 fn total(stage: &Stage, plan: &Plan) -> Option<Group> {
     let number = decided(stage)?;
     let most = usize::from(stage.up().len()) * 2 > stage.nodes.len();
@@ -115,7 +116,7 @@ fn total(stage: &Stage, plan: &Plan) -> Option<Group> {
             let ring = plan.node(NodeId(0))?.at.distance(plan.centre);
             (plan.centre.plus(sum.unit().times(ring * ASIDE)), true)
         }
-        // The tear goes through the midst of them.
+        // With no majority side, the partition line runs through the center.
         (true, None) => return None,
     };
     let is_news = stage
@@ -138,12 +139,12 @@ fn total(stage: &Stage, plan: &Plan) -> Option<Group> {
     Some(group)
 }
 
-/// The number that a node has written down last.
+/// Returns the last value in the node's log, whether or not it is committed.
 fn kept(node: &NodeDetail) -> Option<u32> {
     last_written(node.face.log.as_ref()?, u32::MAX)
 }
 
-/// The last number that some node knows to be decided.
+/// Returns the last value that any node knows to be committed.
 pub fn decided(stage: &Stage) -> Option<u32> {
     let logs = stage.nodes.iter().filter_map(|node| node.face.log.as_ref());
     let furthest = logs.max_by_key(|log| log.commit)?;

@@ -1,4 +1,4 @@
-//! The links: sound ones as one faint path, and on top each with which something is wrong.
+//! Draws network links: all healthy links as one faint path, and each faulty link on top of it.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{NodeId, NodeSet, Peer};
@@ -14,43 +14,45 @@ use crate::layout::{Arrangement, Plan};
 use crate::picture::{Anchor, Ink, Paint, TextStyle};
 use crate::text_metrics::width;
 
-/// A link, the smaller end first.
+/// A link, with the smaller endpoint first.
 type Pair = (Peer, Peer);
 
-/// What the links and the sides of a split depend on. It changes less often than the nodes do, and with a
-/// hundred of them there are five thousand links.
+/// The state that determines how links and partitions are drawn.
+///
+/// It changes less often than node state, so callers compare it to avoid redrawing. A cluster of
+/// 100 nodes has about 5,000 links.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Net {
-    /// The links with something wrong, each once, in order.
+    /// The faulty links, sorted and without duplicates.
     wrongs: Vec<(Pair, Wrong)>,
     pub(super) islands: Vec<NodeSet>,
     pub(super) up: NodeSet,
-    /// Where clients' requests go: drawn as long as they wait.
+    /// The links between clients and the nodes that they are waiting for.
     asked: Vec<Pair>,
-    /// The links between liars and those who hear their first story, their second, and so on.
+    /// For each twin index, the links from Byzantine nodes to the nodes that this twin talks to.
     stories: Vec<Vec<Pair>>,
-    /// Who can still go on, once that is known and may be told.
+    /// The nodes that can still make progress, if that is known and should be shown.
     pub(super) able: Option<NodeSet>,
-    /// Those can choose a leader, which then may confirm alone.
+    /// Whether a quorum is needed only to elect a leader, which can then commit alone.
     pub(super) leads_alone: bool,
-    /// Who leads already, or believes so.
+    /// The nodes that believe they are the leader.
     pub(super) leaders: NodeSet,
 }
 
-/// What is wrong with a link, seen from both ends together.
+/// The combined fault state of both directions of a link.
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum Wrong {
     Cut,
-    /// Messages from the first to the second are cut, the other way they pass.
+    /// Only messages from the first peer to the second are dropped.
     CutOneWay(Peer, Peer),
     Trouble(LinkTrouble),
 }
 
-/// In a larger cluster, cuts between islands are left to the islands' outlines.
+/// In larger clusters, cuts between components are shown only by the components' outlines.
 const CUTS_DRAWN_MAX: usize = 15;
-/// Beyond so many, marks in the middle of cut links would be a thicket.
+/// With more faulty links than this, cut marks are omitted to avoid clutter.
 const MARKS_MAX: usize = 14;
-/// In a denser mesh a click anywhere would hit some link.
+/// In larger clusters, the mesh is so dense that any click would hit a link.
 const CLICKABLE_MESH_MAX: usize = 12;
 
 impl Net {
@@ -77,12 +79,13 @@ impl Net {
             islands: stage.islands.clone(),
             asked: asked.map(|(a, b): Pair| (a.min(b), a.max(b))).collect(),
             stories,
-            // Of a cluster that is whole this says nothing, and where one side has just decided, that does.
+            // Availability is shown only during a partition, and is redundant right after one side
+            // has decided.
             able: able.filter(|_| stage.is_split() && !has_decided),
         }
     }
 
-    /// Every link that can be seen, each once.
+    /// Returns all visible links, sorted and without duplicates.
     pub fn links(&self, plan: &Plan) -> Vec<Pair> {
         let wrongs = self.wrongs.iter().map(|(pair, _)| *pair);
         let mut links: Vec<Pair> = mesh(plan).chain(self.asked.clone()).chain(wrongs).collect();
@@ -91,7 +94,8 @@ impl Net {
         links
     }
 
-    /// The links among those that a click selects, while a node may be selected.
+    /// Returns the links that respond to clicks. In a dense mesh, these are only faulty links and
+    /// those of the selected node.
     pub fn clickable(&self, links: &[Pair], plan: &Plan, selected: Option<NodeId>) -> Vec<Pair> {
         let ends = |(a, b): &Pair| selected.is_some_and(|node| [*a, *b].contains(&node.into()));
         let few = plan.tree.is_none() && plan.nodes.len() <= CLICKABLE_MESH_MAX;
@@ -123,7 +127,7 @@ impl Net {
             _ => Paint::line(Ink::Line, 0.5).faint(0.18),
         };
         let is_sound = |pair: &Pair| !self.is_wrong(*pair);
-        // Nodes that build on one block stand close together.
+        // In the block tree layout, nodes are too close together to draw the mesh.
         let is_crowd = plan.tree.is_some();
         if !is_crowd {
             let links = path(&mut mesh(plan).filter(is_sound));
@@ -140,12 +144,12 @@ impl Net {
             let owner = Owner::Link(asked.0, asked.1);
             groups.push(Group::new(owner, Kind::Asked).with(way, paint.faint(0.5)));
         }
-        // In a crowd, what the islands say already is not said again by hundreds of dashed lines.
+        // In a crowded layout, omit cuts that the component outlines already imply.
         let crowded = is_crowd || count > CUTS_DRAWN_MAX;
         let wrongs = self.wrongs.iter().filter(|(pair, wrong)| {
             !crowded || !self.parts(*pair) || matches!(wrong, Wrong::Trouble(_))
         });
-        // No line crosses out what is said of another.
+        // Draw all lines before any marks, so that no line crosses out a label.
         groups.extend(wrongs.clone().map(|wrong| line(plan, *wrong)));
         groups.extend(wrongs.filter_map(|wrong| self.mark(plan, *wrong, lang)));
         groups.extend(own_vote(plan));
@@ -153,11 +157,11 @@ impl Net {
         groups
     }
 
-    /// What says in the middle of a link what is wrong with it.
+    /// Draws the label or symbol at the middle of a faulty link.
     fn mark(&self, plan: &Plan, (pair, wrong): (Pair, Wrong), lang: Lang) -> Option<Group> {
         let (middle, along) = plan.middle_of_link(pair.0, pair.1)?;
         if let Wrong::Trouble(trouble) = wrong {
-            // No room for words between the nodes of a crowd.
+            // The block tree layout has no space for labels between nodes.
             if plan.tree.is_some() {
                 return None;
             }
@@ -166,7 +170,7 @@ impl Net {
                 .bold()
                 .halo(7.0);
             let text = told(trouble, lang);
-            // In the middle, or a little farther along where a third node stands there.
+            // Prefer the midpoint, but move along the link if another node is in the way.
             let places = [0.0, 1.0, -1.0, 2.0, -2.0].map(|far| {
                 let aside = along.times(far * 0.8 * plan.radius());
                 middle.plus(aside).plus(at(0.0, -6.0))
@@ -180,7 +184,7 @@ impl Net {
             words.write(place, text, style);
             return Some(words);
         }
-        // The tear between two sides says it for all links that it crosses.
+        // The partition line already marks all links that it crosses.
         let is_told = self.islands.len() == 2 && self.parts(pair);
         let is_thicket = self.wrongs.len() > MARKS_MAX && wrong == Wrong::Cut;
         let mark = || cut_mark(plan, pair, wrong, middle, along);
@@ -191,7 +195,8 @@ impl Net {
 fn line(plan: &Plan, (pair, wrong): (Pair, Wrong)) -> Group {
     let (kind, paint) = match wrong {
         Wrong::Trouble(_) => {
-            // Among blocks a slow link explains a fork, and is not what one looks at.
+            // In the block tree layout, a slow link explains a fork but should not dominate the
+            // picture.
             let opacity = if plan.tree.is_some() { 0.4 } else { 1.0 };
             let paint = Paint::line(Ink::Wait, 2.2).faint(opacity);
             (Kind::Trouble, paint.dashed(&[8.0, 4.0, 2.0, 4.0]))
@@ -213,6 +218,7 @@ fn mesh(plan: &Plan) -> impl Iterator<Item = Pair> {
     links.map(|(a, b)| (a.into(), b.into()))
 }
 
+/// Merges per-direction faults into one entry per link. A cut takes priority over degradation.
 fn wrongs(faults: &[LinkFault]) -> Vec<(Pair, Wrong)> {
     let mut wrongs: Vec<(Pair, Wrong)> = Vec::new();
     for fault in faults {
@@ -233,12 +239,11 @@ fn wrongs(faults: &[LinkFault]) -> Vec<(Pair, Wrong)> {
     wrongs
 }
 
-/// Where a link is among those that are not in order, or where it would be.
 fn find(wrongs: &[(Pair, Wrong)], pair: Pair) -> Result<usize, usize> {
     wrongs.binary_search_by(|(known, _)| known.cmp(&pair))
 }
 
-/// In the chart, the coordinator is tied to the seat of its own vote.
+/// In the chart layout, draws the line from the coordinator to the placeholder for its own vote.
 fn own_vote(plan: &Plan) -> Option<Group> {
     let chart = plan.chart?;
     let ghost = chart.ghost?;
@@ -254,7 +259,8 @@ fn own_vote(plan: &Plan) -> Option<Group> {
     Some(Group::new(coordinator?, Kind::Chart).with(line, paint))
 }
 
-/// A gap in the middle, and a head before the end at which nothing arrives any more.
+/// Draws a break symbol on a cut link. A one-way cut also gets an arrowhead at the end that no
+/// longer receives.
 fn cut_mark(plan: &Plan, pair: Pair, wrong: Wrong, middle: Point, along: Point) -> Group {
     let mut group = Group::new(Owner::Link(pair.0, pair.1), Kind::Cut);
     let mut gap_at = middle;
@@ -267,7 +273,7 @@ fn cut_mark(plan: &Plan, pair: Pair, wrong: Wrong, middle: Point, along: Point) 
             None => (end, end.minus(start).unit()),
         };
         let tip = end.minus(way.times(9.0));
-        // On a short link the gap makes room, or it would hide which way the head points.
+        // On a short link, move the break symbol back so that it does not hide the arrowhead.
         let back = (26.0 - tip.distance(middle)).max(0.0);
         gap_at = middle.minus(way.times(back.min(middle.distance(start) * 0.7)));
         let back = tip.minus(way.times(11.0));
@@ -278,7 +284,7 @@ fn cut_mark(plan: &Plan, pair: Pair, wrong: Wrong, middle: Point, along: Point) 
     group.with(gap(gap_at, along), Paint::line(Ink::No, 1.8).round())
 }
 
-/// Two strokes across a line, as for a gap in an axis: a cross is for messages that were lost.
+/// Returns two slanted strokes, like an axis break. A cross is reserved for lost messages.
 fn gap(p: Point, along: Point) -> Outline {
     let along = along.unit();
     let slant = along.left().times(6.0).plus(along.times(2.5));

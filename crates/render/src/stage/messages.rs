@@ -1,5 +1,6 @@
-//! What moves between two events: messages on their way, and timers that run down. Where each is follows
-//! from the moment shown, so a picture needs nothing from the one before; what is kept saves work.
+//! Draws the objects that move between events: in-flight messages and election timers.
+//!
+//! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 
 use std::f64::consts::TAU;
 
@@ -17,19 +18,21 @@ use crate::layout::{Arrangement, Disc, Plan};
 use crate::picture::{Anchor, Ink, Paint, Picture, Shape, TextStyle};
 use crate::text_metrics::width;
 
-/// The radius of a message in units.
+/// The radius of a message marker, in units.
 pub const RADIUS: f64 = 7.5;
-/// The part of it that messages in the background have.
+/// The relative size of background and queued messages.
 const BACKGROUND: f64 = 0.5;
 const LABEL_SIZE: f64 = 13.0;
-/// How far apart messages wait at a door.
+/// Spacing of messages queued at a paused node.
 const QUEUE_PITCH: f64 = 9.0;
 const QUEUE_SHOWN: usize = 8;
-/// Beyond so many without words they are smaller, and then squares: those cost a third of what circles do.
+/// With more messages than this, markers are drawn smaller.
 const SMALL_FROM: usize = 400;
+/// With more messages than this, all markers are squares, which render about three times as fast as
+/// circles.
 const SHAPED_MAX: usize = 1_500;
 
-/// Every tone, in order.
+/// Every semantic color, in discriminant order.
 const TONES: [Tone; 7] = [
     Tone::Plain,
     Tone::Accent,
@@ -40,37 +43,37 @@ const TONES: [Tone; 7] = [
     Tone::Client,
 ];
 
-/// What lies under whatever moves.
+/// The context in which moving objects are drawn.
 #[derive(Clone, Copy)]
 pub struct Backdrop<'a> {
     pub plan: &'a Plan,
-    /// Where there are words already.
+    /// Areas that labels must avoid.
     pub words: &'a [Rect],
     pub lang: Lang,
-    /// Without tails, for those who want less motion.
+    /// Omits trails and ripples for users who prefer reduced motion.
     pub calm: bool,
-    /// Keeps its words, whatever else is said.
+    /// The selected message, which is labeled even if it normally would not be.
     pub selected: Option<MessageNo>,
 }
 
 impl Backdrop<'_> {
-    /// The same, with words elsewhere.
     pub fn over<'a>(&'a self, words: &'a [Rect]) -> Backdrop<'a> {
         Backdrop { words, ..*self }
     }
 }
 
+/// The layer of moving objects. Reuse it between frames to keep its buffers and label cache.
 #[derive(Default)]
 pub struct Flight {
     pub picture: Picture,
-    /// Where each message is that has not been lost.
+    /// The position of each message that has not been lost, for hit testing.
     pub places: Vec<(MessageNo, Point)>,
     dots: Vec<Dot>,
-    /// By their places in the run's table, as far as they were needed.
+    /// Lazily rendered labels, indexed like the run's label table.
     labels: Vec<Label>,
     lang: Lang,
     room: Room,
-    /// Who has said what in this picture.
+    /// The `(sender, label index)` pairs already labeled in this frame.
     said: Vec<(Peer, u16)>,
 }
 
@@ -81,7 +84,7 @@ struct Label {
     width: f64,
 }
 
-/// A message on the picture.
+/// A message with its path and current position.
 struct Flying {
     dot: Dot,
     way: Curve,
@@ -89,7 +92,7 @@ struct Flying {
 }
 
 impl Flight {
-    /// Draws the moment that the run shows.
+    /// Redraws the layer for the run's current cursor.
     pub fn draw(&mut self, run: &Run, backdrop: Backdrop) {
         let frame = backdrop.plan.frame;
         (self.picture.width, self.picture.height) = (frame.width, frame.height);
@@ -134,7 +137,7 @@ impl Flight {
         }
     }
 
-    /// By the hundred: sorted by colour, and without words.
+    /// Draws a large number of messages cheaply, batched by color and without labels.
     fn draw_swarm(&mut self, flying: &[Flying]) {
         let (lost, sound): (Vec<&Flying>, Vec<&Flying>) =
             flying.iter().partition(|one| one.dot.lost.is_some());
@@ -166,8 +169,7 @@ impl Flight {
                 self.tail(dot, *way);
             }
         }
-        // Messages are always smaller than the nodes they go between.
-        // Nodes in a crowd have little room between them.
+        // Keep messages smaller than nodes, especially in the tightly packed block tree layout.
         let part = if backdrop.plan.tree.is_some() {
             0.18
         } else {
@@ -182,7 +184,7 @@ impl Flight {
         }
     }
 
-    /// What is left until a node tries to lead, as a ring inside its rim that runs down.
+    /// Draws the remaining fraction of a node's election timeout as an arc inside its border.
     fn countdown(&mut self, disc: Disc, left: f64) {
         let r = disc.r * 0.82;
         if r < 8.0 || left <= 0.0 {
@@ -192,20 +194,20 @@ impl Flight {
             centre: disc.at,
             r,
             from: -TAU / 4.0,
-            // A full turn would end where it begins, and be none.
+            // An SVG arc whose endpoints coincide is not drawn, so stop short of a full turn.
             to: TAU * (left.min(0.999) - 0.25),
         };
         let paint = Paint::line(Ink::Wait, (disc.r * 0.07).max(1.5));
         self.picture.draw(Outline::Arc(arc), paint.faint(0.55));
     }
 
-    /// The way a message has come, fading behind it.
+    /// Draws the part of the path that a message has covered.
     fn tail(&mut self, dot: &Dot, way: Curve) {
         if dot.background || dot.waiting {
             return;
         }
         let part = f64::from(dot.progress.clamp(0.0, 1.0));
-        // The first part of a quadratic curve is a quadratic curve.
+        // A prefix of a quadratic Bézier curve is also quadratic (de Casteljau subdivision).
         let come = Curve {
             a: way.a,
             c: way.a.lerp(way.c, part),
@@ -222,8 +224,8 @@ impl Flight {
         let r = if small { usual * BACKGROUND } else { usual };
         let opacity = if dot.background { 0.75 } else { 1.0 };
         let (form, size) = form(dot.tone, r);
-        // The rim in the colour of the ground parts the message from what it passes. Filling a larger
-        // shape takes the browser a fraction of what stroking an outline does.
+        // A background-colored border separates the message from whatever it passes. Filling a
+        // larger shape is much cheaper for the browser than stroking an outline.
         let rim = if small { 1.0 } else { r * 0.3 };
         let marks = [(form.grown(size, rim), Ink::Paper), (size, ink(dot))];
         for (size, ink) in marks {
@@ -241,6 +243,7 @@ impl Flight {
         }
     }
 
+    /// Draws the cross for a lost message. `fresh` falls from 1 to 0 as it fades out.
     fn lost(&mut self, place: Point, fresh: f64) {
         let fresh = fresh.clamp(0.0, 1.0);
         let cross = cross(place, 5.0 + 3.0 * (1.0 - fresh));
@@ -251,7 +254,7 @@ impl Flight {
         }
     }
 
-    /// Puts into words what the messages say, unless that was done for a picture before.
+    /// Renders the labels of the current messages, unless they are already cached.
     fn refresh_labels(&mut self, says: &[Say], lang: Lang) {
         if self.lang != lang {
             self.lang = lang;
@@ -274,7 +277,7 @@ impl Flight {
         }
     }
 
-    /// What the messages say, where there is room for it.
+    /// Labels the messages where there is space.
     fn write(&mut self, flying: &[Flying], backdrop: Backdrop) {
         let plan = backdrop.plan;
         self.room.clear();
@@ -292,8 +295,8 @@ impl Flight {
         for Flying { dot, place, .. } in flying {
             let is_selected = backdrop.selected == Some(dot.message);
             let alike = (dot.from, dot.label);
-            // Of a queue, the place says enough; and one word is for all whom a sender tells the same.
-            // Blocks and payments that can be seen need no words on their way.
+            // Label a broadcast only once. Background and queued messages, and those in the block
+            // tree layout, are labeled only when selected.
             let is_quiet =
                 plan.tree.is_some() || dot.background || dot.waiting || self.said.contains(&alike);
             let label = self.labels.get(usize::from(dot.label));
@@ -319,13 +322,13 @@ impl Flight {
 fn ink(dot: &Dot) -> Ink {
     match (dot.lost, dot.tone, dot.to) {
         (Some(_), ..) => Ink::No,
-        // A vote counts towards something; green is for what is decided.
+        // Votes are amber, since green is reserved for decisions.
         (None, Tone::Yes, Peer::Node(_)) => Ink::Wait,
         _ => Ink::of(dot.tone),
     }
 }
 
-/// Each tone has a form of its own.
+/// Returns the marker shape and size for a semantic color.
 fn form(tone: Tone, r: f64) -> (Form, f64) {
     match tone {
         Tone::No => (Form::Diamond, r * 1.25),
@@ -336,7 +339,7 @@ fn form(tone: Tone, r: f64) -> (Form, f64) {
     }
 }
 
-/// The sign within a message, if its tone has one.
+/// Returns the symbol drawn inside a marker, if any.
 fn sign(tone: Tone, place: Point, r: f64) -> Option<Outline> {
     let lines: &[[f64; 4]] = match tone {
         Tone::Yes => &[[-0.45, 0.02, -0.1, 0.38], [-0.1, 0.38, 0.48, -0.34]],
@@ -350,7 +353,6 @@ fn sign(tone: Tone, place: Point, r: f64) -> Option<Outline> {
     Some(Outline::Lines(lines.collect()))
 }
 
-/// Something was lost here.
 fn cross(p: Point, r: f64) -> [(Point, Point); 2] {
     let corner = |x: f64, y: f64| p.plus(at(x, y));
     [
@@ -359,7 +361,8 @@ fn cross(p: Point, r: f64) -> [(Point, Point); 2] {
     ]
 }
 
-/// How many messages wait at each door so far.
+/// Counts the queued messages placed so far at each peer. Nodes use indices below 128, and clients
+/// the rest.
 struct Queues([u8; 256]);
 
 impl Default for Queues {
@@ -369,6 +372,7 @@ impl Default for Queues {
 }
 
 impl Queues {
+    /// Returns the next free position in the peer's queue.
     fn take(&mut self, peer: Peer) -> usize {
         let slot = match peer {
             Peer::Node(node) => node.index(),
@@ -380,7 +384,7 @@ impl Queues {
     }
 }
 
-/// Where a message is: on its way, or in the queue at the door of a node that is paused.
+/// Returns a message's position on its path, or in the queue of a paused node.
 fn place(plan: &Plan, dot: &Dot, way: Curve, queues: &mut Queues) -> Point {
     if !dot.waiting {
         return way.at(f64::from(dot.progress.clamp(0.0, 1.0)));
@@ -388,7 +392,7 @@ fn place(plan: &Plan, dot: &Dot, way: Curve, queues: &mut Queues) -> Point {
     let in_queue = queues.take(dot.to).min(QUEUE_SHOWN);
     let door = plan.place(dot.to).unwrap_or(way.b);
     let outwards = door.minus(plan.centre);
-    // The queue leads away from the middle, where it covers nothing.
+    // Extend the queue along the ring's tangent, where it covers nothing.
     let side = if outwards.length() < 1.0 {
         outwards.unit()
     } else {

@@ -1,5 +1,7 @@
-//! The stage at a moment, as data: groups of shapes, the later ones on top, each with whom or what it
-//! belongs to. The page, saved pictures and films all draw this list.
+//! Builds the display list of the stage, the main view of the cluster.
+//!
+//! The result is a list of shape groups in back-to-front order, each tagged with its owner and
+//! kind. The page, SVG exports and GIF exports all render this list.
 
 pub mod background;
 pub mod badge;
@@ -26,12 +28,12 @@ pub use badge::Badge;
 pub use links::Net;
 pub use messages::{Backdrop, Flight, RADIUS};
 
-/// Whom or what a part of the picture belongs to.
+/// The object that a shape group belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Owner {
     Nobody,
     Peer(Peer),
-    /// The smaller end first.
+    /// A link, with the smaller endpoint first.
     Link(Peer, Peer),
 }
 
@@ -41,50 +43,50 @@ impl From<NodeId> for Owner {
     }
 }
 
-/// What a part of the picture shows.
+/// The element of the stage that a shape group represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
-    /// Nodes that are cut off, or one side of a split.
+    /// The region around a network component.
     Side,
     Tear,
-    /// What is said of a side.
+    /// The label of a network component.
     Verdict,
-    /// The links that are in order.
+    /// All healthy links.
     Links,
-    /// What one of the stories of liars goes over.
+    /// The links over which one twin of a Byzantine node communicates.
     Story,
-    /// The ways of requests that wait.
+    /// The link of a pending client request.
     Asked,
     Cut,
-    /// A link that is slow or loses messages.
+    /// A slow or lossy link.
     Trouble,
-    /// What only the chart has.
+    /// The background of the chart layout.
     Chart,
     Commit,
-    /// What is in the log of a node.
+    /// One node's log entries.
     Log,
-    /// The numbers of slots, and what their colours mean.
+    /// The slot numbers and legend of the log layout.
     Slots,
-    /// What joins the blocks of a tree.
+    /// The connectors between blocks.
     Ribbons,
     Block,
-    /// Nodes that build on the same block.
+    /// The region around nodes that build on the same block.
     Crowd,
-    /// Where an attacker works that nobody sees.
+    /// The area of an attacker's private chain.
     Hidden,
-    /// A node or a client itself. Its first shape is its outline.
+    /// A node or client. The first shape is its outline.
     Body,
     Votes,
     Badge(Badge),
     Words,
-    /// How many requests wait for their turn.
+    /// The number of a client's queued requests.
     Queue,
-    /// The number that the cluster keeps, where there is nothing else to say.
+    /// The committed value in the introductory scene.
     Total,
 }
 
 impl Kind {
-    /// For class names.
+    /// Returns the CSS class name.
     pub fn name(self) -> &'static str {
         match self {
             Kind::Side => "side-area",
@@ -113,7 +115,7 @@ impl Kind {
     }
 }
 
-/// Shapes that belong together.
+/// Shapes that are drawn and styled together.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Group {
     pub owner: Owner,
@@ -139,21 +141,20 @@ impl Group {
         self.shapes.push(Shape::Text { at, text, style });
     }
 
-    /// With these shapes in it already.
     fn with(mut self, outline: Outline, paint: Paint) -> Group {
         self.draw(outline, paint);
         self
     }
 }
 
-/// Everything but what moves between two events, which is [`Flight`].
+/// Draws everything that stays fixed between events. Moving objects are drawn by [`Flight`].
 pub fn picture(stage: &Stage, plan: &Plan, net: &Net, lang: Lang) -> Vec<Group> {
     let mut groups = net.draw(plan, lang);
     groups.extend(cluster(stage, plan, lang));
     groups
 }
 
-/// The part of the picture that can change with every event: all but the [`Net`].
+/// Draws the parts that can change with every event, which is everything except the [`Net`].
 pub fn cluster(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
     if plan.arrangement == Arrangement::Number {
         return intro::draw(stage, plan, lang);
@@ -167,7 +168,7 @@ pub fn cluster(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
     groups
 }
 
-/// Where there are words that none may cover, or a tear, on which none can be read.
+/// Returns the areas that further labels must avoid: existing text and partition lines.
 pub fn words(groups: &[Group]) -> impl Iterator<Item = Rect> {
     let worded = |group: &&Group| matches!(group.kind, Kind::Words | Kind::Verdict | Kind::Trouble);
     let shapes = groups.iter().filter(worded).flat_map(|group| &group.shapes);

@@ -1,4 +1,4 @@
-//! A node: a disc with its number, the votes it wears, its badge, and what it says.
+//! Draws a node: its numbered disc, vote arcs, badge and caption.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeSet;
@@ -28,16 +28,17 @@ pub fn draw_all(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
         let branch = blocktree::rim(plan, stage, node.id);
         groups.push(body(node, disc, branch, has_decided));
         let is_up = node.condition != Condition::Down;
-        // Among blocks, those that count and the area around voters say it.
+        // The block tree layout shows votes through blocks and quorum highlights instead.
         let tally = node.face.tally.as_ref();
         let tally = tally.filter(|_| is_up && branch.is_none());
         groups.extend(tally.map(|tally| votes(node, disc, tally)));
-        // What is decided is no mere vote any more, and who has a block stands before it.
+        // The check mark is redundant once the vote is part of a decision or the node is drawn at a
+        // block.
         let badge = Badge::of(node, stage.is_led)
             .filter(|badge| *badge != Badge::Tick || !(has_decided || branch.is_some()));
         groups.extend(badge.map(|badge| badge.draw(node, disc)));
         if !lines.is_empty() {
-            // Under the nodes of a chart many lines pass.
+            // Many lines pass behind captions in the chart layout, so use a wider halo.
             let halo = if plan.chart.is_some() { 9.0 } else { 7.0 };
             groups.push(words(node, &lines, halo));
         }
@@ -45,7 +46,7 @@ pub fn draw_all(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
     groups
 }
 
-/// Green is for what is decided, and amber for what counts towards it.
+/// Draws the disc and number. Green marks a decision, and amber a vote towards one.
 fn body(node: &NodeDetail, disc: Disc, branch: Option<Ink>, has_decided: bool) -> Group {
     let Disc { at: middle, r } = disc;
     let mut group = Group::new(node.id, Kind::Body);
@@ -65,7 +66,7 @@ fn body(node: &NodeDetail, disc: Disc, branch: Option<Ink>, has_decided: bool) -
             paper.rim(Ink::Dead, rim).dashed(&[5.0, 4.0])
         }
     };
-    // A node is a disc, and a service a box.
+    // External services are squares.
     let outline = match node.is_service {
         true => Outline::Rect(Rect::around(middle, 1.8 * r, 1.8 * r), r * 0.25),
         false => Outline::Circle(middle, r),
@@ -93,7 +94,7 @@ fn body(node: &NodeDetail, disc: Disc, branch: Option<Ink>, has_decided: bool) -
     group
 }
 
-/// Slanting lines across a disc.
+/// Returns diagonal hatching lines clipped to a circle.
 fn hatch(middle: Point, r: f64) -> Vec<(Point, Point)> {
     const PITCH: f64 = 6.0;
     let along = at(1.0, -1.0).unit();
@@ -107,7 +108,7 @@ fn hatch(middle: Point, r: f64) -> Vec<(Point, Point)> {
     (-most..=most).map(line).collect()
 }
 
-/// What it has collected, worn as arcs.
+/// Draws the votes that the node has collected as arcs around it.
 fn votes(node: &NodeDetail, disc: Disc, tally: &Tally) -> Group {
     let arcs = Arcs::around(disc, tally);
     let mut group = Group::new(node.id, Kind::Votes);

@@ -1,5 +1,7 @@
-//! A network that is split: the tear between the two sides and, once it is known who can still decide, both
-//! in their colours. Nodes that no line parts from the others have an outline round them.
+//! Draws network partitions.
+//!
+//! Two sides are separated by a zigzag line and, once their availability is known, tinted green or
+//! red. Where no line can be drawn, the isolated components are outlined instead.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
@@ -18,10 +20,9 @@ use crate::partition::line::tear;
 use crate::picture::{Anchor, Ink, PALE, Paint, Shape, TextStyle};
 use crate::text_metrics::width;
 
-/// More names than this would be noise.
 const NAMED_MAX: usize = 4;
 
-/// The corners of the tear between two sides.
+/// Returns the partition line, if there are exactly two components and the layout allows one.
 fn torn(plan: &Plan, net: &Net) -> Option<Vec<Point>> {
     match net.islands[..] {
         [one, other] if plan.chart.is_none() && plan.slots.is_none() => tear(plan, one, other),
@@ -29,10 +30,10 @@ fn torn(plan: &Plan, net: &Net) -> Option<Vec<Point>> {
     }
 }
 
-/// What has an outline: both sides of a tear once it is known who can go on, or else whoever is cut off
-/// from most others.
+/// Returns the components to outline, each with whether it can make progress, if known. These are
+/// both sides of a partition line, or otherwise the isolated components.
 fn outlined(plan: &Plan, net: &Net) -> Vec<(NodeSet, Option<bool>)> {
-    // Between rows the links say it, and there is no room for more; crowds have outlines already.
+    // The log layout has no space for outlines, and node groups in a block tree already have them.
     if plan.slots.is_some() || plan.tree.is_some() {
         return Vec::new();
     }
@@ -51,9 +52,9 @@ fn outlined(plan: &Plan, net: &Net) -> Vec<(NodeSet, Option<bool>)> {
     }
 }
 
-/// Drawn under the links.
+/// Draws the component regions, which go behind the links.
 pub fn areas(plan: &Plan, net: &Net) -> Vec<Group> {
-    // The plain picture has the areas of votes alone.
+    // The introductory scene shows only quorum highlights.
     if plan.arrangement == Arrangement::Number {
         return Vec::new();
     }
@@ -79,8 +80,8 @@ fn area(plan: &Plan, side: NodeSet, can: Option<bool>) -> Option<Group> {
             let rim = Paint::line(ink, 2.0).dashed(&[1.0, 7.0]).round();
             group.draw(path, rim);
         }
-        // Everything in the colour of the rim, and again a bit thinner in that of the ground: what is left
-        // of the first is the outline of all together.
+        // Draw all shapes in the border color, then slightly smaller in the fill color. What
+        // remains of the first pass is the outline of their union.
         Area::Bridged {
             discs,
             corridors,
@@ -100,7 +101,7 @@ fn area(plan: &Plan, side: NodeSet, can: Option<bool>) -> Option<Group> {
     Some(group)
 }
 
-/// Drawn over the links, which would cross the words out.
+/// Draws the partition lines and component labels, which go in front of the links.
 pub fn words(plan: &Plan, net: &Net, lang: Lang) -> Vec<Group> {
     let tears = match &plan.tree {
         Some(tree) => between_crowds(plan, tree, net),
@@ -115,12 +116,12 @@ pub fn words(plan: &Plan, net: &Net, lang: Lang) -> Vec<Group> {
         Some(can) => verdict(plan, net, side, can, lang),
         None => name(plan, side, lang),
     });
-    // On a small stage there is room for one of them, the larger.
+    // If labels collide on a small stage, the larger component's label wins.
     let mut room = Room::default();
     for disc in &plan.nodes {
         room.keep_free(Rect::around(disc.at, disc.r * 1.9, disc.r * 1.9));
     }
-    // Nodes may have their own words where those of a side would be.
+    // Avoid captions beside nodes, which compete for the same space.
     let beside = |place: &&CaptionPlace| matches!(place.side, Side::Left | Side::Right);
     for place in plan.captions.iter().flatten().filter(beside) {
         room.keep_free(place.usual());
@@ -135,7 +136,7 @@ pub fn words(plan: &Plan, net: &Net, lang: Lang) -> Vec<Group> {
     tears.chain(words.filter(is_free)).collect()
 }
 
-/// Crowds that cannot talk to each other have a tear between them.
+/// Returns a partition line between each pair of adjacent node groups in different components.
 fn between_crowds(plan: &Plan, tree: &TreePlan, net: &Net) -> Vec<Vec<Point>> {
     let island = |crowd: &Crowd| {
         let mut islands = net.islands.iter();
@@ -147,7 +148,7 @@ fn between_crowds(plan: &Plan, tree: &TreePlan, net: &Net) -> Vec<Vec<Point>> {
     tears.collect()
 }
 
-/// "3 of 5 can decide", beside the side that it is said of. Who is down does not count.
+/// Draws a label such as "3 of 5 can decide" beside a component. Crashed nodes are not counted.
 fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Option<Group> {
     let up = side.intersection(net.up).len();
     let discs: Vec<_> = side.iter().filter_map(|node| plan.node(node)).collect();
@@ -177,7 +178,7 @@ fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Opti
         true => rims.fold(f64::INFINITY, f64::min),
         false => rims.fold(0.0, f64::max),
     };
-    // The tear may come round them.
+    // Move outwards if the partition line curves around this side.
     let torn = torn(plan, net).unwrap_or_default().into_iter();
     let near =
         torn.filter(|corner| (corner.y - middle.y).abs() < 36.0 && (corner.x - x).abs() < 40.0);
@@ -185,12 +186,12 @@ fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Opti
         true => x.min(corner.x - 8.0),
         false => x.max(corner.x + 8.0),
     });
-    // Where there is no room beside them, the colours say it, and so does the line below.
+    // Without space for the label, the tint and the status line still convey the result.
     let room = if is_left { x } else { plan.frame.width - x };
     if room < long + 4.0 {
         return None;
     }
-    // A client's box in the way pushes them down.
+    // Move below any client box that is in the way.
     let block = Rect {
         x: if is_left { x - long } else { x },
         y: middle.y - 20.0,
@@ -207,10 +208,11 @@ fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Opti
     Some(group)
 }
 
+/// Draws the "cut off" label of an isolated component.
 fn name(plan: &Plan, side: NodeSet, lang: Lang) -> Option<Group> {
     let text = t(lang, key!("stage.cut_off"));
     let label = island(plan, side)?.label;
-    // Words at the edge move in.
+    // Keep the label inside the viewport.
     let half = width(text, 13.0) / 2.0 + 4.0;
     let x = label.x.clamp(half, (plan.frame.width - half).max(half));
     let y = label.y.clamp(14.0, (plan.frame.height - 5.0).max(14.0));

@@ -1,6 +1,8 @@
-//! The area that closes: votes pull their nodes into it one by one, and at the quorum it shuts and sends one
-//! wave. Green is for what is decided, blue for a quorum for something else. It follows from the moment
-//! shown alone, so a saved picture has it as the page does.
+//! Draws the region that grows around the voters as a quorum forms.
+//!
+//! Each vote extends the region to its node. When the quorum is reached, the region emits one
+//! ripple and turns green for a decision, or blue for any other quorum. The drawing depends only on
+//! the simulated time, so exports match the page.
 
 use std::f64::consts::TAU;
 
@@ -17,23 +19,26 @@ use crate::partition::hull::{Outline as Hull, convex_hull};
 use crate::picture::{Anchor, Ink, Paint, Picture, Shape, TextStyle};
 use crate::text_metrics::width;
 
-/// How long a vote takes to pull its node in, as time passes for messages.
+/// The simulated time that the region takes to extend to a new voter.
 const PULL: Micros = Micros::from_millis(12);
-/// The vote that decides is shown in slow motion, and so is the wave after it.
+/// The same for the deciding vote. It is shorter because playback slows down for this vote and the
+/// ripple.
 const SHUT: Micros = Micros::from_millis(5);
 const WAVE: Micros = Micros::from_millis(16);
-/// A side that falls short reaches out for others, and falls back.
+/// The duration of the animation in which a failed quorum stretches towards another node and
+/// retracts.
 const REACH: Micros = Micros::from_millis(26);
 
-/// The areas at a moment, for under the links, and how many are in each, for over them.
+/// The highlights at one point in time.
 #[derive(Default, PartialEq)]
 pub struct Areas {
+    /// The regions, drawn behind the links.
     pub ground: Picture,
+    /// The vote counts, drawn in front of the links.
     pub counts: Vec<Shape>,
 }
 
 impl Areas {
-    /// Where there are words.
     pub fn words(&self) -> impl Iterator<Item = Rect> {
         self.counts.iter().filter_map(Shape::words)
     }
@@ -67,14 +72,13 @@ pub fn draw(gatherings: &[Gathering], now: Micros, backdrop: Backdrop) -> Areas 
 struct Area<'a> {
     gathering: &'a Gathering,
     plan: &'a Plan,
-    /// Where there are words already.
     words: &'a [Rect],
     now: Micros,
     calm: bool,
 }
 
 impl Area<'_> {
-    /// Draws it, and says where its words stand.
+    /// Draws the highlight and returns the bounds of its label, if it has one.
     fn draw(&self, areas: &mut Areas, lang: Lang) -> Option<Rect> {
         let Gathering { outcome, by, .. } = *self.gathering;
         let disc = self.plan.node(by)?;
@@ -94,7 +98,7 @@ impl Area<'_> {
         }
         let since = part(self.now, self.gathering.since, WAVE);
         if is_closed && !self.calm && since < 1.0 {
-            // Quick at first, as waves are.
+            // Quadratic ease-out.
             let gone = 1.0 - (1.0 - since) * (1.0 - since);
             let far = pad + disc.r * (0.25 + 1.9 * gone);
             for outline in self.outlines(far) {
@@ -105,8 +109,8 @@ impl Area<'_> {
         self.count(&mut areas.counts, (ink, soft), lang)
     }
 
-    /// The outline so far out from the middles of the nodes: around all of them together or, where they
-    /// stand in rows, around each.
+    /// Returns SVG paths at distance `pad` from the nodes' centers: one hull in a ring layout, and
+    /// one circle per node in a row layout.
     fn outlines(&self, pad: f64) -> Vec<String> {
         let points = self.points();
         let path = |corners: Vec<Point>| Hull::Hull { corners, pad }.hull_path();
@@ -120,7 +124,8 @@ impl Area<'_> {
         self.plan.chart.is_none() && self.plan.slots.is_none()
     }
 
-    /// Where the area reaches to: its nodes, and how far it has come to the newest of them.
+    /// Returns the points that the region must cover: the voters' centers, or points on the way to
+    /// the most recent voters.
     fn points(&self) -> Vec<Point> {
         let gathering = self.gathering;
         let place = |node: NodeId| Some(self.plan.node(node)?.at);
@@ -161,7 +166,8 @@ impl Area<'_> {
         points
     }
 
-    /// Towards the nearest node that is out of reach, half of the way, and back.
+    /// Returns the point to which a failed quorum currently stretches, on the way to the nearest
+    /// non-member.
     fn reach(&self, from: &[Point]) -> Option<Point> {
         let come = part(self.now, self.gathering.since, REACH);
         if come >= 1.0 {
@@ -174,13 +180,13 @@ impl Area<'_> {
         let ways = others.flat_map(|to| from.iter().map(move |from| (*from, to)));
         let (near, far) =
             ways.min_by(|(a, b), (c, d)| a.distance(*b).total_cmp(&c.distance(*d)))?;
-        // It trembles where it can go no further.
+        // Vibrate at full extension.
         let out = libm::sin(come * std::f64::consts::PI).min(0.85);
         let tremble = 0.03 * libm::sin(come * 60.0) * f64::from(u8::from(out >= 0.85));
         Some(near.lerp(far, 0.45 * out + tremble))
     }
 
-    /// "3 of 5" in the midst of it, where there is room between the nodes.
+    /// Draws a label such as "3 of 5" inside the region, if there is space.
     fn count(&self, on: &mut Vec<Shape>, (ink, soft): (Ink, Ink), lang: Lang) -> Option<Rect> {
         let Gathering {
             have,
@@ -189,7 +195,7 @@ impl Area<'_> {
             since,
             ..
         } = *self.gathering;
-        // Words follow what they are about.
+        // Show the label only once the region has almost finished moving.
         let settles = match outcome {
             Outcome::Short => REACH,
             Outcome::Quorum | Outcome::Decided => SHUT,
@@ -214,7 +220,7 @@ impl Area<'_> {
             Outcome::Short => Ink::No,
             _ => ink,
         };
-        // No link shines through.
+        // Hide the links behind the label.
         let behind = Outline::Rect(block.grown(3.0), 6.0);
         on.push(Shape::Drawn(behind, Paint::fill(soft)));
         let mut write = |at, text, size| {
@@ -229,7 +235,8 @@ impl Area<'_> {
         Some(block)
     }
 
-    /// Where the count stands, and how large: in the middle or near it, where neither nodes nor words are.
+    /// Returns the bounds and font size of the label, as close to the region's center as nodes and
+    /// other text allow.
     fn place(&self, count: &str, word: &str) -> Option<(Rect, f64)> {
         let members = self.gathering.members.iter();
         let discs: Vec<_> = members.filter_map(|node| self.plan.node(node)).collect();
@@ -237,13 +244,13 @@ impl Area<'_> {
         let sum = discs.iter().fold(at(0.0, 0.0), |sum, it| sum.plus(it.at));
         let middle = sum.times(1.0 / discs.len() as f64);
         let usual = (r * 0.85).max(17.0);
-        // A little lower at first, then all around.
+        // Try the center and slightly below it, then rings of increasing radius.
         let lower = [0.0, 0.3, 0.6].map(|down| at(0.0, down * usual));
         let around = (1..=6).flat_map(|ring| {
             let far = f64::from(ring) * r * 0.4;
             (0..12).map(move |hour| Point::polar(at(0.0, 0.0), f64::from(hour) * TAU / 12.0, far))
         });
-        // There the number stands in the midst.
+        // In the introductory scene, the center is taken by the committed value.
         let is_plain = self.plan.arrangement == Arrangement::Number;
         let is_short = self.gathering.outcome == Outcome::Short;
         if is_plain && (!is_short || middle.distance(self.plan.centre) < r * 1.8) {
@@ -276,7 +283,8 @@ impl Area<'_> {
         None
     }
 
-    /// Whether nothing is there. Nodes may soon have words under them, for which there is room if possible.
+    /// Returns whether `block` is clear of nodes, clients and text. With `keeps_room`, it must also
+    /// avoid the space below nodes, where captions may appear.
     fn is_free(&self, block: Rect, keeps_room: bool) -> bool {
         let under = |disc: &Disc| Rect {
             x: disc.at.x - 46.0,
@@ -293,17 +301,16 @@ impl Area<'_> {
     }
 }
 
-/// How large the word under a count is.
+/// Returns the font size of the status text below a count.
 fn small(size: f64) -> f64 {
     (size * 0.5).max(13.0)
 }
 
-/// How much of a stretch of time is over, from 0 to 1.
+/// Returns the elapsed fraction of an animation, from 0 to 1.
 fn part(now: Micros, since: Micros, long: Micros) -> f64 {
     (now.minus(since).0 as f64 / long.0 as f64).min(1.0)
 }
 
-/// Quick at first, and soft at the end.
 fn ease(part: f64) -> f64 {
     let left = 1.0 - part;
     1.0 - left * left * left
