@@ -14,9 +14,14 @@ pub mod golden;
 #[cfg(feature = "engine")]
 pub mod golden_links;
 pub mod malformed_files;
+#[cfg(feature = "engine")]
+mod scenarios;
 pub mod tier;
 
 use std::path::{Path, PathBuf};
+
+#[cfg(feature = "engine")]
+pub use scenarios::{busy_cluster, millis, open_link, open_scenario, run_events, scenario_with};
 
 /// Resolves a path relative to the repository root.
 pub fn repo_path(relative: impl AsRef<Path>) -> PathBuf {

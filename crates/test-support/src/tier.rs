@@ -51,17 +51,23 @@ pub fn seed_range(quick: u64, soak: u64) -> Range<u64> {
 
 /// Like [`seed_range`], but prints the current seed if the loop over it panics.
 pub fn seeds(quick: u64, soak: u64) -> Seeds {
-    Seeds {
-        remaining: seed_range(quick, soak),
-        current: None,
-    }
+    seed_range(quick, soak).into()
 }
 
-/// The iterator returned by [`seeds`].
+/// A range of seeds that prints the current one if the loop over it panics.
 #[derive(Debug)]
 pub struct Seeds {
     remaining: Range<u64>,
     current: Option<u64>,
+}
+
+impl From<Range<u64>> for Seeds {
+    fn from(remaining: Range<u64>) -> Self {
+        Seeds {
+            remaining,
+            current: None,
+        }
+    }
 }
 
 impl Iterator for Seeds {
