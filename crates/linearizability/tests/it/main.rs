@@ -7,4 +7,3 @@ mod examples;
 mod fuzz;
 mod incremental;
 mod random;
-mod speed;

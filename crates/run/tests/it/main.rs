@@ -20,7 +20,6 @@ mod run_tree;
 mod schema;
 mod schema_generation;
 mod search;
-mod speed;
 mod status_line;
 mod undo_redo;
 mod vote_sizes;

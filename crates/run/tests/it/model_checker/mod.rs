@@ -5,5 +5,5 @@ mod differential;
 mod disabled_rules;
 mod orders;
 mod replay;
-mod speed;
+mod stateright_adapter;
 mod symmetry;

@@ -1,8 +1,6 @@
 //! "Can this break?": what a hunt finds from a moment of a run, plays in that run as a branch; and
 //! what it says of what it has covered when it finds nothing.
 
-mod speed;
-
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
@@ -14,10 +12,7 @@ use quorate_run::worker_protocol::{self, FromWorker, ToWorker};
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
-
-fn millis(ms: u64) -> Micros {
-    Micros::from_millis(ms)
-}
+use quorate_test_support::millis;
 
 /// Two clients write, each at an end of the cluster, half a second after the start.
 fn two_write(protocol: &str, nodes: u32, params: &[(&str, &str)], rules: &[&str]) -> Scenario {
@@ -137,9 +132,9 @@ fn a_vote_forgotten_on_restart() {
     is_found_out(&broken, Micros::ZERO, PropertyId::OneLeader, 8);
 }
 
-/// With what is suggested, and no more.
 #[test]
-fn broken_rules_of_the_list_of_those_who_keep_up() {
+#[ignore = "soak"]
+fn default_search_finds_disabled_isr_rules() {
     for (rule, nodes) in [("unclean", 2), ("cut_at_commit", 3)] {
         let broken = two_write("insync", nodes, &[], &[rule]);
         let from = millis(499);
@@ -153,9 +148,10 @@ fn broken_rules_of_the_list_of_those_who_keep_up() {
     }
 }
 
-/// Figure 8 of the Raft paper, from its third picture on. Only a search that goes far finds it.
+/// Starts at panel (c) of figure 8 in the Raft paper.
 #[test]
-fn an_entry_of_an_old_term_counted_as_committed() {
+#[ignore = "soak"]
+fn deep_search_finds_raft_figure_8() {
     let broken = of_catalogue("raft-figure-8");
     let from = millis(1_010);
     let (findings, _) = hunted(&Job {

@@ -1,0 +1,203 @@
+//! Benchmarks of the checker on histories that are designed to be slow.
+
+#[expect(
+    dead_code,
+    reason = "the tests use more generators than the benchmarks"
+)]
+#[path = "../tests/it/random.rs"]
+mod random;
+
+use std::cell::Cell;
+
+use divan::Bencher;
+use quorate_linearizability::{Action, History, Model, Operation, check};
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
+
+use crate::random::{Shape, history};
+
+const MAX_STEPS: u64 = 20_000_000;
+
+fn main() {
+    divan::main();
+}
+
+/// Checks a different history in each sample.
+fn check_histories(bencher: Bencher, generate: impl Fn(u64) -> History) {
+    let seed = Cell::new(0);
+    bencher
+        .with_inputs(|| generate(seed.replace(seed.get() + 1)))
+        .bench_local_values(|history| check(history, MAX_STEPS));
+}
+
+/// Generates rounds of concurrent writes and reads of a few values. Only the last read is invalid.
+fn contended_rounds(clients: u32, operations: u32, values: u32, seed: u64) -> History {
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+    let mut history = History::new(Model::Register);
+    let value = |history: &mut History, n: u32| history.values.intern(&(1 + n).to_string());
+    for number in 0..operations - 1 {
+        let (round, client) = (number / clients, number % clients);
+        let n = rng.random_range(0..values);
+        let written = value(&mut history, n);
+        let action = match round % 3 {
+            2 => Action::Read(Some(written)),
+            _ => Action::Write(written),
+        };
+        let start = i64::from(round) * 60;
+        history.operations.push(Operation {
+            client,
+            key: 0,
+            action,
+            call: start + rng.random_range(0..50i64),
+            returned: Some(start + 60 + rng.random_range(0..60i64)),
+        });
+    }
+    let last = value(&mut history, values + 1);
+    let end = i64::from(operations) * 60;
+    history.operations.push(Operation {
+        client: 0,
+        key: 0,
+        action: Action::Read(Some(last)),
+        call: end,
+        returned: Some(end + 1),
+    });
+    history
+}
+
+/// Generates writes that all overlap a sequence of reads. Only the last read is invalid.
+fn overlapping_writes(writers: u32, reads: u32, values: u32) -> History {
+    let mut history = History::new(Model::Register);
+    let add = |history: &mut History, action, call, returned| {
+        let client = history.operations.len() as u32;
+        history.operations.push(Operation {
+            client,
+            key: 0,
+            action,
+            call,
+            returned: Some(returned),
+        });
+    };
+    for number in 0..writers {
+        let value = history.values.intern(&(1 + number % values).to_string());
+        add(
+            &mut history,
+            Action::Write(value),
+            i64::from(number),
+            10_000,
+        );
+    }
+    for number in 0..reads {
+        let value = history.values.intern(&(1 + number % values).to_string());
+        let at = 100 + 10 * i64::from(number);
+        add(&mut history, Action::Read(Some(value)), at, at + 5);
+    }
+    let value = history.values.intern("1");
+    add(&mut history, Action::Write(value), 20_000, 20_001);
+    let value = history.values.intern("2");
+    add(&mut history, Action::Read(Some(value)), 20_002, 20_003);
+    history
+}
+
+fn shape(model: Model) -> Shape {
+    Shape {
+        model,
+        clients: 10,
+        operations: 1_000,
+        keys: 1,
+        values: 5,
+        lost: 0,
+        silent: 0,
+        wrong: 0,
+        reads: 50,
+        swaps: false,
+        turns: 4,
+    }
+}
+
+#[divan::bench(args = [16, 21], sample_count = 400, sample_size = 1)]
+fn reject_contended_rounds(bencher: Bencher, operations: u32) {
+    check_histories(bencher, |seed| contended_rounds(5, operations, 3, seed));
+}
+
+#[divan::bench(args = [(12, 8, 4), (20, 40, 8)], sample_count = 3, sample_size = 1)]
+fn reject_overlapping_writes(bencher: Bencher, (writers, reads, values): (u32, u32, u32)) {
+    check_histories(bencher, |_| overlapping_writes(writers, reads, values));
+}
+
+/// Variations of 1,000 operations by 10 clients. `Corrupted` ones have one altered result.
+#[derive(Clone, Copy, Debug)]
+enum Workload {
+    Plain,
+    Corrupted,
+    UniqueValues,
+    LongOperations,
+    SomeLost,
+    SomeLostCorrupted,
+    MostlyLost,
+    MostlyLostCorrupted,
+    ManyClients,
+    ManyClientsCorrupted,
+}
+
+impl Workload {
+    const ALL: [Workload; 10] = [
+        Self::Plain,
+        Self::Corrupted,
+        Self::UniqueValues,
+        Self::LongOperations,
+        Self::SomeLost,
+        Self::SomeLostCorrupted,
+        Self::MostlyLost,
+        Self::MostlyLostCorrupted,
+        Self::ManyClients,
+        Self::ManyClientsCorrupted,
+    ];
+
+    #[rustfmt::skip]
+    fn shape(self, model: Model) -> Shape {
+        let base = shape(model);
+        match self {
+            Self::Plain => base,
+            Self::Corrupted => Shape { wrong: 1, ..base },
+            Self::UniqueValues => Shape { values: 0, ..base },
+            Self::LongOperations => Shape { turns: 12, ..base },
+            Self::SomeLost => Shape { lost: 10, ..base },
+            Self::SomeLostCorrupted => Shape { lost: 10, wrong: 1, ..base },
+            Self::MostlyLost => Shape { lost: 60, reads: 30, ..base },
+            Self::MostlyLostCorrupted => Shape { lost: 60, reads: 30, wrong: 1, ..base },
+            Self::ManyClients => Shape { clients: 25, ..base },
+            Self::ManyClientsCorrupted => Shape { clients: 25, wrong: 1, ..base },
+        }
+    }
+
+    fn bench(self, bencher: Bencher, model: Model) {
+        check_histories(bencher, |seed| history(self.shape(model), seed));
+    }
+}
+
+#[divan::bench(args = Workload::ALL, sample_count = 30, sample_size = 1, max_time = 5)]
+fn register(bencher: Bencher, workload: Workload) {
+    workload.bench(bencher, Model::Register);
+}
+
+#[divan::bench(args = Workload::ALL, sample_count = 30, sample_size = 1, max_time = 5)]
+fn compare_and_set(bencher: Bencher, workload: Workload) {
+    workload.bench(bencher, Model::Cas);
+}
+
+#[divan::bench(args = Workload::ALL, sample_count = 30, sample_size = 1, max_time = 5)]
+fn key_value(bencher: Bencher, workload: Workload) {
+    workload.bench(bencher, Model::Kv);
+}
+
+/// The argument is the number of distinct values; 0 makes every value unique.
+#[divan::bench(args = [0, 5], sample_count = 3, sample_size = 1)]
+fn register_100k_operations(bencher: Bencher, values: u32) {
+    let shape = Shape {
+        operations: 100_000,
+        keys: 4,
+        values,
+        ..shape(Model::Register)
+    };
+    check_histories(bencher, |seed| history(shape, seed));
+}

@@ -1,0 +1,52 @@
+//! Simulator throughput and latency. `tests/speed.rs` in the app measures the same in a browser.
+
+use std::cell::{Cell, RefCell};
+
+use divan::Bencher;
+use divan::counter::ItemsCount;
+use quorate_core::ids::Micros;
+use quorate_run::Run;
+use quorate_sim::scenario::catalog;
+use quorate_test_support::{busy_cluster, millis, open_scenario, run_events};
+
+fn main() {
+    divan::main();
+}
+
+/// Simulates and records a busy cluster of the given size. The items are events.
+#[divan::bench(args = [5, 31], sample_count = 5, sample_size = 1)]
+fn simulate(bencher: Bencher, nodes: u32) {
+    const EVENTS: u64 = 300_000;
+    let events = run_events(&mut busy_cluster(nodes), EVENTS);
+    bencher
+        .counter(ItemsCount::new(events))
+        .with_inputs(|| busy_cluster(nodes))
+        .bench_local_refs(|run: &mut Run| run_events(run, EVENTS));
+}
+
+/// Seeks to scattered times in a run of 100,000 events. The slowest sample should fit in a frame.
+#[divan::bench(sample_count = 199, sample_size = 1)]
+fn seek(bencher: Bencher) {
+    let mut run = busy_cluster(5);
+    run_events(&mut run, 100_000);
+    let end = run.end().at;
+    let sample = Cell::new(1);
+    bencher
+        .with_inputs(|| Micros(end.0 * (sample.replace(sample.get() + 1) * 73 % 200) / 200))
+        .bench_local_values(|time| run.go_to_time(time));
+}
+
+/// Builds the cluster's view model during the first second of an all-to-all vote of 101 nodes.
+#[divan::bench(sample_count = 100, sample_size = 1)]
+fn cluster_view(bencher: Bencher) {
+    let mut scenario = catalog::vote("peer", 101);
+    scenario.clients.busy_every = Some(millis(50));
+    let run = RefCell::new(open_scenario(&scenario));
+    bencher
+        .with_inputs(|| {
+            let mut run = run.borrow_mut();
+            let next = run.moment().at.plus(millis(10));
+            run.advance_to(next);
+        })
+        .bench_local_values(|()| run.borrow().stage());
+}
