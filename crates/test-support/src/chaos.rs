@@ -98,14 +98,6 @@ impl<P: Protocol> Sink<P> for Heard<P> {
     }
 }
 
-/// The seeds can be moved with QUORATE_SEED, and the count scaled with QUORATE_TIMES.
-pub fn setting(name: &str, default: u64) -> u64 {
-    std::env::var(name)
-        .ok()
-        .and_then(|value| value.parse().ok())
-        .unwrap_or(default)
-}
-
 /// A network and clients drawn from a seed.
 pub fn scenario(seed: u64) -> Scenario {
     let mut draw = Draw::new(seed, For::Command, 1, 0);

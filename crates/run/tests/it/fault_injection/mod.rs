@@ -1,8 +1,12 @@
 //! Randomized fault injection.
+//!
+//! [`driver`] runs one cluster through random faults, heals it and reports what went wrong.
+//! [`correct`] lists the configurations that must survive that, and [`defects`] lists those that
+//! must not.
 
-mod all;
-mod paxos;
-mod raft;
-mod random_config;
-mod register;
-mod vote;
+mod configs;
+mod correct;
+mod defects;
+mod driver;
+mod raft_nudges;
+mod targeted;

@@ -1,28 +1,33 @@
-//! What is done to a cluster besides what chance does, so that one kind of fault has a chance to show.
+//! Fault sequences that steer Raft towards interleavings that random faults rarely reach.
 
-use super::*;
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Key, Order};
+use quorate_protocols::raft::{Raft, Reads, Role};
+use quorate_sim::action::Action;
+use quorate_sim::rng::Draw;
+use quorate_test_support::chaos::Chaos;
 
-pub fn any_node(chaos: &Chaos<Raft>, draw: &mut Draw) -> NodeId {
+fn any_node(chaos: &Chaos<Raft>, draw: &mut Draw) -> NodeId {
     NodeId(draw.between(0, u64::from(chaos.world.protocol.0.nodes) - 1) as u8)
 }
 
-/// Of those that lead, the one of the latest term.
-pub fn leader(chaos: &Chaos<Raft>) -> Option<NodeId> {
+/// Returns the leader with the highest term.
+fn leader(chaos: &Chaos<Raft>) -> Option<NodeId> {
     let nodes = chaos.world.nodes.iter().enumerate();
     let leaders = nodes.filter(|(_, node)| matches!(node.volatile.role, Role::Leader(_)));
     let latest = leaders.max_by_key(|(_, node)| node.durable.term);
     latest.map(|(i, _)| NodeId(i as u8))
 }
 
-/// What an administrator does, or a timer that goes off.
-pub fn orders(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+/// Changes the membership, transfers leadership or fires an election timer.
+pub fn administer(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     let config = chaos.world.protocol.0;
     let (node, other) = (any_node(chaos, draw), any_node(chaos, draw));
     let set = [0; 3].map(|_| any_node(chaos, draw)).into_iter().collect();
-    // Removed nodes are not told and stand for election for ever. Without a trial vote or loyal
-    // voters they are a nuisance, and no time is promised in which requests are answered.
-    let quiet = config.pre_vote || config.check_quorum || config.reads == Reads::Lease;
-    let order = match draw.between(0, if quiet { 5 } else { 3 }) {
+    // A removed node is not notified and keeps starting elections. Without PreVote or leader
+    // stickiness it disrupts the cluster, and liveness is not guaranteed.
+    let tolerates_removal = config.pre_vote || config.check_quorum || config.reads == Reads::Lease;
+    let order = match draw.between(0, if tolerates_removal { 5 } else { 3 }) {
         0 => {
             chaos.act(Action::Ring { node, timer: 0 });
             return;
@@ -37,8 +42,9 @@ pub fn orders(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     chaos.act(Action::Order { node, order });
 }
 
-/// A leader writes what nobody else gets, and falls; another follows it, and one comes back.
-pub fn fickle(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+/// The leader appends an entry that may not be replicated and crashes. One node restarts and
+/// another starts an election.
+pub fn unstable_leader(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     if let Some(node) = leader(chaos) {
         if draw.permille(700) {
             chaos.act(Action::Isolate(node));
@@ -66,15 +72,15 @@ pub fn fickle(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     }
 }
 
-/// Two of five are cut off while the others leave them out for good. They do not know, and one of
-/// them stands for the same term as one of the others.
-pub fn outvoted(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+/// Two of five nodes are partitioned away and removed without learning of it. One of them then
+/// campaigns in the same term as a remaining node.
+fn outvoted(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     let nodes = shuffled(chaos, draw);
     let [one, two, three, four, five] = nodes[..] else {
         return;
     };
     chaos.heal();
-    lead(chaos, one);
+    elect(chaos, one);
     chaos.act(Action::Split([four, five].into_iter().collect()));
     let order = Order::Voters([one, two, three].into_iter().collect());
     chaos.act(Action::Order { node: one, order });
@@ -92,16 +98,16 @@ pub fn outvoted(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     write(chaos, 1, two);
 }
 
-pub fn fickle_or_outvoted(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+pub fn unstable_or_outvoted(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     if draw.permille(500) {
-        fickle(chaos, draw);
+        unstable_leader(chaos, draw);
     } else {
         outvoted(chaos, draw);
     }
 }
 
-/// Nodes in a random order.
-pub fn shuffled(chaos: &Chaos<Raft>, draw: &mut Draw) -> Vec<NodeId> {
+/// Returns all nodes in random order.
+fn shuffled(chaos: &Chaos<Raft>, draw: &mut Draw) -> Vec<NodeId> {
     let mut nodes: Vec<_> = (0..chaos.world.protocol.0.nodes).map(NodeId).collect();
     for i in (1..nodes.len()).rev() {
         nodes.swap(i, draw.between(0, i as u64) as usize);
@@ -109,7 +115,7 @@ pub fn shuffled(chaos: &Chaos<Raft>, draw: &mut Draw) -> Vec<NodeId> {
     nodes
 }
 
-pub fn write(chaos: &mut Chaos<Raft>, client: u8, node: NodeId) {
+fn write(chaos: &mut Chaos<Raft>, client: u8, node: NodeId) {
     let value = 1_000_000 + chaos.world.steps() as u32 * 4 + u32::from(client);
     chaos.act(Action::Request {
         client: ClientId(client),
@@ -118,7 +124,7 @@ pub fn write(chaos: &mut Chaos<Raft>, client: u8, node: NodeId) {
     });
 }
 
-pub fn lead(chaos: &mut Chaos<Raft>, node: NodeId) {
+fn elect(chaos: &mut Chaos<Raft>, node: NodeId) {
     chaos.act(Action::Ring { node, timer: 0 });
     for _ in 0..40 {
         if leader(chaos) == Some(node) {
@@ -128,8 +134,8 @@ pub fn lead(chaos: &mut Chaos<Raft>, node: NodeId) {
     }
 }
 
-/// Two stand for the same term, and who voted for one of them restarts.
-pub fn rivals(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+/// Two nodes campaign in the same term, and a node that voted for one of them restarts.
+pub fn competing_candidates(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     let nodes = shuffled(chaos, draw);
     for node in &nodes[..2] {
         chaos.act(Action::Ring {
@@ -153,8 +159,8 @@ pub fn rivals(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     write(chaos, 1, nodes[1]);
 }
 
-/// The leader's clock is slow, the others' are fast, and it is cut off from them. Clients are not.
-pub fn slow_leader(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+/// Isolates the leader from its followers, slows its clock and speeds up theirs.
+pub fn slow_leader_clock(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     let Some(leader) = leader(chaos) else { return };
     for node in (0..chaos.world.protocol.0.nodes).map(NodeId) {
         let permille = if node == leader { 1_000 } else { -500 };
@@ -184,19 +190,19 @@ pub fn slow_leader(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     chaos.act(Action::HealAll);
 }
 
-/// A new leader, cut off from all, removes one; that one leads and removes it, with the help of a
-/// third; the first gets the fourth's vote.
-pub fn early_change(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
+/// An isolated new leader removes a node. That node is elected and, with a third node, removes the
+/// first. The first then obtains the fourth node's vote.
+pub fn early_membership_change(chaos: &mut Chaos<Raft>, draw: &mut Draw) {
     let nodes = shuffled(chaos, draw);
     let [one, two, three, _] = nodes[..] else {
         return;
     };
     chaos.heal();
-    lead(chaos, one);
+    elect(chaos, one);
     chaos.act(Action::Isolate(one));
     let order = Order::Remove(two);
     chaos.act(Action::Order { node: one, order });
-    lead(chaos, two);
+    elect(chaos, two);
     chaos.act(Action::HealAll);
     chaos.act(Action::Split([two, three].into_iter().collect()));
     let order = Order::Remove(one);

@@ -1,0 +1,197 @@
+//! With all rules enabled, no fault sequence violates a property.
+
+use quorate_check::consistency::Consistency;
+use quorate_protocols::paxos;
+use quorate_run::PROTOCOLS;
+use quorate_test_support::any_scenario::any_scenario;
+use quorate_test_support::{par_map, scenario_with, tier};
+
+use super::configs::{
+    VARIANTS, any_atomic_register, any_paxos, any_raft, any_vote, multi_paxos_trial, raft_trial,
+    run_register, run_vote, single_paxos_trial,
+};
+use super::driver::{Outcome, Trial};
+use super::raft_nudges;
+
+/// A family of configurations that must be safe under any faults.
+struct Target {
+    protocol: &'static str,
+    /// The number of runs in the quick tier and in the soak tier.
+    runs: (u64, u64),
+    run: Box<dyn Fn(u64) -> Outcome + Send>,
+    liveness: Liveness,
+    /// Checks that the runs did enough work for the properties to mean something.
+    made_progress: fn(&Averages) -> bool,
+}
+
+/// What is required of a cluster after it has been healed.
+#[derive(Clone, Copy)]
+enum Liveness {
+    /// It answers every request and converges.
+    Required,
+    /// It does so where the configuration guarantees it.
+    IfGuaranteed,
+    /// Nothing: the configuration can livelock.
+    NotRequired,
+}
+
+/// Per-run averages.
+#[derive(Debug, Default)]
+struct Averages {
+    commits: f64,
+    writes: f64,
+    answers: f64,
+}
+
+impl Target {
+    fn new(
+        protocol: &'static str,
+        runs: (u64, u64),
+        run: impl Fn(u64) -> Outcome + Send + 'static,
+    ) -> Self {
+        Target {
+            protocol,
+            runs,
+            run: Box::new(run),
+            liveness: Liveness::Required,
+            made_progress: |average| average.commits > 10.0,
+        }
+    }
+
+    fn liveness(self, liveness: Liveness) -> Self {
+        Target { liveness, ..self }
+    }
+
+    fn progress(self, made_progress: fn(&Averages) -> bool) -> Self {
+        Target {
+            made_progress,
+            ..self
+        }
+    }
+
+    fn check(&self, base_seed: u64) {
+        let runs = tier::scaled(self.runs.0, self.runs.1);
+        let mut average = Averages::default();
+        for seed in tier::Seeds::from(base_seed..base_seed + runs) {
+            let outcome = (self.run)(seed);
+            self.check_outcome(&outcome);
+            average.commits += outcome.commits as f64 / runs as f64;
+            average.writes += outcome.writes as f64 / runs as f64;
+            average.answers += outcome.answers as f64 / runs as f64;
+        }
+        println!("{}: {runs} runs, {average:.1?}", self.protocol);
+        assert!(
+            (self.made_progress)(&average),
+            "{}: too little progress: {average:?}",
+            self.protocol
+        );
+    }
+
+    fn check_outcome(&self, outcome: &Outcome) {
+        let run = format!("{}, {}", self.protocol, outcome.description);
+        assert!(outcome.violated.is_empty(), "{:?}: {run}", outcome.violated);
+        assert!(!outcome.equivocated, "an honest node equivocated: {run}");
+        assert!(
+            !outcome.committed_failed_request,
+            "a failed request was committed: {run}"
+        );
+        let must_answer = match self.liveness {
+            Liveness::Required => true,
+            Liveness::IfGuaranteed => outcome.guarantees_answers,
+            Liveness::NotRequired => return,
+        };
+        assert!(
+            outcome.answered || !must_answer,
+            "a request was never answered: {run}"
+        );
+        assert!(outcome.converged, "the replicas never converged: {run}");
+    }
+}
+
+fn without_backoff(seed: u64) -> paxos::Config {
+    paxos::Config {
+        back_off: false,
+        ..any_paxos(seed)
+    }
+}
+
+fn targets() -> Vec<Target> {
+    let some_commits: fn(&Averages) -> bool = |average| average.commits > 0.5;
+    let mut targets = vec![
+        Target::new("vote", (21, 1_000), |seed| {
+            run_vote(any_vote(seed), seed, 1_000)
+        }),
+        Target::new("register", (30, 2_000), |seed| {
+            let outcome = run_register(any_atomic_register(seed), seed, 500);
+            let run = &outcome.description;
+            assert_eq!(outcome.consistency, Consistency::Consistent, "{run}");
+            outcome
+        })
+        .progress(|average| average.writes > 10.0 && average.answers > 25.0),
+        // Each key is decided once, so many short runs cover more than a few long ones.
+        Target::new("paxos", (175, 10_000), |seed| {
+            single_paxos_trial(any_paxos(seed), seed).run(50)
+        })
+        .progress(some_commits),
+        Target::new("paxos", (35, 1_250), |seed| {
+            multi_paxos_trial(any_paxos(seed), seed).keys(3).run(400)
+        })
+        .progress(some_commits),
+        Target::new("paxos", (35, 300), |seed| {
+            single_paxos_trial(without_backoff(seed), seed).run(100)
+        })
+        .liveness(Liveness::NotRequired)
+        .progress(some_commits),
+        Target::new("paxos", (35, 300), |seed| {
+            let trial = multi_paxos_trial(without_backoff(seed), seed);
+            trial.keys(3).run(100)
+        })
+        .liveness(Liveness::NotRequired)
+        .progress(some_commits),
+        Target::new("raft", (15, 500), |seed| {
+            raft_trial(any_raft(seed), seed).run(1_000)
+        }),
+        Target::new("raft", (15, 500), |seed| {
+            // Covers other configurations than the row above.
+            let seed = seed + 500_000;
+            let trial = raft_trial(any_raft(seed), seed);
+            trial.nudge(raft_nudges::administer).run(1_000)
+        }),
+    ];
+    for &(protocol, params) in VARIANTS {
+        let scenario = scenario_with(protocol, params);
+        targets.push(Target::new(protocol, (3, 300), move |seed| {
+            Trial::from_scenario(&scenario, seed).run(1_000)
+        }));
+    }
+    for &(protocol, ..) in PROTOCOLS {
+        // Random parameters can make these unsafe by design, such as with disjoint quorums.
+        if matches!(protocol, "vote" | "register" | "own") {
+            continue;
+        }
+        let target = Target::new(protocol, (8, 60), move |seed| {
+            let trial = Trial::from_scenario(&any_scenario(protocol, seed, &[]), seed);
+            trial.keys(2).appends(true).run(300)
+        });
+        let target = target.liveness(Liveness::IfGuaranteed);
+        targets.push(target.progress(some_commits));
+    }
+    targets
+}
+
+#[test]
+fn correct_protocols_survive_random_faults() {
+    let base_seed = tier::base_seed();
+    par_map(targets(), |target| target.check(base_seed));
+}
+
+#[test]
+fn every_built_in_protocol_has_a_target_that_requires_liveness() {
+    let targets = targets();
+    for &(protocol, ..) in PROTOCOLS.iter().filter(|(id, ..)| *id != "own") {
+        let is_covered = targets.iter().any(|target| {
+            target.protocol == protocol && matches!(target.liveness, Liveness::Required)
+        });
+        assert!(is_covered, "add {protocol} to VARIANTS");
+    }
+}

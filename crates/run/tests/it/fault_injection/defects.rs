@@ -1,0 +1,360 @@
+//! With a rule disabled, random faults violate the properties that depend on it.
+//!
+//! The quick tier runs only the pinned seeds. If a change to a protocol or to the simulator
+//! invalidates them, the test searches for replacements and prints them.
+
+use std::collections::BTreeSet;
+
+use quorate_core::ids::Micros;
+use quorate_protocols::paxos::quorums::System;
+use quorate_protocols::raft::{Raft, Reads};
+use quorate_protocols::register::{Register, Versions};
+use quorate_protocols::{PropertyId, paxos, raft, register, vote};
+use quorate_run::spec_of;
+use quorate_sim::scenario::Scenario;
+use quorate_test_support::{par_map, scenario_with, tier};
+
+use super::configs::{
+    VARIANTS, multi_paxos_trial, paxos_config, raft_trial, run_register, run_vote,
+    single_paxos_trial, vote_config,
+};
+use super::driver::{Nudge, Outcome, Trial};
+use super::raft_nudges;
+
+type Properties = BTreeSet<PropertyId>;
+
+const FAULTS: usize = 300;
+
+/// A protocol that is known to be unsafe.
+struct Defect {
+    name: String,
+    run: Box<dyn Fn(u64) -> Outcome + Send>,
+    /// Each of these must be violated by at least one pinned seed.
+    expected: Properties,
+    pinned: &'static [u64],
+    /// The soak tier also runs the seeds below this number, for the assertions in `run`.
+    soak_runs: u64,
+}
+
+#[rustfmt::skip]
+fn defects() -> Vec<Defect> {
+    use raft_nudges::{competing_candidates, early_membership_change, slow_leader_clock, unstable_leader, unstable_or_outvoted};
+    use vote::Mode::{Coordinator, Leaderless, Peer};
+
+    const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival, PropertyId::Linearizable];
+    // With large quorums, a second decision is rare. Losing one is detected immediately.
+    const LOST: &[PropertyId] = &[PropertyId::Survival];
+    const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::Survival, PropertyId::Agreement];
+    let (majority, grid) = (System::Majority, System::Grid);
+    let (sizes, weighted) = (System::Sizes { q1: 2, q2: 4 }, System::Weighted { weight: 3 });
+    let atomic = impatient_register();
+
+    vec![
+        vote(Coordinator, "count_replies_only", &[0, 3]),
+        vote(Peer, "count_replies_only", &[0]),
+        vote(Leaderless, "count_replies_only", &[0]),
+        vote(Coordinator, "forget_on_restart", &[0]),
+        vote(Peer, "forget_on_restart", &[0]),
+        vote(Leaderless, "forget_on_restart", &[0]),
+        vote(Coordinator, "believe_leaders", &[0]),
+
+        register_rule("short_write", &[0, 3]),
+        register_rule("first_answer", &[0]),
+        register_rule("no_choosing", &[0, 1]),
+        register_rule("partial_failed", &[0]),
+        register_rule("no_check", &[4]),
+        weak_register("disjoint quorums", Register { read: 1, write: 2, ..atomic }, &[1]),
+        weak_register("no write-back", Register { write_back: false, ..atomic }, &[0]),
+        weak_register("no write-back, W = N", Register { write_back: false, write: 3, ..atomic }, &[2]),
+        weak_register("no query phase", Register { ask_first: false, ..atomic }, &[2]),
+        weak_register("read-ahead", Register { ask_first: false, read_ahead: true, ..atomic }, &[2]),
+        weak_register("clock versions", Register { ask_first: false, versions: Versions::Clock, ..atomic }, &[0]),
+        weak_register("sloppy quorums", Register { nodes: 5, replicas: 3, sloppy: true, ..atomic }, &[0]),
+
+        paxos(Decrees::Single, majority, "forget_promise", ALL, 2_100, &[3, 40, 286]),
+        paxos(Decrees::Multi, majority, "forget_promise", ALL, 700, &[0, 12, 34]),
+        paxos(Decrees::Single, majority, "ignore_learnt", ALL, 1_500, &[40, 684]),
+        paxos(Decrees::Multi, majority, "ignore_learnt", ALL, 500, &[0, 11]),
+        paxos(Decrees::Single, majority, "quorums_apart", ALL, 150, &[0, 17, 55]),
+        paxos(Decrees::Multi, majority, "quorums_apart", ALL, 50, &[0, 1]),
+        paxos(Decrees::Single, sizes, "quorums_apart", LOST_AND_REPLACED, 450, &[0, 132]),
+        paxos(Decrees::Multi, sizes, "quorums_apart", LOST, 150, &[0]),
+        paxos(Decrees::Single, grid, "quorums_apart", LOST, 450, &[1]),
+        paxos(Decrees::Multi, grid, "quorums_apart", LOST_AND_REPLACED, 150, &[0, 23]),
+        paxos(Decrees::Single, weighted, "quorums_apart", LOST_AND_REPLACED, 450, &[0, 12]),
+        paxos(Decrees::Multi, weighted, "quorums_apart", LOST, 150, &[0]),
+
+        // Clients observe this one only once in several thousand runs.
+        raft("count_old_terms", &[3, 5], unstable_leader, 300, &[4_686]),
+        raft("forget_vote", &[3], competing_candidates, 300, &[5, 33, 54, 187]),
+        raft("no_log_check", &[5], unstable_or_outvoted, 100, &[0]),
+        raft("change_uncommitted", &[4], early_membership_change, 300, &[2, 13, 16]),
+        raft("trust_lease", &[3], slow_leader_clock, 300, &[53]),
+
+        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_commit`, take a coordinated
+        // attack. The model checker finds those in `known_bugs`.
+        variants("insync", "unclean", &[0]),
+        variants("insync", "cut_at_commit", &[16]),
+        variants("primary", "vote_twice", &[11, 50]),
+        variants("primary", "vote_for_anyone", &[0]),
+        variants("zab", "skip_sync", &[3, 26, 34]),
+        variants("zab", "ignore_zxid", &[0, 4]),
+        variants("chain", "unchecked", &[0]),
+        variants("chain", "half", &[0, 16]),
+        variants("lock", "no_fencing", &[0]),
+        variants("queue", "forgetful", &[0]),
+    ]
+}
+
+#[test]
+fn pinned_seeds_expose_every_defect() {
+    let failures = par_map(defects(), |defect| defect.check().err());
+    let failures: Vec<String> = failures.into_iter().flatten().collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// If the remaining quorums still intersect, disabling a rule is harmless and documented as such.
+#[test]
+fn redundant_register_rules_violate_nothing() {
+    for (read, write, rule) in [
+        (3, 2, "short_write"),
+        (1, 3, "first_answer"),
+        (1, 3, "no_choosing"),
+    ] {
+        let config = Register {
+            read,
+            write,
+            broken: register_rules(rule),
+            ..Register::atomic(3)
+        };
+        assert_eq!(register_declares(config, rule), Properties::new(), "{rule}");
+        for seed in tier::seeds(10, 60) {
+            let outcome = run_register(config, seed, FAULTS);
+            assert!(outcome.violated.is_empty(), "{outcome:?}");
+            assert!(outcome.answered, "{outcome:?}");
+        }
+    }
+}
+
+impl Defect {
+    fn check(&self) -> Result<(), String> {
+        if tier::is_soak() {
+            for seed in tier::Seeds::from(0..self.soak_runs) {
+                (self.run)(seed);
+            }
+        }
+        assert!(!self.expected.is_empty(), "{} expects nothing", self.name);
+        if self.cover(self.pinned.iter().copied()).1.is_empty() {
+            return Ok(());
+        }
+        let (seeds, missing) = self.cover(self.pinned.iter().copied().chain(0..self.soak_runs));
+        if missing.is_empty() {
+            Err(format!("{}: pin the seeds {seeds:?}", self.name))
+        } else {
+            Err(format!("{}: no seed violates {missing:?}", self.name))
+        }
+    }
+
+    /// Runs seeds until all expected properties have been violated. Returns the seeds that
+    /// contributed and the properties that were never violated.
+    fn cover(&self, seeds: impl Iterator<Item = u64>) -> (Vec<u64>, Properties) {
+        let mut missing = self.expected.clone();
+        let mut useful = Vec::new();
+        for seed in seeds {
+            let violated = (self.run)(seed).violated;
+            if !missing.is_disjoint(&violated) {
+                missing = &missing - &violated;
+                useful.push(seed);
+            }
+            if missing.is_empty() {
+                break;
+            }
+        }
+        (useful, missing)
+    }
+}
+
+/// Returns the properties that `rule` is documented to protect, if `scenario` has that rule.
+fn declared(scenario: &Scenario, rule: &str) -> Option<Properties> {
+    let rules = spec_of(scenario).expect("the scenario is valid").rules;
+    let rule = rules.iter().find(|known| known.id == rule)?;
+    Some(rule.breaks.iter().copied().collect())
+}
+
+fn assert_violates_only(allowed: &Properties, outcome: Outcome) -> Outcome {
+    assert!(outcome.violated.is_subset(allowed), "{outcome:?}");
+    outcome
+}
+
+fn assert_answered(outcome: Outcome) -> Outcome {
+    assert!(outcome.answered, "{outcome:?}");
+    outcome
+}
+
+fn vote(mode: vote::Mode, rule: &str, pinned: &'static [u64]) -> Defect {
+    let config = vote::Config {
+        broken: vote::Broken {
+            count_replies_only: rule == "count_replies_only",
+            believe_leaders: rule == "believe_leaders",
+            forget_on_restart: rule == "forget_on_restart",
+        },
+        ..vote_config(mode, 5)
+    };
+    let scenario = scenario_with("vote", &[("mode", "coordinator")]);
+    Defect {
+        name: format!("vote, {mode:?}, {rule}"),
+        run: Box::new(move |seed| run_vote(config, seed, FAULTS)),
+        expected: declared(&scenario, rule).expect("the rule exists"),
+        pinned,
+        soak_runs: 60,
+    }
+}
+
+/// An atomic register whose coordinators time out before the clients do.
+fn impatient_register() -> Register {
+    Register {
+        patience: Micros::from_millis(100),
+        ..Register::atomic(3)
+    }
+}
+
+fn register_rules(disabled: &str) -> register::Broken {
+    register::Broken {
+        short_write: disabled == "short_write",
+        first_answer: disabled == "first_answer",
+        no_choosing: disabled == "no_choosing",
+        partial_failed: disabled == "partial_failed",
+        no_check: disabled == "no_check",
+    }
+}
+
+fn register_declares(config: Register, rule: &str) -> Properties {
+    let (read, write) = (config.read.to_string(), config.write.to_string());
+    let scenario = scenario_with("register", &[("read", &read), ("write", &write)]);
+    declared(&scenario, rule).expect("the rule exists")
+}
+
+fn register_rule(rule: &str, pinned: &'static [u64]) -> Defect {
+    let config = Register {
+        broken: register_rules(rule),
+        ..impatient_register()
+    };
+    let expected = Properties::from([PropertyId::Linearizable, PropertyId::Sequential]);
+    assert_eq!(register_declares(config, rule), expected, "{rule}");
+    Defect {
+        expected,
+        ..weak_register(rule, config, pinned)
+    }
+}
+
+fn weak_register(name: &str, config: Register, pinned: &'static [u64]) -> Defect {
+    Defect {
+        name: format!("register, {name}"),
+        run: Box::new(move |seed| assert_answered(run_register(config, seed, FAULTS))),
+        expected: Properties::from([PropertyId::Linearizable]),
+        pinned,
+        soak_runs: 100,
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Decrees {
+    Single,
+    Multi,
+}
+
+fn paxos(
+    decrees: Decrees,
+    system: System,
+    rule: &str,
+    expected: &[PropertyId],
+    soak_runs: u64,
+    pinned: &'static [u64],
+) -> Defect {
+    let mut config = paxos_config(5, system);
+    config.quorums.apart = rule == "quorums_apart";
+    config.broken = paxos::Broken {
+        forget_promise: rule == "forget_promise",
+        ignore_learnt: rule == "ignore_learnt",
+    };
+    let run = move |seed| {
+        assert_answered(match decrees {
+            Decrees::Single => single_paxos_trial(config, seed).run(60),
+            Decrees::Multi => multi_paxos_trial(config, seed).run(FAULTS),
+        })
+    };
+    Defect {
+        name: format!("paxos, {decrees:?}, {system:?}, {rule}"),
+        run: Box::new(run),
+        expected: expected.iter().copied().collect(),
+        pinned,
+        soak_runs,
+    }
+}
+
+/// The seed selects one of the cluster `sizes`.
+fn raft(
+    rule: &str,
+    sizes: &'static [u8],
+    nudge: Nudge<Raft>,
+    soak_runs: u64,
+    pinned: &'static [u64],
+) -> Defect {
+    let broken = raft::Broken {
+        count_old_terms: rule == "count_old_terms",
+        forget_vote: rule == "forget_vote",
+        no_log_check: rule == "no_log_check",
+        change_uncommitted: rule == "change_uncommitted",
+        trust_lease: rule == "trust_lease",
+    };
+    let reads = if broken.trust_lease {
+        Reads::Lease
+    } else {
+        Reads::Index
+    };
+    let with_all_rules = scenario_with("raft", &[("reads", "lease")]);
+    let expected = declared(&with_all_rules, rule).expect("the rule exists");
+    let allowed = expected.clone();
+    let run = move |seed: u64| {
+        let config = raft::Config {
+            broken,
+            reads,
+            ..raft::Config::plain(sizes[seed as usize % sizes.len()])
+        };
+        assert_violates_only(&allowed, raft_trial(config, seed).nudge(nudge).run(FAULTS))
+    };
+    Defect {
+        name: format!("raft, {rule}"),
+        run: Box::new(run),
+        expected,
+        pinned,
+        soak_runs,
+    }
+}
+
+/// The seed selects one of the [`VARIANTS`] of `protocol` that have the rule.
+fn variants(protocol: &str, rule: &str, pinned: &'static [u64]) -> Defect {
+    let variants: Vec<(Scenario, Properties)> = VARIANTS
+        .iter()
+        .filter(|(id, _)| *id == protocol)
+        .filter_map(|(_, params)| {
+            let mut scenario = scenario_with(protocol, params);
+            let allowed = declared(&scenario, rule)?;
+            scenario.broken_rules = vec![rule.to_owned()];
+            Some((scenario, allowed))
+        })
+        .collect();
+    let count = variants.len() as u64;
+    let expected = variants.iter().flat_map(|(_, allowed)| allowed.clone());
+    Defect {
+        name: format!("{protocol}, {rule}"),
+        expected: expected.collect(),
+        run: Box::new(move |seed| {
+            let (scenario, allowed) = &variants[(seed % count) as usize];
+            let outcome = Trial::from_scenario(scenario, seed / count).run(FAULTS);
+            assert_violates_only(allowed, outcome)
+        }),
+        pinned,
+        soak_runs: 400 * count,
+    }
+}

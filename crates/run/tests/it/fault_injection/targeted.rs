@@ -1,0 +1,97 @@
+//! Fault patterns that the driver does not generate.
+
+use quorate_check::consistency::Consistency;
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key};
+use quorate_protocols::params::ParamKind;
+use quorate_run::{PROTOCOLS, protocol_of, spec_of};
+use quorate_sim::action::Action;
+use quorate_sim::rng::{Draw, For};
+use quorate_test_support::chaos::{self, Chaos};
+use quorate_test_support::{par_map, scenario_with, tier};
+
+use super::driver::message_identity;
+
+/// No protocol guarantees anything once a disk is lost. But none may panic, even when it observes
+/// something impossible, such as a node that has forgotten what it acknowledged.
+#[test]
+fn disk_loss_violates_properties_without_panicking() {
+    // The fixed seeds guarantee that a violation is seen.
+    let mut seeds: Vec<u64> = (0..3).collect();
+    seeds.extend(tier::seed_range(0, 60));
+    par_map(PROTOCOLS, |&(id, ..)| {
+        let default = scenario_with(id, &[]);
+        let spec = spec_of(&default).expect("the scenario is valid");
+        let mut scenarios = vec![default];
+        for param in &spec.params {
+            if let ParamKind::Choice(choices) = &param.kind {
+                let values = choices.iter().map(|(value, _)| *value);
+                scenarios.extend(values.map(|value| scenario_with(id, &[(param.id, value)])));
+            }
+        }
+        let mut violated = false;
+        for protocol in scenarios.iter().flat_map(protocol_of) {
+            for &seed in &seeds {
+                let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
+                (chaos.reads, chaos.swaps) = (spec.reads, spec.swaps);
+                for round in 0..40 {
+                    for _ in 0..8 {
+                        chaos.one_intervention();
+                    }
+                    chaos.act(Action::LoseDisk(NodeId(((seed + round) % 5) as u8)));
+                }
+                violated |= chaos.judge.verdict() == Consistency::Violated
+                    || chaos.monitor.survival.is_some();
+            }
+        }
+        // Lock holders and queue workers are stateless, and their store never fails.
+        let is_stateless = matches!(id, "lock" | "queue");
+        assert_eq!(violated, !is_stateless, "{id}");
+    });
+}
+
+/// The next primary has missed requests that the others have already checkpointed. It must send
+/// only one NEW-VIEW message, even if more VIEW-CHANGE messages arrive later.
+#[test]
+fn lagging_pbft_primary_starts_its_view_once() {
+    let scenario = scenario_with("pbft", &[("kept", "1")]);
+    let protocol = protocol_of(&scenario).expect("the scenario is valid");
+    let [old_primary, next_primary, backup] = [0, 1, 2].map(NodeId);
+    let write = |client, node| Action::Request {
+        client: ClientId(client),
+        node: Some(node),
+        command: Command::Write {
+            key: Key(0),
+            value: 7,
+        },
+    };
+    let mut view_changes = 0;
+    for seed in tier::seeds(300, 300) {
+        let mut draw = Draw::new(seed, For::Up, 0, 0);
+        let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
+        chaos.once = message_identity;
+        chaos.act(Action::Isolate(next_primary));
+        for _ in 0..4 {
+            chaos.act(write(0, old_primary));
+        }
+        chaos.answer_all(Micros::from_millis(60_000));
+        chaos.act(Action::Pause(old_primary));
+        chaos.act(write(1, backup));
+        for (max_wait_ms, action) in [
+            (1_500, Action::HealAll),
+            (800, Action::Resume(old_primary)),
+            (3_000, Action::HealAll),
+        ] {
+            let wait = Micros::from_millis(draw.between(0, max_wait_ms));
+            let until = chaos.world.now().plus(wait);
+            while chaos.world.next_at().is_some_and(|at| at <= until) {
+                chaos.step();
+            }
+            chaos.act(action);
+        }
+        view_changes += u32::from(chaos.monitor.led > 1);
+        assert_eq!(chaos.contradiction, None);
+    }
+    println!("{view_changes} view changes");
+    assert!(view_changes > 30);
+}
