@@ -1,12 +1,12 @@
-//! What stands in `index.html` until the program is there is made by the page's own components. With
-//! `FIRST_FRAME=write` in the environment this writes it anew.
+//! `index.html` shows a skeleton of the page until the app has loaded. It is rendered from the app's
+//! own components. To update it, run `UPDATE_EXPECT=1 cargo test -p quorate-app skeleton`.
 
 use quorate_app::context::Page;
 use quorate_app::shell::skeleton::FirstFrame;
 use quorate_core::i18n::Lang;
 use yew::prelude::*;
 
-const BEGIN: &str = "<!-- The first frame, by tests/first_frame.rs. -->";
+const BEGIN: &str = "<!-- The first frame, by tests/it/skeleton.rs. -->";
 const END: &str = "<!-- Its end. -->";
 
 #[component]
@@ -43,7 +43,7 @@ fn bare(html: &str) -> String {
 }
 
 #[test]
-fn the_first_frame_is_what_the_page_draws() {
+fn index_html_contains_the_rendered_skeleton() {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .build()
         .expect("a runtime without any drivers can always be built");
@@ -53,13 +53,8 @@ fn the_first_frame_is_what_the_page_draws() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/index.html");
     let page = std::fs::read_to_string(path).expect("the page can be read");
     let (head, rest) = page.split_once(BEGIN).expect("it has a first frame");
-    let (old, tail) = rest.split_once(END).expect("that has an end");
-    if std::env::var("FIRST_FRAME").is_ok_and(|wish| wish == "write") {
-        let page = format!("{head}{BEGIN}\n{frame}\n{END}{tail}");
-        return std::fs::write(path, page).expect("the page can be written");
-    }
-    assert!(
-        old.trim() == frame,
-        "index.html shows an old first frame: FIRST_FRAME=write cargo test --features page-to-text --test first_frame"
-    );
+    let (_, tail) = rest
+        .split_once(END)
+        .expect("the skeleton has an end marker");
+    expect_test::expect_file![path].assert_eq(&format!("{head}{BEGIN}\n{frame}\n{END}{tail}"));
 }

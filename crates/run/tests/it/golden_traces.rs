@@ -1,8 +1,6 @@
-//! Who sent when to whom, whose timers rang and what was answered, pinned for every protocol and most
-//! of its options, in runs that are treated badly. Writing a protocol anew must change none of it.
-//! With QUORATE_BLESS=1 the table is written anew: say why in the commit.
-
-use std::fmt::Write as _;
+//! Trace hashes of every protocol and most of its options under faults. A refactoring must not
+//! change them. To accept an intended change, run this test with `INSTA_UPDATE=always` and give the
+//! reason in the commit message.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocols::params::{ParamKind, ParamValue};
@@ -10,8 +8,7 @@ use quorate_run::{PROTOCOLS, open, spec_of};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::{Scenario, catalog};
-
-const TABLE: &str = include_str!("../../../../tests/fixtures/golden/moves.txt");
+use quorate_test_support::{par_map, repo_path};
 
 /// Faults at chance, a few a second, and all mended in the end.
 fn faults(seed: u64, nodes: u8) -> Vec<Intervention> {
@@ -93,21 +90,15 @@ fn digest(scenario: &Scenario) -> u64 {
 }
 
 #[test]
-fn every_protocol_makes_the_moves_that_it_made() {
-    let mut table = String::new();
-    for (name, scenario) in variants() {
-        writeln!(table, "{name} {:016x}", digest(&scenario)).expect("a string takes it all");
-    }
-    if std::env::var_os("QUORATE_BLESS").is_some() {
-        let path = concat!(
-            env!("CARGO_MANIFEST_DIR"),
-            "/../../tests/fixtures/golden/moves.txt"
-        );
-        std::fs::write(path, table).expect("the table can be written");
-        return;
-    }
-    // Compared line by line, so that a protocol can be added without a word here.
-    for line in TABLE.lines() {
-        assert!(table.lines().any(|now| now == line), "no longer so: {line}");
-    }
+fn trace_hashes_match_snapshot() {
+    let lines = par_map(variants(), |(name, scenario)| {
+        format!("{name} {:016x}", digest(&scenario))
+    });
+    insta::with_settings!({
+        snapshot_path => repo_path("tests/fixtures/golden"),
+        prepend_module_to_snapshot => false,
+        omit_expression => true,
+    }, {
+        insta::assert_snapshot!("traces", lines.join("\n"));
+    });
 }

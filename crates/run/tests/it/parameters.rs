@@ -1,5 +1,5 @@
-//! `docs/parameters.md` names every parameter, every rule that can be broken and every guarantee, from the same
-//! table as the page's form. With QUORATE_BLESS=1 it is written anew.
+//! Generates `docs/parameters.md` from the protocols' specifications. To update it, run
+//! `UPDATE_EXPECT=1 cargo test -p quorate-run parameters`.
 
 use std::fmt::Write as _;
 
@@ -9,29 +9,18 @@ use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
 use quorate_protocols::view_model::{Promise, Rule, Spec};
 use quorate_run::{PROTOCOLS, spec_of};
 use quorate_sim::scenario::{Scenario, catalog};
+use quorate_test_support::repo_path;
 
 #[test]
-fn the_documentation_names_all_there_is() {
-    let path = format!(
-        "{}/docs/parameters.md",
-        concat!(env!("CARGO_MANIFEST_DIR"), "/../..")
-    );
-    let wanted = document();
-    if std::env::var_os("QUORATE_BLESS").is_some() {
-        std::fs::write(&path, &wanted).expect("it can be written");
-    }
-    let found = std::fs::read_to_string(&path).expect("it is there");
-    assert!(
-        found == wanted,
-        "docs/parameters.md is stale: QUORATE_BLESS=1 cargo test --test parameters"
-    );
+fn parameter_reference_is_up_to_date() {
+    expect_test::expect_file![repo_path("docs/parameters.md")].assert_eq(&document());
 }
 
 const HEAD: &str = "\
 # Parameters
 
 What `params` and `broken_rules` of a [scenario](scenario-format.md) can name, and at the end the guarantees for
-`promises`. Written by `QUORATE_BLESS=1 cargo test --test parameters` from the table that the page's settings are made of.
+`promises`. Written by `UPDATE_EXPECT=1 cargo test -p quorate-run parameters` from the table that the page's settings are made of.
 
 A time is in milliseconds, or has a unit, such as `\"2s\"`. A switch is `true` or `false`; files that the page has saved
 say `\"yes\"` or `\"no\"` for that. Where a range or a default has a number of nodes after it, it follows that number.
