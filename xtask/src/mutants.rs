@@ -136,6 +136,8 @@ fn cargo_test(sh: &Shell, mutant_number: usize) -> Cmd<'_> {
     // Cargo would give the copied crates the same artifact names as the originals. It hashes
     // the wrapper into those names, so a wrapper that does nothing keeps them apart.
     .env("RUSTC_WORKSPACE_WRAPPER", "env")
+    // The quick tier cuts the searches short.
+    .env("QUORATE_SOAK", "1")
     .env("QUORATE_MUTANT", mutant_number.to_string())
 }
 

@@ -11,8 +11,21 @@ use quorate_protocols::PropertyId;
 use quorate_protocols::paxos::quorums::{Quorums, System};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::paxos::{Broken, Config};
+use quorate_test_support::tier;
 
 const X: Key = Key(0);
+
+const MAX_STATES: u32 = 2_600_000;
+
+/// Returns the state limit of a search that is expected to find nothing.
+fn max_safe_states() -> u32 {
+    tier::scaled(50_000, MAX_STATES)
+}
+
+/// Only the soak tier explores safe configurations to the end.
+fn assert_exhaustive_in_soak(stats: Stats) {
+    assert!(stats.complete || !tier::is_soak(), "{stats:?}");
+}
 
 fn config(q1: u8, q2: u8) -> Config {
     Config {
@@ -35,12 +48,14 @@ fn read(node: u8) -> (Command, Option<NodeId>) {
     (Command::Read { key: X }, Some(NodeId(node)))
 }
 
-/// Goes everywhere; says how far that was and which promises were broken.
-fn everywhere(
+/// Explores until both agreement and survival are violated, or no states are left. Returns the
+/// violated properties.
+fn explore(
     config: Config,
     scripts: Vec<Vec<(Command, Option<NodeId>)>>,
     budgets: Budgets,
     promises: &[PropertyId],
+    max_states: u32,
 ) -> (Stats, Vec<PropertyId>) {
     let clients = Planned {
         answers_needed: 1,
@@ -53,11 +68,14 @@ fn everywhere(
     };
     let model = Cluster::new(SinglePaxos(config), clients, budgets, promises);
     let limits = Limits {
-        states: 2_600_000,
+        states: max_states,
         ..Limits::NONE
     };
     let mut explorer = Explorer::new(model, Order::Breadth, limits);
-    let progress = explorer.run(u64::MAX);
+    let mut progress = explorer.stats();
+    while !progress.done && explorer.findings().len() < 2 {
+        progress = explorer.run(1_000);
+    }
     let broken = explorer.findings().iter().map(|found| found.promise);
     let mut broken: Vec<_> = broken.collect();
     broken.sort_unstable();
@@ -76,15 +94,22 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
                 PropertyId::Survival,
                 PropertyId::Commits,
             ];
-            let (progress, broken) = everywhere(config(q1, q2), rivals, Budgets::NONE, &promises);
+            let quorums_intersect = q1 + q2 > 3;
+            let max_states = if quorums_intersect {
+                max_safe_states()
+            } else {
+                MAX_STATES
+            };
+            let (progress, broken) =
+                explore(config(q1, q2), rivals, Budgets::NONE, &promises, max_states);
             println!(
                 "Q1 {q1}, Q2 {q2}: {} states, broken {broken:?}",
                 progress.unique
             );
             let name = format!("Q1 {q1}, Q2 {q2}: {progress:?}");
-            if q1 + q2 > 3 {
+            if quorums_intersect {
                 assert_eq!(broken, [], "{name}");
-                assert!(progress.complete, "{name}");
+                assert_exhaustive_in_soak(progress);
             } else {
                 assert_eq!(
                     broken,
@@ -96,9 +121,10 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
     }
 }
 
-/// With an acceptor that dies and comes back, and with proposers that listen or not.
+/// One acceptor may crash and restart. `known_bugs::paxos` in `quorate-run` has quick versions.
 #[test]
-fn each_broken_rule_is_found_and_nothing_without_one() {
+#[ignore = "soak"]
+fn only_disabled_rules_violate_safety() {
     let budgets = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Restart, 1);
     let table = [
         (Broken::default(), vec![]),
@@ -128,13 +154,20 @@ fn each_broken_rule_is_found_and_nothing_without_one() {
             PropertyId::Survival,
             PropertyId::Commits,
         ];
-        let (progress, broken) = everywhere(config, rivals, budgets, &promises);
+        let max_states = if expected.is_empty() {
+            max_safe_states()
+        } else {
+            MAX_STATES
+        };
+        let (progress, broken) = explore(config, rivals, budgets, &promises, max_states);
         println!(
             "{broken_rules:?}: {} states, broken {broken:?}",
             progress.unique
         );
         assert_eq!(broken, expected, "{broken_rules:?}: {progress:?}");
-        assert!(progress.complete || !broken.is_empty(), "{progress:?}");
+        if broken.is_empty() {
+            assert_exhaustive_in_soak(progress);
+        }
     }
 }
 
@@ -144,15 +177,23 @@ fn reads_of_a_single_decree_are_linearizable() {
     let table = [
         (vec![vec![write(1, 0), read(1)]], true),
         (vec![vec![write(1, 0)], vec![read(1)]], true),
-        // Too much to go everywhere: as far as it goes.
+        // Too large to explore completely.
         (vec![vec![write(1, 0)], vec![read(1), read(2)]], false),
     ];
     for (scripts, complete) in table {
         let name = format!("{scripts:?}");
         let promises = [PropertyId::Linearizable];
-        let (progress, broken) = everywhere(config(2, 2), scripts, Budgets::NONE, &promises);
+        let (progress, broken) = explore(
+            config(2, 2),
+            scripts,
+            Budgets::NONE,
+            &promises,
+            max_safe_states(),
+        );
         println!("{name}: {} states", progress.unique);
         assert_eq!(broken, [], "{name}: {progress:?}");
-        assert_eq!(progress.complete, complete, "{name}: {progress:?}");
+        if complete {
+            assert_exhaustive_in_soak(progress);
+        }
     }
 }

@@ -1,6 +1,9 @@
-//! The register's known results, by exhaustive search: three nodes, three operations, every order in
-//! which messages can arrive (and any of them may never arrive at all). With R+W>N, asking first and
-//! writing back, nothing is ever out of order. Without any of the three, something can be.
+//! Exhaustive search of the register with three nodes and three operations, over every message
+//! order and loss. It is linearizable with R + W > N, a query phase and write-back, and not without
+//! any one of them.
+//!
+//! The search is deliberately an independent oracle: it shares no code with the model checker or
+//! the simulator, so a bug in those cannot hide a bug in the register.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -4,6 +4,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::Say;
 use quorate_course::exercise::coding::{self, Outcome, ProgramTask};
+use quorate_test_support::{list_repo_dir, par_map, tier};
 
 fn in_english(says: &[Say]) -> Vec<String> {
     says.iter().map(|say| render(say, Lang::En)).collect()
@@ -11,14 +12,7 @@ fn in_english(says: &[Say]) -> Vec<String> {
 
 /// The files themselves, so that nothing is built anew for a text.
 fn files() -> Vec<(String, ProgramTask)> {
-    let folder = format!(
-        "{}/static/tasks",
-        concat!(env!("CARGO_MANIFEST_DIR"), "/../..")
-    );
-    let entries = std::fs::read_dir(folder).expect("the folder is there");
-    let paths = entries.map(|entry| entry.expect("it can be listed").path());
-    let mut paths: Vec<_> = paths.collect();
-    paths.sort();
+    let paths = list_repo_dir("static/tasks");
     let read = paths.iter().map(|path| {
         let name = path.file_stem().expect("it has a name").to_string_lossy();
         let task = coding::parse(&std::fs::read(path).expect("it can be read"));
@@ -29,15 +23,20 @@ fn files() -> Vec<(String, ProgramTask)> {
 }
 
 #[test]
-fn every_program_comes_out_as_its_file_says() {
-    let files = files();
-    std::thread::scope(|scope| {
-        for (name, task) in &files {
-            scope.spawn(move || {
-                let unproven = in_english(&task.unproven());
-                assert!(unproven.is_empty(), "{name}: {unproven:#?}");
-            });
-        }
+fn solutions_pass_the_sample_runs() {
+    for (name, task) in files() {
+        let failure = task.judge_run(&task.solution);
+        assert_eq!(failure.map(|outcome| outcome.why()), None, "{name}");
+    }
+}
+
+/// Grading a correct program is an exhaustive search, so the quick tier grades only some tasks.
+#[test]
+fn grader_gives_each_program_its_documented_verdict() {
+    let tasks = files().into_iter().take(tier::scaled(3, usize::MAX));
+    par_map(tasks, |(name, task)| {
+        let unproven = in_english(&task.unproven());
+        assert!(unproven.is_empty(), "{name}: {unproven:#?}");
     });
 }
 

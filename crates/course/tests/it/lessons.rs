@@ -1,7 +1,5 @@
 //! Every lesson is sound, and its runs bear out what its texts say.
 
-use std::path::Path;
-
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::Response;
@@ -12,15 +10,11 @@ use quorate_protocols::params::ParamValue;
 use quorate_run::search::{Hunt, Job};
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, Intervention};
+use quorate_test_support::list_repo_dir;
 
 /// The files themselves, so that a text can be put better without building anything again.
 fn files() -> Vec<(String, Lesson)> {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")).join("static/lessons");
-    let paths = std::fs::read_dir(folder).expect("the folder is there");
-    let mut paths: Vec<_> = paths
-        .map(|entry| entry.expect("it can be listed").path())
-        .collect();
-    paths.sort();
+    let paths = list_repo_dir("static/lessons");
     let read = paths.iter().map(|path| {
         let name = path
             .file_stem()

@@ -1,6 +1,7 @@
-//! Ten thousand small histories, judged by ours and by others.
+//! Compares the checker with independent ones on small random histories.
 
 use quorate_linearizability::{Action, CheckResult, History, Model, check, sequential};
+use quorate_test_support::tier;
 use stateright::semantics::{
     ConsistencyTester, LinearizabilityTester, SequentialConsistencyTester, SequentialSpec,
 };
@@ -211,9 +212,11 @@ fn todc_agrees(history: &History, key: &[usize]) -> bool {
 }
 
 #[test]
-fn ours_and_three_others_agree_on_ten_thousand_histories() {
+fn verdicts_match_brute_force_stateright_and_todc() {
     let (mut yes, mut no) = ([0; 3], [0; 3]);
-    for number in 0..10_000 {
+    let seeds = tier::seeds(2_000, 10_000);
+    let minimum = seeds.len() / 20;
+    for number in seeds {
         let history = small(number);
         let verdict = ours(&history);
         let say = |who| {
@@ -239,7 +242,7 @@ fn ours_and_three_others_agree_on_ten_thousand_histories() {
         }
     }
     println!("linearizable {yes:?}, not {no:?}");
-    let enough = yes.iter().chain(&no).all(|&count| count > 500);
+    let enough = yes.iter().chain(&no).all(|&count| count > minimum);
     assert!(
         enough,
         "both verdicts come up in every model: {yes:?} {no:?}"
@@ -249,7 +252,9 @@ fn ours_and_three_others_agree_on_ten_thousand_histories() {
 #[test]
 fn sequential_consistency_is_judged_as_stateright_does() {
     let (mut yes, mut no) = (0, 0);
-    for number in 0..3_000 {
+    let seeds = tier::seeds(1_000, 3_000);
+    let minimum = seeds.len() as u32 / 6;
+    for number in seeds {
         let shape = Shape {
             model: MODELS[number as usize % 3],
             clients: 2 + number as u32 / 3 % 2,
@@ -288,13 +293,17 @@ fn sequential_consistency_is_judged_as_stateright_does() {
         yes += u32::from(ours);
         no += u32::from(!ours);
     }
-    assert!(yes > 500 && no > 500, "both come up: {yes} and {no}");
+    println!("consistent {yes}, not {no}");
+    assert!(
+        yes > minimum && no > minimum,
+        "both come up: {yes} and {no}"
+    );
 }
 
 #[test]
-#[ignore = "takes minutes"]
-fn ours_and_the_plain_one_agree_on_a_million_histories() {
-    for number in 0..1_000_000 {
+#[ignore = "soak"]
+fn verdicts_match_brute_force_on_many_histories() {
+    for number in tier::seeds(10_000, 1_000_000) {
         let history = small(number);
         assert_eq!(
             ours(&history),

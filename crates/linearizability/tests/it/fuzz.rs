@@ -2,6 +2,7 @@
 
 use proptest::prelude::*;
 use quorate_linearizability::{Model, check, jsonl};
+use quorate_test_support::tier;
 
 const MODELS: [Model; 3] = [Model::Register, Model::Cas, Model::Kv];
 
@@ -184,12 +185,9 @@ fn read_and_check(bytes: &[u8]) -> bool {
     any
 }
 
-fn hostile(cases: u32) {
-    let config = || ProptestConfig {
-        cases,
-        failure_persistence: None,
-        ..ProptestConfig::default()
-    };
+#[test]
+fn malformed_input_never_panics() {
+    let config = || tier::proptest_config(1_000, 500_000);
     let lines = proptest::collection::vec(line(), 0..5);
     proptest!(config(), |(lines in lines, cut in any::<usize>(), byte in any::<u8>())| {
         let mut text = lines.join("\n").into_bytes();
@@ -209,15 +207,4 @@ fn hostile(cases: u32) {
     proptest!(config(), |(bytes in proptest::collection::vec(any::<u8>(), 0..200))| {
         read_and_check(&bytes);
     });
-}
-
-#[test]
-fn hostile_files_never_panic() {
-    hostile(5_000);
-}
-
-#[test]
-#[ignore = "takes minutes"]
-fn hostile_files_never_panic_a_million_times() {
-    hostile(500_000);
 }

@@ -2,6 +2,7 @@
 
 use quorate_linearizability::incremental::{KeyState, Live};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation, check};
+use quorate_test_support::tier;
 
 use crate::brute_force;
 use crate::differential::{events, small};
@@ -76,13 +77,19 @@ fn follow(history: &History, number: u64) -> bool {
 #[test]
 fn live_and_afterwards_agree() {
     let (mut yes, mut no) = (0, 0);
-    for number in 0..6_000 {
+    let seeds = tier::seeds(2_000, 6_000);
+    let minimum = seeds.len() / 6;
+    for number in seeds {
         match follow(&small(number), number) {
             true => yes += 1,
             false => no += 1,
         }
     }
-    assert!(yes > 1_000 && no > 1_000, "both come up: {yes} and {no}");
+    println!("linearizable {yes}, not {no}");
+    assert!(
+        yes > minimum && no > minimum,
+        "both come up: {yes} and {no}"
+    );
 }
 
 /// A cut forgets all but the states there can be.

@@ -1,6 +1,6 @@
 //! Whatever is there as in Python does the same as there.
 //!
-//! `python/record.py` has written down what CPython prints for the programs beside it.
+//! `tests/cpython/record.py` has written down what CPython prints for the programs beside it.
 
 use super::Cluster;
 use std::fs;
@@ -9,7 +9,9 @@ use std::path::Path;
 #[test]
 fn programs_do_the_same_as_in_python() {
     for name in ["numbers", "texts", "lists", "dicts_and_sets", "functions"] {
-        let path = Path::new("tests/cpython").join(name);
+        let path = Path::new(env!("CARGO_MANIFEST_DIR"))
+            .join("tests/cpython")
+            .join(name);
         let read = |ending| fs::read_to_string(path.with_extension(ending)).expect("it is there");
         let program = format!("{}\nclass Node:\n    def start(self): pass\n", read("py"));
         let cluster = Cluster::start(&program, 1);

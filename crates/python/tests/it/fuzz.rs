@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 
 use quorate_python::compiler::compile;
 use quorate_python::value::{Val, text};
+use quorate_test_support::tier;
 
 use super::Cluster;
 
@@ -58,10 +59,11 @@ fn try_out(program: &str) -> bool {
 
 #[test]
 fn random_programs_do_no_harm() {
-    on_a_small_stack(|| {
-        let mut chance = Chance(1);
+    let mut chance = Chance(tier::base_seed() + 1);
+    let count = tier::scaled(8_000, 40_000);
+    on_a_small_stack(move || {
         let mut running = 0;
-        for _ in 0..40_000 {
+        for _ in 0..count {
             let mut program =
                 "class Node:\n    def write(self, key, value):\n        x = y = [1]\n        "
                     .to_owned();
@@ -70,16 +72,21 @@ fn random_programs_do_no_harm() {
             }
             running += u32::from(try_out(&program));
         }
-        assert!(running > 1_000, "only {running} of the programs run at all");
+        println!("{running} of {count} programs ran");
+        assert!(
+            running > count / 60,
+            "only {running} of the programs run at all"
+        );
     });
 }
 
 #[test]
 fn damaged_programs_do_no_harm() {
-    on_a_small_stack(|| {
-        let mut chance = Chance(2);
+    let mut chance = Chance(tier::base_seed() + 2);
+    let count = tier::scaled(4_000, 20_000);
+    on_a_small_stack(move || {
         let mut running = 0;
-        for _ in 0..20_000 {
+        for _ in 0..count {
             let mut letters: Vec<char> = super::language::WRITE.chars().collect();
             for _ in 0..1 + chance.below(3) {
                 let (from, to) = (chance.below(letters.len()), chance.below(letters.len()));
@@ -94,7 +101,11 @@ fn damaged_programs_do_no_harm() {
             }
             running += u32::from(try_out(&letters.iter().collect::<String>()));
         }
-        assert!(running > 500, "only {running} of the programs run at all");
+        println!("{running} of {count} programs ran");
+        assert!(
+            running > count / 40,
+            "only {running} of the programs run at all"
+        );
     });
 }
 

@@ -163,6 +163,7 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
         fn there_are_a_few_ticks_and_all_are_inside(from in 0u64..1 << 40, span in 0u64..1 << 31, most in 2usize..20) {
             let window = Window::new(Micros(from), span);

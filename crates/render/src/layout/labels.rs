@@ -76,6 +76,7 @@ mod tests {
     };
 
     proptest! {
+        #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
         fn words_never_cover_each_other(
             points in prop::collection::vec((0.0..700.0f64, 0.0..480.0f64, 10.0..120.0f64), 0..60)

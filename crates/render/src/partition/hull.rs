@@ -280,7 +280,7 @@ mod tests {
     }
 
     proptest! {
-        #![proptest_config(ProptestConfig::with_cases(300))]
+        #![proptest_config(quorate_test_support::tier::proptest_config(100, 300))]
         #[test]
         fn an_island_holds_its_members_and_nobody_else(
             n in 2..=NODES_MAX, bits in any::<u128>(), chart in any::<bool>(),

@@ -365,6 +365,7 @@ mod tests {
     }
 
     proptest! {
+        #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
         fn every_member_has_one_seat_and_the_line_parts_them(
             n in 1..=NODES_MAX, a in 0u8..=101, b in 0u8..=101, c in 0u8..=101, need in 0u8..=101,

@@ -3,13 +3,14 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_render::export::{FORMATS, Format, Options, export, picture};
+use quorate_render::export::{Format, Options, export, picture};
 use quorate_render::geometry::Rect;
 use quorate_render::picture::{Anchor, Shape, Theme};
 use quorate_render::text_metrics::width;
 use quorate_run::{Run, open};
 use quorate_sim::scenario::catalog::{ENTRIES, opening};
 use quorate_sim::scenario::file::Layout;
+use quorate_test_support::tier;
 
 fn played(scenario: &quorate_sim::scenario::Scenario, until_ms: u64) -> Run {
     let mut player = open(scenario).expect("the catalogue opens");
@@ -21,24 +22,27 @@ fn whole(player: &Run) -> Options {
     Options::all(player, Lang::En)
 }
 
-/// Every entry of the catalogue in every format and language.
-fn for_all(check: impl Fn(&Run, Format, Lang, &str)) {
-    for entry in ENTRIES {
-        let player = played(&entry.scenario(), 3_000);
-        for (format, ..) in FORMATS {
-            for lang in [Lang::En, Lang::Zh] {
-                for (theme, layout) in [
-                    (Theme::Light, Layout::Ring),
-                    (Theme::Dark, Layout::Chart),
-                    (Theme::Light, Layout::Logs),
-                ] {
-                    let options = Options {
-                        theme,
-                        layout,
-                        ..Options::all(&player, lang)
-                    };
-                    check(&player, format, lang, &export(&player, format, options));
-                }
+/// Exports every catalog scenario in each of `formats`. The soak tier uses every combination of
+/// language and appearance; the quick tier uses one for each scenario, in rotation.
+fn for_each_export(formats: &[Format], check: impl Fn(&Run, Format, Lang, &str)) {
+    let appearances = [
+        (Theme::Light, Layout::Ring),
+        (Theme::Dark, Layout::Chart),
+        (Theme::Light, Layout::Logs),
+    ];
+    let combinations = [Lang::En, Lang::Zh].map(|lang| appearances.map(|look| (lang, look)));
+    let combinations = combinations.as_flattened();
+    for (index, entry) in ENTRIES.iter().enumerate() {
+        let run = played(&entry.scenario(), 3_000);
+        let selected = combinations.iter().cycle().skip(index);
+        for &(lang, (theme, layout)) in selected.take(tier::scaled(1, combinations.len())) {
+            for &format in formats {
+                let options = Options {
+                    theme,
+                    layout,
+                    ..Options::all(&run, lang)
+                };
+                check(&run, format, lang, &export(&run, format, options));
             }
         }
     }
@@ -46,10 +50,7 @@ fn for_all(check: impl Fn(&Run, Format, Lang, &str)) {
 
 #[test]
 fn pictures_are_xml_and_show_every_node() {
-    for_all(|player, format, _, text| {
-        if !matches!(format, Format::Diagram | Format::Stage) {
-            return;
-        }
+    for_each_export(&[Format::Diagram, Format::Stage], |player, _, _, text| {
         let picture = roxmltree::Document::parse(text).expect("a picture is XML");
         let texts = picture
             .descendants()
@@ -106,10 +107,7 @@ fn block(shape: &Shape) -> Option<(Rect, &str)> {
 
 #[test]
 fn data_is_json_and_repeats_the_run() {
-    for_all(|player, format, _, text| {
-        if format != Format::Json {
-            return;
-        }
+    for_each_export(&[Format::Json], |player, _, _, text| {
         let data: serde_json::Value = serde_json::from_str(text).expect("it is JSON");
         let events = data["events"].as_array().expect("events are a list");
         assert_eq!(events.len() as u64, player.moment().step);
@@ -130,10 +128,7 @@ fn data_is_json_and_repeats_the_run() {
 
 #[test]
 fn tables_have_as_many_cells_in_every_line() {
-    for_all(|player, format, _, text| {
-        if format != Format::Csv {
-            return;
-        }
+    for_each_export(&[Format::Csv], |player, _, _, text| {
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines.len(), player.history(usize::MAX).len() + 1);
         assert!(

@@ -19,6 +19,7 @@ use quorate_run::{Run, open};
 use quorate_sim::action::{Action, LinkTrouble};
 use quorate_sim::scenario::catalog::{self, ENTRIES};
 use quorate_sim::scenario::file::Layout;
+use quorate_test_support::tier;
 
 const LAYOUTS: [Layout; 3] = [Layout::Ring, Layout::Chart, Layout::Logs];
 
@@ -207,7 +208,7 @@ fn check(run: &Run, what: &str) -> BTreeSet<String> {
 #[test]
 fn what_the_stage_states_is_drawn_and_saved() {
     let mut kinds = BTreeSet::new();
-    for entry in ENTRIES {
+    for entry in ENTRIES.iter().step_by(tier::scaled(10, 1)) {
         let mut run = open(&entry.scenario()).expect("the catalogue opens");
         run.advance_to(Micros::from_millis(400));
         kinds.extend(check(&run, entry.id));
@@ -236,7 +237,10 @@ fn what_the_stage_states_is_drawn_and_saved() {
     };
     run.act_together(&[ask; 3]).expect("it can be asked");
     kinds.extend(check(&run, "a queue"));
-    // Nothing that can be drawn was left untried.
+    if !tier::is_soak() {
+        return;
+    }
+    // The whole catalog covers every kind of element.
     for badge in [
         "Dead", "Paused", "Crown", "Clock", "Tick", "Cross", "Waits", "Mask",
     ] {

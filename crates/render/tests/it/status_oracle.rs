@@ -14,6 +14,7 @@ use quorate_run::{PROTOCOLS, Run, open};
 use quorate_sim::action::Action;
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::any_scenario::any_scenario;
+use quorate_test_support::tier;
 
 /// The protocol of this number, with any settings.
 fn opened(number: usize, seed: u64) -> Run {
@@ -77,7 +78,7 @@ fn holders(run: &Run) -> Option<(NodeSet, NodeSet)> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 600, ..ProptestConfig::default() })]
+    #![proptest_config(tier::proptest_config(100, 600))]
 
     #[test]
     fn what_is_said_is_so(

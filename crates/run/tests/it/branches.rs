@@ -3,23 +3,16 @@
 
 use proptest::prelude::*;
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::{BranchId, NodeDetail};
-use quorate_run::{EVENTS_AT_ONCE, Run, open, open_tree};
+use quorate_run::{EVENTS_AT_ONCE, Run, open_tree};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::tree::{BRANCHES_MAX, Made, Parting, Tree};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::any_action::any_action;
-
-fn millis(ms: u64) -> Micros {
-    Micros::from_millis(ms)
-}
-
-fn played(scenario: &Scenario) -> Run {
-    open(scenario).expect("the scenario is sound")
-}
+use quorate_test_support::{millis, open_scenario, tier};
 
 /// Opens a run from the link that it gives.
 fn reopened(player: &Run) -> Run {
@@ -57,7 +50,7 @@ fn kill(node: u8) -> Action {
 
 /// Two deeds in the past, one after the other, and one taken back.
 fn branched() -> Run {
-    let mut player = played(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(2_000));
     player.go_to_time(millis(100));
     player.act(kill(0)).expect("node 1 is up");
@@ -105,7 +98,7 @@ fn what_was_done_by_hand_can_still_be_taken_back() {
 /// The branch that undo makes is one thing, what is done on it another.
 #[test]
 fn undo_after_undo_takes_the_newer_deed_back() {
-    let mut player = played(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(300));
     player.act(kill(2)).expect("node 3 is up");
     player.advance_to(millis(900));
@@ -186,7 +179,7 @@ fn a_long_run_is_opened_in_part_and_loses_nothing() {
 fn a_link_cannot_keep_the_page_busy() {
     let mut scenario = catalog::plain("raft");
     scenario.clients.busy_every = Some(millis(1));
-    let mut player = played(&scenario);
+    let mut player = open_scenario(&scenario);
     let ask = Action::Request {
         client: ClientId(0),
         node: None,
@@ -319,7 +312,7 @@ fn story() -> impl Strategy<Value = Scenario> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 1_000, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(tier::proptest_config(100, 1_000))]
 
     /// Whatever tree a person makes, its link makes the same.
     #[test]
@@ -327,7 +320,7 @@ proptest! {
         scenario in story(),
         moves in proptest::collection::vec((anywhere(), any_action()), 1..14),
     ) {
-        let mut player = played(&scenario);
+        let mut player = open_scenario(&scenario);
         for (go, action) in moves {
             match go {
                 Go::On(ms) => player.advance_to(player.moment().at.plus(millis(ms))),
@@ -392,7 +385,7 @@ fn a_branch_is_deleted_and_brought_back_as_it_was() {
 
 #[test]
 fn clients_are_where_they_were() {
-    let mut player = played(&Scenario {
+    let mut player = open_scenario(&Scenario {
         plan: Vec::new(),
         ..catalog::plain("register")
     });

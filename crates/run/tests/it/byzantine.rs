@@ -14,6 +14,7 @@ use quorate_run::protocol_of;
 use quorate_run::search::{Finding, Hunt, Job};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, catalog};
+use quorate_test_support::tier;
 
 /// Two clients ask, each at an end of the cluster, half a second after the start.
 fn two_ask(protocol: &str, nodes: u32, params: &[(&str, &str)], then: [Command; 2]) -> Scenario {
@@ -44,18 +45,18 @@ const fn write(value: u32) -> Command {
     Command::Write { key: Key(0), value }
 }
 
-/// What the page's search finds with so many liars and nothing else going wrong but time-outs.
-fn hunted(scenario: &Scenario, liars: u8) -> Vec<Finding> {
+/// Searches with up to `liars` Byzantine nodes and one timeout until `property` is violated.
+fn search(scenario: &Scenario, liars: u8, property: PropertyId, states: u32) -> Vec<Finding> {
     let from = Micros::from_millis(400);
     let job = Job {
         budgets: Budgets::NONE.with(Cost::Lie, liars).with(Cost::Timeout, 1),
-        states: 400_000,
+        states,
         ahead: false,
         ..Job::about(scenario, from).expect("the scenario is sound")
     };
     let mut hunt = Hunt::new(job).expect("the job is sound");
-    let mut findings = Vec::new();
-    while !hunt.is_done() {
+    let mut findings: Vec<Finding> = Vec::new();
+    while !hunt.is_done() && findings.iter().all(|finding| finding.promise != property) {
         findings.extend(hunt.run_for(1_000));
     }
     findings
@@ -98,9 +99,9 @@ fn one_liar_breaks_every_majority_protocol() {
     ];
     for (scenario, promise) in cases {
         let name = format!("{} {:?}", scenario.protocol, scenario.params);
-        let honest = hunted(&scenario, 0);
+        let honest = search(&scenario, 0, promise, tier::scaled(20_000, 400_000));
         assert!(honest.is_empty(), "{name}: {honest:?}");
-        let findings = hunted(&scenario, 1);
+        let findings = search(&scenario, 1, promise, 400_000);
         let found = findings.iter().find(|finding| finding.promise == promise);
         let found = found.unwrap_or_else(|| panic!("{name}: only {findings:?}"));
         assert!(found.schedule.is_some(), "{name}: it plays");
@@ -119,7 +120,11 @@ fn four_nodes_bear_a_liar_and_three_do_not() {
         let model = scenario::model_about(protocol, &scenario, budgets, &[PropertyId::Agreement]);
         let limits = Limits {
             first: true,
-            states: 1_500_000,
+            states: if holds {
+                tier::scaled(50_000, 1_500_000)
+            } else {
+                1_500_000
+            },
             ..Limits::NONE
         };
         let mut explorer = Explorer::new(model, Order::Breadth, limits);
@@ -134,7 +139,8 @@ fn four_nodes_bear_a_liar_and_three_do_not() {
 
 /// One node says anything to anybody, whenever it likes: this is gone through to the last state.
 #[test]
-fn a_broadcast_bears_whatever_one_of_four_says() {
+#[ignore = "soak"]
+fn broadcast_tolerates_one_byzantine_node_of_four() {
     let search = |broken, liar| {
         let model = broadcast::model(broken, NodeId(liar));
         let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);

@@ -10,6 +10,7 @@ use quorate_run::view_model::{MarkKind, Standing};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::catalog::ENTRIES;
 use quorate_sim::scenario::{Scenario, parse};
+use quorate_test_support::list_repo_dir;
 
 /// Long enough for every story to end.
 const END: Micros = Micros::from_millis(12_000);
@@ -62,10 +63,7 @@ fn every_file_is_its_own_test() {
 /// These once came out wrong.
 #[test]
 fn known_faults_stay_repaired() {
-    let folder = std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../.."))
-        .join("tests/fixtures/scenarios");
-    for entry in std::fs::read_dir(folder).expect("the folder is there") {
-        let path = entry.expect("it can be listed").path();
+    for path in list_repo_dir("tests/fixtures/scenarios") {
         let bytes = std::fs::read(&path).expect("it can be read");
         let file = parse::scenario_file(&bytes).expect("it is a scenario");
         let mut player = open(&file.scenario()).expect("it is sound");

@@ -1,17 +1,14 @@
 //! What was done by hand is marked as such for as long as a run lives, in links of every form: it can
 //! be taken back, and starting afresh leaves it out. A file has it as a part of its plan.
 
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::NodeId;
 use quorate_protocols::view_model::Condition;
-use quorate_run::{EVENTS_AT_ONCE, Run, open, open_tree};
+use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::tree::Tree;
 use quorate_sim::scenario::{catalog, permalink};
-
-fn millis(ms: u64) -> Micros {
-    Micros::from_millis(ms)
-}
+use quorate_test_support::{millis, open_link};
 
 /// The opening scenario, in which node 3 and then node 4 are killed by hand.
 fn touched() -> Run {
@@ -39,12 +36,6 @@ fn marks(tree: &Tree) -> Vec<Vec<bool>> {
     marks.map(Iterator::collect).collect()
 }
 
-fn opened(text: &str) -> Run {
-    let tree = permalink::decode_tree(text).expect("our own link");
-    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("our own tree");
-    grown.run
-}
-
 fn down(player: &Run) -> usize {
     let nodes = player.stage().nodes.into_iter();
     nodes.filter(|it| it.condition == Condition::Down).count()
@@ -67,7 +58,7 @@ fn a_link_of_one_branch_keeps_the_marks() {
     let planned = catalog::opening().plan.len();
     let wanted = vec![[vec![false; planned], vec![true, true]].concat()];
     assert_eq!(marks(&player.tree()), wanted);
-    let mut again = opened(&permalink::encode_run(&player.tree()));
+    let mut again = open_link(&permalink::encode_run(&player.tree()));
     assert_eq!(marks(&again.tree()), wanted);
     assert_eq!(again.hash(), player.hash());
     assert!(again.undo().is_ok(), "node 4 was killed");
@@ -83,7 +74,7 @@ fn the_branch_shown_keeps_its_marks_without_the_others() {
     assert_eq!(tree.branches.len(), 2);
     let text = permalink::encode_run(&tree.alone());
     assert!(text.len() < permalink::encode_run(&tree).len());
-    let mut again = opened(&text);
+    let mut again = open_link(&text);
     assert_eq!(again.lanes().len(), 1);
     assert_eq!(marks(&again.tree())[0], marks(&tree)[tree.shown]);
     assert_eq!(again.hash(), player.hash());

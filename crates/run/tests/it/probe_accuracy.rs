@@ -13,6 +13,7 @@ use quorate_run::{Run, open, protocol_of};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::any_scenario::any_scenario;
+use quorate_test_support::tier;
 
 /// Long enough for an election, a client's next try and a vote.
 const PATIENCE: Micros = Micros::from_millis(30_000);
@@ -213,13 +214,11 @@ fn scenario((protocol, settings): Setup, nodes: u8, seed: u64) -> Scenario {
     scenario
 }
 
-/// So many seeds, times QUORATE_TIMES. One piece of advice in a hundred may be wrong: who hears only some of the
-/// others may win or lose by a millisecond.
+/// Requires 99% of the advice to be right: a node that reaches only some of its peers may win or
+/// lose an election by a millisecond. Rates this small need fixed seeds.
 fn comes_true_of(name: &str, seeds: u64, scenario: impl Fn(u64, &mut Dice) -> Scenario) {
-    let times = std::env::var("QUORATE_TIMES").ok();
-    let times = times.and_then(|times| times.parse().ok()).unwrap_or(1);
     let (mut kinds, mut wrong) = (Vec::new(), Vec::new());
-    for seed in 0..seeds * times {
+    for seed in 0..seeds {
         let mut dice = Dice(seed);
         let scenario = scenario(seed, &mut dice);
         let mut player = open(&scenario).expect("it is sound");
@@ -251,7 +250,7 @@ fn comes_true_of(name: &str, seeds: u64, scenario: impl Fn(u64, &mut Dice) -> Sc
 
 fn comes_true(setups: &[Setup]) {
     for setup in setups {
-        comes_true_of(&format!("{setup:?}"), 40, |seed, dice| {
+        comes_true_of(&format!("{setup:?}"), tier::scaled(6, 40), |seed, dice| {
             let nodes = 3 + dice.below(4) as u8;
             scenario(*setup, nodes, seed)
         });
@@ -264,7 +263,7 @@ fn with_any_settings() {
     let protocols = [
         "vote", "paxos", "raft", "insync", "primary", "zab", "pbft", "lock",
     ];
-    comes_true_of("any settings", 160, |seed, _| {
+    comes_true_of("any settings", tier::scaled(24, 160), |seed, _| {
         let protocol = protocols[seed as usize % protocols.len()];
         let mut scenario = any_scenario(protocol, seed, &["timers", "back_off"]);
         scenario.clients.count = 2;

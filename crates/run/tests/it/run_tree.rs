@@ -12,14 +12,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::golden;
-
-fn millis(ms: u64) -> Micros {
-    Micros::from_millis(ms)
-}
-
-fn player(scenario: &Scenario) -> Run {
-    open(scenario).expect("the scenario is sound")
-}
+use quorate_test_support::{millis, open_scenario, tier};
 
 /// Everything that can be seen at a moment, as text.
 fn seen(player: &Run) -> String {
@@ -60,7 +53,7 @@ fn busy(mode: &str) -> Scenario {
 #[test]
 fn golden_runs_never_change() {
     for (name, scenario, until, hash) in golden::runs() {
-        let mut player = player(&scenario);
+        let mut player = open_scenario(&scenario);
         player.advance_to(until);
         assert_eq!(player.hash(), hash, "{name}: {:#x}", player.hash());
     }
@@ -69,10 +62,10 @@ fn golden_runs_never_change() {
 #[test]
 fn the_size_of_the_steps_in_time_does_not_matter() {
     let scenario = busy("coordinator");
-    let mut at_once = player(&scenario);
+    let mut at_once = open_scenario(&scenario);
     at_once.advance_to(millis(5_000));
     for frame in [1, 7, 16_667, 250_000] {
-        let mut in_frames = player(&scenario);
+        let mut in_frames = open_scenario(&scenario);
         let mut at = 0;
         while at < 5_000_000 {
             at = (at + frame.max(997)).min(5_000_000);
@@ -85,7 +78,7 @@ fn the_size_of_the_steps_in_time_does_not_matter() {
 #[test]
 fn going_back_and_forth_ends_where_it_began() {
     for mode in ["coordinator", "peer", "leaderless"] {
-        let mut player = player(&busy(mode));
+        let mut player = open_scenario(&busy(mode));
         player.advance_to(millis(4_000));
         player.act(Action::Kill(NodeId(1))).expect("node 2 is up");
         player.advance_to(millis(8_000));
@@ -114,7 +107,7 @@ fn going_back_and_forth_ends_where_it_began() {
 
 #[test]
 fn a_branch_leaves_its_parent_as_it_was() {
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(2_000));
     let trunk = seen(&player);
     player.go_to_time(millis(100));
@@ -140,7 +133,7 @@ fn takes_back_and_brings_back(player: &mut Run, before: &str, after: &str) {
 
 #[test]
 fn undo_takes_back_and_redo_brings_back() {
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(300));
     let before = seen(&player);
     player.act(Action::Kill(NodeId(2))).expect("node 3 is up");
@@ -158,7 +151,7 @@ fn undo_takes_back_and_redo_brings_back() {
 #[test]
 fn undo_leaves_no_trace() {
     for at in [millis(90), millis(110), millis(300)] {
-        let mut player = player(&catalog::opening());
+        let mut player = open_scenario(&catalog::opening());
         player.advance_to(at);
         let before = seen(&player);
         let mut dots = Vec::new();
@@ -205,7 +198,7 @@ fn what_was_done_together_is_taken_back_together() {
         to: Peer::Node(NodeId(to)),
         both: true,
     };
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(200));
     player.act(Action::Kill(NodeId(4))).expect("node 5 is up");
     player.advance_to(millis(300));
@@ -236,7 +229,7 @@ fn what_was_done_together_is_taken_back_together() {
 
 #[test]
 fn what_is_refused_ends_what_is_done_together() {
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(300));
     let before = seen(&player);
     let [up, down] = [NodeId(1), NodeId(9)].map(Action::Kill);
@@ -249,7 +242,7 @@ fn what_is_refused_ends_what_is_done_together() {
 
 #[test]
 fn refused_actions_change_nothing() {
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(500));
     let before = seen(&player);
     assert!(player.act(Action::Restart(NodeId(2))).is_err());
@@ -260,7 +253,7 @@ fn refused_actions_change_nothing() {
 
 /// At a moment between two things that were done at one time.
 fn between_two_kills() -> Run {
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(300));
     for node in [1, 2] {
         player.act(Action::Kill(NodeId(node))).expect("it is up");
@@ -312,7 +305,7 @@ fn acting_between_things_done_at_one_time_leaves_the_later_ones_out() {
         });
     assert_eq!(killed.collect::<Vec<_>>(), [1, 3]);
     player.advance_to(millis(900));
-    let mut fresh = self::player(&player.scenario());
+    let mut fresh = self::open_scenario(&player.scenario());
     fresh.advance_to(millis(900));
     assert_eq!(fresh.hash(), player.hash());
     player.switch_lane(BranchId(0));
@@ -343,7 +336,7 @@ fn deaf() -> Scenario {
 
 #[test]
 fn a_promise_reads_broken_from_where_it_broke() {
-    let mut player = player(&deaf());
+    let mut player = open_scenario(&deaf());
     let answered = |player: &Run| {
         let mut promises = player.promises().into_iter();
         let answered = promises.find(|state| state.promise.id == PropertyId::Answered);
@@ -383,7 +376,7 @@ fn a_promise_reads_broken_from_where_it_broke() {
 
 #[test]
 fn a_link_makes_the_very_same_run() {
-    let mut player = player(&busy("leaderless"));
+    let mut player = open_scenario(&busy("leaderless"));
     player.advance_to(millis(700));
     player
         .act(Action::Split(
@@ -396,13 +389,13 @@ fn a_link_makes_the_very_same_run() {
         .expect("healing is always possible");
     player.advance_to(millis(2_500));
     let scenario = permalink::decode(&permalink::encode(&player.scenario())).expect("our own link");
-    let mut again = self::player(&scenario);
+    let mut again = self::open_scenario(&scenario);
     again.advance_to(millis(2_500));
     assert_eq!(again.hash(), player.hash());
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 60, ..ProptestConfig::default() })]
+    #![proptest_config(tier::proptest_config(15, 60))]
 
     /// Act, move, act in the past, move: wherever one goes, the moment is what a fresh run with
     /// the same interventions shows.
@@ -411,7 +404,7 @@ proptest! {
         moves in proptest::collection::vec((any_action(), 0u64..900, 0u64..1_200), 1..12),
         look in 0u64..1_000,
     ) {
-        let mut player = player(&busy("coordinator"));
+        let mut player = open_scenario(&busy("coordinator"));
         for (action, forward, at) in moves {
             player.advance_to(player.moment().at.plus(millis(forward)));
             if at % 3 == 0 {
@@ -422,7 +415,7 @@ proptest! {
         player.advance_to(player.moment().at.plus(millis(500)));
         let end = player.end().at;
         player.go_to_time(Micros(end.0 * look / 1_000));
-        let mut fresh = self::player(&player.scenario());
+        let mut fresh = self::open_scenario(&player.scenario());
         fresh.advance_to(end);
         fresh.go_to_time(player.moment().at);
         prop_assert_eq!(seen(&player), seen(&fresh));
@@ -453,7 +446,7 @@ fn ways(player: &Run) -> Vec<f32> {
 
 #[test]
 fn a_message_that_is_delayed_again_goes_on_from_where_it_is() {
-    let mut player = player(&catalog::opening());
+    let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(90));
     let mut dots = Vec::new();
     player.dots(&mut dots);
@@ -465,7 +458,7 @@ fn a_message_that_is_delayed_again_goes_on_from_where_it_is() {
         assert_eq!(ways(&player), before);
         player.advance_to(player.moment().at.plus(millis(50)));
     }
-    let mut fresh = self::player(&player.scenario());
+    let mut fresh = self::open_scenario(&player.scenario());
     fresh.advance_to(millis(300));
     fresh.go_to_time(millis(140));
     player.go_to_time(millis(140));

@@ -1,24 +1,27 @@
 //! The published schema takes what the program takes.
 
-use boon::{Compiler, Schemas};
+use boon::{Compiler, SchemaIndex, Schemas};
 use quorate_sim::scenario::parse;
+use quorate_test_support::{list_repo_dir, read_repo_file, repo_path};
 use serde_json::{Value, json};
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-
 fn check(file: &Value) -> Result<(), String> {
-    let (mut schemas, mut compiler) = (Schemas::new(), Compiler::new());
-    let path = format!("{ROOT}/docs/scenario.schema.json");
-    let schema = compiler.compile(&path, &mut schemas);
-    let schema = schema.expect("the schema is one");
-    schemas
-        .validate(file, schema)
-        .map_err(|why| why.to_string())
+    thread_local! {
+        static SCHEMA: (Schemas, SchemaIndex) = {
+            let mut schemas = Schemas::new();
+            let path = repo_path("docs/scenario.schema.json");
+            let index = Compiler::new().compile(&path.to_string_lossy(), &mut schemas);
+            (schemas, index.expect("the schema is valid"))
+        };
+    }
+    SCHEMA.with(|(schemas, index)| {
+        let result = schemas.validate(file, *index);
+        result.map_err(|error| error.to_string())
+    })
 }
 
 fn files() -> impl Iterator<Item = (String, Value)> {
-    let files = std::fs::read_dir(format!("{ROOT}/static/scenarios")).expect("the folder is there");
-    let paths = files.map(|file| file.expect("it can be listed").path());
+    let paths = list_repo_dir("static/scenarios").into_iter();
     let json = paths.filter(|path| path.extension().is_some_and(|end| end == "json"));
     json.map(|path| {
         let text = std::fs::read_to_string(&path).expect("it can be read");
@@ -80,8 +83,7 @@ fn every_action_fits_the_schema() {
 /// The example in the documentation is a scenario, and does what it says.
 #[test]
 fn the_documented_example_is_its_own_test() {
-    let path = format!("{ROOT}/docs/scenario-format.md");
-    let text = std::fs::read_to_string(path).expect("it can be read");
+    let text = read_repo_file("docs/scenario-format.md");
     let example = text.split("```json\n").nth(1).expect("there is an example");
     let example = example.split("```").next().expect("it ends");
     check(&serde_json::from_str(example).expect("it is JSON")).expect("it fits the schema");
@@ -101,8 +103,7 @@ fn the_documented_example_is_its_own_test() {
 /// So is the question, with what else it needs.
 #[test]
 fn the_documented_question_is_one() {
-    let path = format!("{ROOT}/docs/scenario-format.md");
-    let text = std::fs::read_to_string(path).expect("it can be read");
+    let text = read_repo_file("docs/scenario-format.md");
     let example = text.split("```json\n").nth(2).expect("there is another");
     let question = example.split("```").next().expect("it ends");
     let file =

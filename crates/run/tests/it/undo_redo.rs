@@ -3,14 +3,11 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_run::view_model::{BranchId, Moment};
-use quorate_run::{EVENTS_AT_ONCE, Run, open, open_tree};
+use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::tree::BRANCHES_MAX;
 use quorate_sim::scenario::{catalog, permalink};
-
-fn millis(ms: u64) -> Micros {
-    Micros::from_millis(ms)
-}
+use quorate_test_support::{millis, open_link};
 
 fn kill(node: u8) -> Action {
     Action::Kill(NodeId(node))
@@ -41,12 +38,6 @@ fn cut(to: u8) -> Action {
     }
 }
 
-fn opened(text: &str) -> Run {
-    let tree = permalink::decode_tree(text).expect("our own link");
-    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("our own tree");
-    grown.run
-}
-
 fn faults(player: &Run) -> usize {
     player.stage().faults.len()
 }
@@ -66,7 +57,7 @@ fn what_was_done_together_is_taken_back_together_out_of_a_link() {
         .expect("both are up");
     player.advance_to(millis(900));
     let text = permalink::encode_run(&player.tree());
-    let mut again = opened(&text);
+    let mut again = open_link(&text);
     assert_eq!(again.tree(), player.tree());
     again.undo().expect("two nodes were killed");
     assert_eq!(faults(&again), 6);
@@ -98,7 +89,7 @@ fn a_branch_that_parts_between_things_done_together_keeps_the_first_of_them() {
     player.act(kill(4)).expect("node 5 is up");
     player.advance_to(millis(900));
     is_sound(&player);
-    let mut again = opened(&permalink::encode_run(&player.tree()));
+    let mut again = open_link(&permalink::encode_run(&player.tree()));
     assert_eq!(again.lanes().len(), 2);
     again.undo().expect("node 5 was killed");
     assert_eq!(again.lane(), BranchId(0));

@@ -1,5 +1,4 @@
-//! Links and files from anywhere: a million broken ones are refused with a sentence or opened and
-//! run, and none makes the program panic.
+//! Corrupted links and files are either rejected with a message or run. None causes a panic.
 
 mod trees;
 
@@ -11,13 +10,7 @@ use quorate_run::open;
 use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::catalog::{ENTRIES, opening};
 use quorate_sim::scenario::{Scenario, parse, permalink};
-use quorate_test_support::malformed_files;
-
-/// The counts can be scaled with QUORATE_TIMES.
-fn times(count: u64) -> u64 {
-    let times = std::env::var("QUORATE_TIMES").ok();
-    count * times.and_then(|times| times.parse().ok()).unwrap_or(1)
-}
+use quorate_test_support::{malformed_files, read_repo_file, tier};
 
 /// A few random changes: bytes changed, put in, taken out, doubled, cut off.
 fn spoil(bytes: &mut Vec<u8>, draw: &mut Draw) {
@@ -63,7 +56,7 @@ fn runs(scenario: &Scenario) -> bool {
 }
 
 #[test]
-fn a_million_broken_links_are_refused_or_run() {
+fn corrupted_links_are_rejected_or_run() {
     let mut seeds: Vec<Vec<u8>> = ENTRIES
         .iter()
         .map(|entry| permalink::encode(&entry.scenario()))
@@ -84,7 +77,7 @@ fn a_million_broken_links_are_refused_or_run() {
             .expect("our own links are sound"),
     );
     let (mut refused, mut opened, mut ran) = (0u64, 0u64, 0u64);
-    for number in 0..times(1_000_000) {
+    for number in tier::seeds(30_000, 1_000_000) {
         let mut draw = Draw::new(number, For::Command, 7, 0);
         let mut bytes = seeds[(number % seeds.len() as u64) as usize].clone();
         spoil(&mut bytes, &mut draw);
@@ -149,20 +142,12 @@ fn spoil_a_value(bytes: &mut Vec<u8>, draw: &mut Draw) {
     bytes.splice(start..start + length, odd.bytes());
 }
 
-/// A million where that takes a minute; what is built for finding errors takes longer for each.
-const FILES: u64 = if cfg!(debug_assertions) {
-    60_000
-} else {
-    1_000_000
-};
-
 #[test]
-fn broken_files_are_refused_or_run() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../static/scenarios");
-    let read_file = |id: &str| std::fs::read(format!("{folder}/{id}.json")).expect("it is there");
+fn corrupted_files_are_rejected_or_run() {
+    let read_file = |id: &str| read_repo_file(format!("static/scenarios/{id}.json")).into_bytes();
     let seeds: Vec<Vec<u8>> = ENTRIES.iter().map(|entry| read_file(entry.id)).collect();
     let (mut refused, mut named, mut opened, mut ran) = (0u64, 0u64, 0u64, 0u64);
-    for number in 0..times(FILES) {
+    for number in tier::seeds(3_000, 60_000) {
         let mut draw = Draw::new(number, For::Command, 8, 0);
         let mut bytes = seeds[(number % seeds.len() as u64) as usize].clone();
         if draw.between(0, 1) == 0 {

@@ -1,4 +1,4 @@
-//! Links with branches: a million broken ones are refused or opened, and everything can be done there.
+//! Corrupted links with branches are either rejected or open as a fully usable run.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -11,8 +11,9 @@ use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::catalog::ENTRIES;
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::Tree;
+use quorate_test_support::tier;
 
-use super::{spoil, times};
+use super::spoil;
 
 /// Trees of branches, as people make them.
 fn trees() -> Vec<Vec<u8>> {
@@ -61,10 +62,10 @@ fn grows(tree: &Tree) -> bool {
 }
 
 #[test]
-fn a_million_broken_trees_are_refused_or_run() {
+fn corrupted_trees_are_rejected_or_run() {
     let seeds = trees();
     let (mut refused, mut opened, mut grew) = (0u64, 0u64, 0u64);
-    for number in 0..times(1_000_000) {
+    for number in tier::seeds(30_000, 1_000_000) {
         let mut draw = Draw::new(number, For::Command, 9, 0);
         let mut bytes = seeds[(number % seeds.len() as u64) as usize].clone();
         spoil(&mut bytes, &mut draw);

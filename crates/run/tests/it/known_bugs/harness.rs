@@ -14,6 +14,10 @@ use quorate_run::view_model::Standing;
 use quorate_run::{open, protocol_of};
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, catalog};
+use quorate_test_support::tier;
+
+/// The quick tier cuts off searches that are expected to find nothing after this many states.
+const QUICK_MAX_STATES: u32 = 20_000;
 
 /// What is searched, and how.
 #[derive(Clone)]
@@ -200,7 +204,7 @@ impl Line {
             self.replays(&mut found, finding),
             "it happens in a run, too"
         );
-        right.holds_down_to(steps as u32 + 2);
+        right.holds(steps as u32 + 2);
     }
 
     /// The same for what only a calm future tells; says after how long everything comes back to the
@@ -210,37 +214,25 @@ impl Line {
         let mut found = found;
         assert_eq!(found.names(), [(promise.to_owned(), steps)]);
         let lap = found.explorer.model().lap();
-        right.holds_down_to(steps as u32 + 2);
+        right.holds(steps as u32 + 2);
         lap
     }
 
-    fn holds_down_to(&self, depth: u32) {
-        let mut found = self.clone().down_to(depth).search();
-        assert_eq!(found.names(), []);
-        let covered = found.covered.expect("it is done");
-        assert!(
-            matches!(covered, Covered::All | Covered::Depth),
-            "{covered:?}"
-        );
-    }
-
-    /// Nothing is found, and that is everything there is down to this depth.
+    /// Asserts that no property is violated within `depth` steps.
     pub fn holds(&self, depth: u32) {
-        let mut found = self.clone().down_to(depth).search_for_one();
-        let names = found.names();
-        let named = names
+        let max_states = self.limits.states;
+        let max_states = tier::scaled(max_states.min(QUICK_MAX_STATES), max_states);
+        let line = self.clone().down_to(depth).at_most(max_states);
+        let mut found = line.search_for_one();
+        let violations: Vec<String> = found
+            .names()
             .iter()
-            .map(|(id, steps)| format!("{id} after {steps} steps"));
-        assert!(
-            names.is_empty(),
-            "found: {}",
-            named.collect::<Vec<_>>().join(", ")
-        );
-        let covered = found.covered.expect("it is done");
-        assert!(
-            matches!(covered, Covered::All | Covered::Depth),
-            "{covered:?}"
-        );
+            .map(|(id, steps)| format!("{id} after {steps} steps"))
+            .collect();
+        assert!(violations.is_empty(), "found: {}", violations.join(", "));
+        let covered = found.covered.expect("the search has finished");
+        let is_exhaustive = matches!(covered, Covered::All | Covered::Depth);
+        assert!(is_exhaustive || !tier::is_soak(), "{covered:?}");
     }
 }
 

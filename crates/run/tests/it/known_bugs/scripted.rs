@@ -5,6 +5,7 @@ use quorate_protocols::params::ParamValue;
 use quorate_run::search::{Hunt, Job, attacks};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{ENTRIES, named, plain};
+use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
 
 /// What is found first in an example.
 fn found(id: &str) -> Option<PropertyId> {
@@ -31,35 +32,45 @@ fn found_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
     None
 }
 
-/// Programs that students wrote: the first line says what is wrong with them, if anything is.
-#[test]
-fn what_others_write_is_judged_rightly() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/programs");
-    std::thread::scope(|scope| {
-        for (kind, is_wrong) in [("right", false), ("wrong", true)] {
-            let files = std::fs::read_dir(format!("{folder}/{kind}")).expect("it is there");
-            for file in files {
-                let path = file.expect("it can be read").path();
-                let name = path.display().to_string();
-                let text = std::fs::read_to_string(&path).expect("it is text");
-                let text_is_alone = text.contains("one server");
-                scope.spawn(move || {
-                    let mut scenario = plain("own");
-                    scenario.clients.count = 2;
-                    let program = ParamValue::Word(text);
-                    scenario.params.insert("program".to_owned(), program);
-                    let found = found_in(&scenario, &name);
-                    // Some are right that live on one node, and answer nobody when it is down.
-                    let is_alone = text_is_alone && found == Some(PropertyId::Answered);
-                    assert_eq!(found.is_some() && !is_alone, is_wrong, "{name}: {found:?}");
-                });
-            }
-        }
+/// Programs written by students. The first line of each says what is wrong with it, if anything.
+fn check_student_programs(dir: &str, has_bug: bool) {
+    par_map(list_repo_dir(dir), |path| {
+        let name = path.display().to_string();
+        let program = read_repo_file(path);
+        let is_single_server = program.contains("one server");
+        let mut scenario = plain("own");
+        scenario.clients.count = 2;
+        let program = ParamValue::Word(program);
+        scenario.params.insert("program".to_owned(), program);
+        // A program that runs on one server is expected to stop answering when that server fails.
+        let found = found_in(&scenario, &name)
+            .filter(|id| !(is_single_server && *id == PropertyId::Answered));
+        assert_eq!(found.is_some(), has_bug, "{name}: {found:?}");
     });
 }
 
 #[test]
-fn the_examples_break_where_they_should() {
+#[ignore = "soak"]
+fn buggy_student_programs_have_counterexamples() {
+    check_student_programs("tests/fixtures/programs/wrong", true);
+}
+
+#[test]
+#[ignore = "soak"]
+fn correct_student_programs_have_no_counterexamples() {
+    check_student_programs("tests/fixtures/programs/right", false);
+}
+
+const CORRECT_EXAMPLES: [&str; 3] = ["own-abd", "own-leader", "own-paxos"];
+
+#[test]
+#[ignore = "soak"]
+fn correct_examples_have_no_counterexamples() {
+    par_map(CORRECT_EXAMPLES, |id| assert_eq!(found(id), None, "{id}"));
+}
+
+#[test]
+fn buggy_examples_violate_the_expected_property() {
     let breaks = [
         ("own-backup", PropertyId::Linearizable),
         ("own-elect-document", PropertyId::Answered),
@@ -73,15 +84,13 @@ fn the_examples_break_where_they_should() {
         ("own-two-phase", PropertyId::Answered),
         ("own-vote-document", PropertyId::Linearizable),
     ];
-    let holds = ["own-abd", "own-leader", "own-paxos"];
     let examples = ENTRIES.iter().filter(|entry| entry.id.starts_with("own-"));
-    assert_eq!(examples.count(), breaks.len() + holds.len());
-    std::thread::scope(|scope| {
-        for (id, promise) in breaks {
-            scope.spawn(move || assert_eq!(found(id), Some(promise), "{id}"));
-        }
-        for id in holds {
-            scope.spawn(move || assert_eq!(found(id), None, "{id}"));
-        }
+    assert_eq!(examples.count(), breaks.len() + CORRECT_EXAMPLES.len());
+    // Liveness is searched last, after all safety searches have been exhausted.
+    let selected = breaks
+        .into_iter()
+        .filter(|&(_, property)| tier::is_soak() || property != PropertyId::Answered);
+    par_map(selected, |(id, property)| {
+        assert_eq!(found(id), Some(property), "{id}");
     });
 }

@@ -92,10 +92,9 @@ fn single_decrees() {
     check(|servers| Paxos { servers }, &table);
 }
 
-/// The larger ones, for a release build.
 #[test]
-#[ignore = "takes a while unless it is built for release"]
-fn larger_spaces() {
+#[ignore = "soak"]
+fn large_state_spaces_match_stateright() {
     assert_eq!(counts(TwoPhase::new(7)), (296_448, 2_744_706, 23));
     let table = [
         ((1, 4), (400_233, 731_789, 17)),
