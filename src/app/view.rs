@@ -14,8 +14,8 @@ use crate::course::{closing, head, letters};
 use crate::diagram::TimelineView;
 use crate::dialogs::experiments::numbers;
 use crate::editor::Program;
-use crate::inspector::received_matrix::heard_table;
-use crate::inspector::{Inspected, inspector, properties};
+use crate::inspector::received_matrix::HeardTable;
+use crate::inspector::{Inspector, InspectorProps, properties};
 use crate::shell::{Bar, Verdict, controls, faults, intro, layouts, tools};
 use crate::stage::compare::OnSide;
 use crate::stage::{StageHandle, StageView};
@@ -276,7 +276,7 @@ impl App {
             }
             return html! {
                 <aside class="panel float right" data-panel="heard" aria-label={t(lang, key!("heard.title"))}>
-                    { heard_table(heard, lang) }
+                    <HeardTable heard={heard.clone()} />
                 </aside>
             };
         }
@@ -309,7 +309,7 @@ impl App {
             Selection::Message(no) => looked_at.run().message(no),
             _ => None,
         };
-        let inspected = Inspected {
+        let props = InspectorProps {
             selection: session.stage().selection,
             stage: shown.stage.clone(),
             spec: shown.spec.clone(),
@@ -318,7 +318,7 @@ impl App {
             splitting: session.stage().pointer.is_partitioning(),
             next_value: session.stage().next_value(),
         };
-        inspector(&inspected, &self.page())
+        html! { <Inspector ..props /> }
     }
 
     fn promises(&self) -> Html {

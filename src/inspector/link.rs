@@ -8,14 +8,24 @@ use quorate_session::Intent;
 use quorate_sim::action::{Action, LinkTrouble};
 use yew::prelude::*;
 
-use crate::context::Button;
+use crate::context::{Button, use_page};
 use crate::widgets::peer_name;
 
 /// How slow a slow link is, in percent, and how lossy a lossy one, in thousandths.
 const SLOW_PERCENT: u32 = 500;
 const LOSSY_PERMILLE: u16 = 300;
 
-pub fn panel(a: Peer, b: Peer, faults: &[LinkFault], lang: Lang) -> Html {
+#[derive(Properties, PartialEq)]
+pub struct LinkPanelProps {
+    pub a: Peer,
+    pub b: Peer,
+    pub faults: Vec<LinkFault>,
+}
+
+#[component]
+pub fn LinkPanel(props: &LinkPanelProps) -> Html {
+    let (a, b, faults) = (props.a, props.b, &props.faults);
+    let lang = use_page().lang;
     let fault = |from: Peer, to: Peer| {
         let found = faults
             .iter()

@@ -9,13 +9,22 @@ use quorate_sim::action::Action;
 use yew::prelude::*;
 
 use super::{field_rows, row};
-use crate::context::Button;
+use crate::context::{Button, use_page};
 use crate::widgets::{peer_name, tone_class};
 
 /// How much later a delayed message arrives.
 const DELAY_BY: Micros = Micros::from_millis(200);
 
-pub fn panel(detail: &MessageDetail, now: Micros, lang: Lang) -> Html {
+#[derive(Properties, PartialEq)]
+pub struct MessagePanelProps {
+    pub detail: MessageDetail,
+    pub now: Micros,
+}
+
+#[component]
+pub fn MessagePanel(props: &MessagePanelProps) -> Html {
+    let (detail, now) = (&props.detail, props.now);
+    let lang = use_page().lang;
     let key = detail.key;
     // Only what has not arrived can be changed.
     let elsewhere = now < detail.sent || detail.due <= now;

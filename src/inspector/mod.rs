@@ -19,13 +19,17 @@ use quorate_run::view_model::{MessageDetail, Stage};
 use quorate_session::Selection;
 use yew::prelude::*;
 
-use crate::context::Page;
+use crate::context::use_page;
 use crate::widgets::{peer_name, rich};
 pub use byzantine::story_class;
 use client::ClientPanel;
+use link::LinkPanel;
+use message::MessagePanel;
+use node::NodePanel;
 
 /// What is chosen, and what there is to say of it.
-pub struct Inspected {
+#[derive(Properties, PartialEq)]
+pub struct InspectorProps {
     pub selection: Selection,
     pub stage: Rc<Stage>,
     /// What the protocol is, and which requests it serves.
@@ -39,14 +43,17 @@ pub struct Inspected {
     pub next_value: u32,
 }
 
-pub fn inspector(props: &Inspected, page: &Page) -> Html {
-    let lang = page.lang;
+#[component]
+pub fn Inspector(props: &InspectorProps) -> Html {
+    let lang = use_page().lang;
     let (stage, now) = (&props.stage, props.now);
     let nothing = || nothing(lang, props.splitting);
     let inside = match props.selection {
         Selection::Node(id) => {
             let detail = stage.nodes.get(id.index());
-            detail.map_or_else(nothing, |detail| node::panel(detail, now, stage, page))
+            detail.map_or_else(nothing, |detail| {
+                html! { <NodePanel detail={detail.clone()} {now} stage={stage.clone()} /> }
+            })
         }
         Selection::Client(id) => stage
             .clients
@@ -57,9 +64,9 @@ pub fn inspector(props: &Inspected, page: &Page) -> Html {
                         nodes={stage.nodes.len() as u8} next_value={props.next_value} />
                 }
             }),
-        Selection::Link(a, b) => link::panel(a, b, &stage.faults, lang),
+        Selection::Link(a, b) => html! { <LinkPanel {a} {b} faults={stage.faults.clone()} /> },
         Selection::Message(_) => match &props.message {
-            Some(detail) => message::panel(detail, now, lang),
+            Some(detail) => html! { <MessagePanel detail={detail.clone()} {now} /> },
             None => html! { <p class="soft">{ t(lang, key!("inspect.message_gone")) }</p> },
         },
         Selection::Nodes(nodes) if !nodes.is_empty() => html! {

@@ -14,7 +14,7 @@ use yew::prelude::*;
 use super::byzantine::Lies;
 use super::votes::ballot;
 use super::{field_rows, row};
-use crate::context::{Button, Page};
+use crate::context::{Button, Page, use_page};
 use crate::widgets::{chosen_option, tone_class};
 
 /// Names for tests of the buttons that ring a timer.
@@ -23,7 +23,17 @@ const RINGS: [&str; 4] = ["ring-0", "ring-1", "ring-2", "ring-more"];
 /// Timers may be set to run this much slower or faster, in thousandths.
 const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
 
-pub fn panel(detail: &NodeDetail, now: Micros, stage: &Rc<Stage>, page: &Page) -> Html {
+#[derive(Properties, PartialEq)]
+pub struct NodePanelProps {
+    pub detail: NodeDetail,
+    pub now: Micros,
+    pub stage: Rc<Stage>,
+}
+
+#[component]
+pub fn NodePanel(props: &NodePanelProps) -> Html {
+    let (detail, now, stage) = (&props.detail, props.now, &props.stage);
+    let page = &use_page();
     let lang = page.lang;
     let who = detail.id;
     // That a node runs goes without saying.

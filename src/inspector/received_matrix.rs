@@ -1,11 +1,20 @@
 //! Who heard what from whom, while somebody lies: a cell fills when its message arrives.
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_run::view_model::Heard;
 use yew::prelude::*;
 
-pub fn heard_table(heard: &[Heard], lang: Lang) -> Html {
+use crate::context::use_page;
+
+#[derive(Properties, PartialEq)]
+pub struct HeardTableProps {
+    pub heard: Vec<Heard>,
+}
+
+#[component]
+pub fn HeardTable(props: &HeardTableProps) -> Html {
+    let (heard, lang) = (&props.heard, use_page().lang);
     let values = heard.iter().flat_map(|row| row.said.iter().flatten());
     let first = values.min().copied();
     let cell = |value: &Option<u32>| match value {

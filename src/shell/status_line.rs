@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::context::{Button, Page, use_page};
 use crate::intersection::overlap_line;
-use crate::stage::hemicycle;
+use crate::stage::Hemicycle;
 use crate::widgets::icons::{Sign, sign};
 use crate::widgets::{kind_word, unbroken};
 
@@ -67,7 +67,7 @@ pub fn Verdict(props: &VerdictProps) -> Html {
     let more = more.map(said).unwrap_or_default();
     html! {
         <div class={classes!("verdict", kind, props.secret.then_some("secret"))} data-testid="verdict" data-kind={kind}>
-            { hemicycle(tally.as_ref(), 116, lang) }
+            <Hemicycle {tally} size={116} />
             <div class="say">
                 <p class="say-main">
                     <b data-testid="verdict-head">{ head }</b>{ gap(lang) }

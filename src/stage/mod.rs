@@ -18,6 +18,6 @@ pub mod view;
 
 pub use aria_labels::{client_name, node_name};
 pub use handle::StageHandle;
-pub use quorum_gauge::hemicycle;
+pub use quorum_gauge::Hemicycle;
 pub use svg::num;
 pub use view::StageView;

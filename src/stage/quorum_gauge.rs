@@ -7,10 +7,19 @@ use quorate_render::quorum_gauge::Seating;
 use yew::prelude::*;
 
 use super::svg::{draw, num};
+use crate::context::use_page;
 
-/// `size` is the width in CSS pixels; the height follows. The style sheet may overrule it.
-pub fn hemicycle(tally: Option<&Tally>, size: u32, lang: Lang) -> Html {
-    let Some(tally) = tally else {
+#[derive(Properties, PartialEq)]
+pub struct HemicycleProps {
+    pub tally: Option<Tally>,
+    /// The width in CSS pixels. The style sheet may override it.
+    pub size: u32,
+}
+
+#[component]
+pub fn Hemicycle(props: &HemicycleProps) -> Html {
+    let (size, lang) = (props.size, use_page().lang);
+    let Some(tally) = &props.tally else {
         return empty(size, lang);
     };
     let seating = Seating::new(tally);

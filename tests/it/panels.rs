@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_app::context::Page;
-use quorate_app::inspector::{self, Inspected, properties};
+use quorate_app::inspector::{Inspector, InspectorProps, properties};
 use quorate_app::shell::Verdict;
 use quorate_app::widgets::number_field::NumberField;
 use quorate_core::i18n::Lang;
@@ -72,7 +72,7 @@ fn opening(actions: &[Action], millis: u64) -> Run {
 fn inspector(selection: Selection, player: &Run, lang: Lang) -> String {
     let shown = Shown::of(player, Some(Rc::new(advice_on(player))));
     let now = shown.moment.at;
-    let inspected = Inspected {
+    let props = InspectorProps {
         selection,
         stage: shown.stage,
         spec: shown.spec,
@@ -81,11 +81,7 @@ fn inspector(selection: Selection, player: &Run, lang: Lang) -> String {
         splitting: false,
         next_value: 8,
     };
-    let on_intent = Callback::noop();
-    words(
-        lang,
-        inspector::inspector(&inspected, &Page { lang, on_intent }),
-    )
+    words(lang, html! { <Inspector ..props /> })
 }
 
 fn promises(player: &Run) -> String {
