@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{headline, render, t};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::VerdictKind;
+use quorate_protocols::view_model::{Condition, VerdictKind};
 use quorate_session::active_run::presets::said;
 use quorate_session::{Intent, Panel, Selection, Shown, Side, View};
 use yew::prelude::*;
@@ -16,7 +16,7 @@ use crate::dialogs::experiments::numbers;
 use crate::editor::Program;
 use crate::inspector::received_matrix::HeardTable;
 use crate::inspector::{Inspector, InspectorProps, properties};
-use crate::shell::{Bar, Verdict, controls, faults, intro, layouts, tools};
+use crate::shell::{Bar, Controls, Faults, Tools, Verdict, intro, layouts};
 use crate::stage::compare::OnSide;
 use crate::stage::{StageHandle, StageView};
 use crate::widgets::icons::{Sign, sign};
@@ -226,14 +226,22 @@ impl App {
         match session.view() {
             View::Learn => Html::default(),
             View::Explore => {
+                let stage = session.stage();
+                let selected_node = match stage.selection {
+                    Selection::Node(node) => stage.shown.stage.nodes.get(node.index()),
+                    _ => None,
+                };
+                let selected_node_down =
+                    selected_node.is_some_and(|node| node.condition == Condition::Down);
                 html! {
                     <>
-                        { tools(session, &self.page()) }
+                        <Tools pointer={stage.pointer} {selected_node_down} comparing={stage.comparison.second().is_some()}
+                            settings_open={session.panel() == Some(Panel::Settings)} />
                         if session.stage().shown.stage.blocktree.is_none() {
                             { layouts(session.stage().layout, session.stage().shown.stage.has_logs(), session.lang()) }
                         }
                         <div class="faults-here" data-testid="faults-here">
-                            { faults(session) }
+                            <Faults stage={stage.shown.stage.clone()} pointer={stage.pointer} selected_nodes={stage.selection.nodes()} />
                         </div>
                     </>
                 }
@@ -354,7 +362,10 @@ impl App {
                 </Verdict>
             }
         };
-        let controls = controls(session, &self.page());
+        let controls = html! {
+            <Controls playing={session.stage().playing} asking={session.lesson().is_asking()} view={session.view()}
+                speed={session.pace().speed} automatic_pace={session.pace().automatic} />
+        };
         let notice = session.toasts().latest().cloned();
         let lines = match session.stage().comparison.second() {
             None => line(&session.stage().shown, notice, controls),

@@ -5,22 +5,32 @@ use quorate_core::i18n::{Lang, span};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_session::playback::speed::Speed;
-use quorate_session::{Intent, Session, View};
+use quorate_session::{Intent, View};
 use yew::prelude::*;
 
-use crate::context::{Button, Page};
+use crate::context::{Button, Page, use_page};
 use crate::widgets::icons::{Sign, sign};
 
-pub fn controls(session: &Session, page: &Page) -> Html {
-    let playing = session.stage().playing;
-    // The run stands still until a question is answered.
-    let waits = session.lesson().is_asking();
+#[derive(Properties, PartialEq)]
+pub struct ControlsProps {
+    pub playing: bool,
+    /// A question is waiting for its answer, so the run cannot advance.
+    pub asking: bool,
+    pub view: View,
+    pub speed: Speed,
+    pub automatic_pace: bool,
+}
+
+#[component]
+pub fn Controls(props: &ControlsProps) -> Html {
+    let page = &use_page();
+    let (playing, waits) = (props.playing, props.asking);
     let (key, icon) = match playing {
         true => (key!("transport.pause"), Sign::Pause),
         false => (key!("transport.play"), Sign::Play),
     };
     // Elsewhere something else is what one does next.
-    let kind = match session.view() {
+    let kind = match props.view {
         View::Explore => "primary",
         _ => "outline",
     };
@@ -36,7 +46,7 @@ pub fn controls(session: &Session, page: &Page) -> Html {
             <Button id="step-on" class="quiet square" wants={Intent::StepOn} label={page.t(key!("transport.step"))} disabled={waits}>
                 { sign(Sign::Forward) }
             </Button>
-            { pace(session.pace().speed, session.pace().automatic, page) }
+            { pace(props.speed, props.automatic_pace, page) }
         </div>
     }
 }

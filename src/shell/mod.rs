@@ -9,7 +9,7 @@ pub mod status_line;
 pub mod tools;
 
 pub use bar::Bar;
-pub use controls::{clock_text, controls};
+pub use controls::{Controls, clock_text};
 pub use logo::{mark, seats};
 pub use status_line::{Verdict, notice, spoken};
-pub use tools::{faults, layouts, tools};
+pub use tools::{Faults, Tools, layouts};

@@ -1,5 +1,7 @@
 //! What one can do to the cluster, and what is wrong with it now.
 
+use std::rc::Rc;
+
 use quorate_core::i18n::{Lang, TextKey, headline, render, t};
 use quorate_core::ids::{NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
@@ -8,15 +10,25 @@ use quorate_protocols::view_model::Condition;
 use quorate_run::view_model::{Stage, cut_off};
 use quorate_session::input::commands::heal_all;
 use quorate_session::intersection::OverlapIntent;
-use quorate_session::{Arm, Intent, Panel, Selection, Session, Tool};
+use quorate_session::{Arm, Intent, Panel, PointerMode, Tool};
 use quorate_sim::scenario::file::Layout;
 use yew::prelude::*;
 
-use crate::context::{Button, Page};
+use crate::context::{Button, use_page};
 use crate::widgets::icons::{Sign, sign};
 
-pub fn tools(session: &Session, page: &Page) -> Html {
-    let stage = session.stage();
+#[derive(Properties, PartialEq)]
+pub struct ToolsProps {
+    pub pointer: PointerMode,
+    /// The selected node is down, so the kill tool restarts it.
+    pub selected_node_down: bool,
+    pub comparing: bool,
+    pub settings_open: bool,
+}
+
+#[component]
+pub fn Tools(props: &ToolsProps) -> Html {
+    let page = use_page();
     let tool =
         |id: &'static str, icon: Sign, key: TextKey, hint: TextKey, wants: Intent, on: bool| {
             html! {
@@ -25,25 +37,22 @@ pub fn tools(session: &Session, page: &Page) -> Html {
                 </Button>
             }
         };
-    let chosen = match stage.selection {
-        Selection::Node(node) => stage.shown.stage.nodes.get(node.index()),
-        _ => None,
+    let kill = if props.selected_node_down {
+        key!("stage.restart")
+    } else {
+        key!("stage.kill")
     };
-    let kill = match chosen.map(|node| node.condition) {
-        Some(Condition::Down) => key!("stage.restart"),
-        _ => key!("stage.kill"),
-    };
-    let settings = session.panel() == Some(Panel::Settings);
+    let settings = props.settings_open;
     let open = Intent::Panel((!settings).then_some(Panel::Settings));
     let numbers = Intent::Panel(Some(Panel::Numbers(0)));
     html! {
         <nav class="tools float left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
-            { tool("tool-kill", Sign::Kill, kill, key!("tools.kill_hint"), Intent::Arm(Arm::Kill), stage.pointer.armed() == Some(Arm::Kill)) }
-            { tool("split", Sign::Split, key!("tools.split"), key!("tools.split_hint"), Intent::Splitting(!stage.pointer.is_partitioning()), stage.pointer.is_partitioning()) }
-            { tool("tool-cut", Sign::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::Arm(Arm::Cut), stage.pointer.armed() == Some(Arm::Cut)) }
+            { tool("tool-kill", Sign::Kill, kill, key!("tools.kill_hint"), Intent::Arm(Arm::Kill), props.pointer.armed() == Some(Arm::Kill)) }
+            { tool("split", Sign::Split, key!("tools.split"), key!("tools.split_hint"), Intent::Splitting(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
+            { tool("tool-cut", Sign::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::Arm(Arm::Cut), props.pointer.armed() == Some(Arm::Cut)) }
             { tool("request", Sign::Request, key!("tools.request"), key!("tools.request_hint"), Intent::RequestNext, false) }
             <hr />
-            { tool("compare", Sign::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::Use(Tool::Compare), stage.comparison.second().is_some()) }
+            { tool("compare", Sign::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::Use(Tool::Compare), props.comparing) }
             { tool("branches", Sign::Branches, key!("tools.branches"), key!("transport.branches"), Intent::Use(Tool::Branches), false) }
             <hr />
             { tool("hunt-open", Sign::Break, key!("tools.hunt"), key!("tools.hunt_hint"), Intent::Use(Tool::Hunt), false) }
@@ -75,12 +84,19 @@ pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
     }
 }
 
-/// What is wrong now with a way to mend all of it; or, while something is being chosen, what to choose.
-pub fn faults(session: &Session) -> Html {
-    let (shown, lang) = (session.stage(), session.lang());
-    let stage = &shown.shown.stage;
-    if shown.pointer.is_partitioning() {
-        let chosen = shown.selection.nodes();
+#[derive(Properties, PartialEq)]
+pub struct FaultsProps {
+    pub stage: Rc<Stage>,
+    pub pointer: PointerMode,
+    pub selected_nodes: NodeSet,
+}
+
+/// Lists the current faults with a button that heals them, or prompts for a tool's target.
+#[component]
+pub fn Faults(props: &FaultsProps) -> Html {
+    let (stage, lang) = (&props.stage, use_page().lang);
+    if props.pointer.is_partitioning() {
+        let chosen = props.selected_nodes;
         let some = !chosen.is_empty() && usize::from(chosen.len()) < stage.nodes.len();
         let prompt = match chosen.is_empty() {
             true => t(lang, key!("tools.choose")).to_owned(),
@@ -94,7 +110,7 @@ pub fn faults(session: &Session) -> Html {
             </div>
         };
     }
-    if let Some(arm) = shown.pointer.armed() {
+    if let Some(arm) = props.pointer.armed() {
         let prompt = match arm {
             Arm::Kill => key!("tools.choose_node"),
             Arm::Cut => key!("tools.choose_link"),
