@@ -12,14 +12,14 @@ use yew::prelude::*;
 use super::App;
 use super::files::slips;
 use crate::context::Button;
-use crate::course::{Desk, card, moments, task_line};
+use crate::course::{Card, Desk, MomentList, task_line};
 use crate::diagram::DiagramView;
 use crate::dialogs::branches::{Branches, Tree};
-use crate::dialogs::help::help_sheet;
+use crate::dialogs::help::HelpSheet;
 use crate::dialogs::share::ShareSheet;
 use crate::intersection::OverlapView;
 use crate::library::Library;
-use crate::search::dialog::hunt_sheet;
+use crate::search::dialog::SearchDialog;
 use crate::settings::Settings;
 use crate::stage::compare::OnSide;
 
@@ -71,7 +71,7 @@ impl App {
         let session = &self.session;
         let tree = session.modal().branches();
         let tree = tree.map(|sheet| Tree::of(session.stage().run(), sheet));
-        let (lectures, page) = (session.lectures(), self.page());
+        let lectures = session.lectures();
         let is_editing = *session.modal() == Modal::LectureEditor;
         let own = match *session.modal() == Modal::Library {
             true => lectures.all().to_vec(),
@@ -79,12 +79,12 @@ impl App {
         };
         html! {
             <>
-                { help_sheet(*session.modal() == Modal::Help, session.lang()) }
+                <HelpSheet open={*session.modal() == Modal::Help} />
                 <ShareSheet sharing={session.modal().sharing().cloned()} />
                 <Branches {tree} />
                 { self.files_sheet() }
                 { self.hunt_sheet() }
-                { moments(*session.modal() == Modal::SlideList, &session.stage().learning, &page) }
+                <MomentList open={*session.modal() == Modal::SlideList} learning={session.stage().learning.clone()} />
                 <Desk open={is_editing} lecture={lectures.first().filter(|_| is_editing).cloned()} moment={lectures.slide()}
                     can_undo={lectures.can_undo()} only_here={lectures.is_unsaved()}
                     refused={session.files().error().cloned().filter(|_| is_editing)} />
@@ -104,7 +104,7 @@ impl App {
         let session = &self.session;
         html! {
             <>
-                { card(session, &self.page()) }
+                <Card learning={session.stage().learning.clone()} on_lesson={session.lesson().is_on_lesson()} asking={session.lesson().is_asking()} />
                 { slips(key!("lesson.untrue"), session.stage().learning.unproven(), session.lang()) }
             </>
         }
@@ -124,7 +124,7 @@ impl App {
         let desk = session.search().state();
         let open = *session.modal() == Modal::Search;
         let here = !open || session.search().is_about(session.stage().run());
-        hunt_sheet(desk, open, here, &self.page())
+        html! { <SearchDialog desk={desk.clone()} {open} {here} /> }
     }
 
     /// What the step shown of a finding that is watched is.

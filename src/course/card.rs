@@ -7,7 +7,7 @@ use quorate_core::{key, say};
 use quorate_course::lesson::{self, Beat, Lesson};
 use quorate_session::course::position::{Answer, Learning};
 use quorate_session::intersection::OverlapIntent;
-use quorate_session::{Intent, LearnIntent, Panel, Session, Tool, View};
+use quorate_session::{Intent, LearnIntent, Panel, Tool, View};
 use yew::prelude::*;
 
 use super::exercise::{Settings, Sorting};
@@ -16,13 +16,24 @@ use crate::context::{Button, Page, use_page};
 use crate::widgets::icons::{Sign, sign};
 use crate::widgets::{rich, unbroken};
 
-pub fn card(session: &Session, page: &Page) -> Html {
-    let learning = &session.stage().learning;
+#[derive(Properties, PartialEq)]
+pub struct CardProps {
+    pub learning: Learning,
+    /// The current run is the lesson's own, unmodified.
+    pub on_lesson: bool,
+    /// The run has stopped at the question.
+    pub asking: bool,
+}
+
+#[component]
+pub fn Card(props: &CardProps) -> Html {
+    let page = &use_page();
+    let learning = &props.learning;
     let lesson = &learning.lesson;
     let inside = match learning.beat() {
-        _ if !session.lesson().is_on_lesson() => astray(page),
+        _ if !props.on_lesson => astray(page),
         Some(beat) if learning.seen => told(beat, lesson, learning, page),
-        Some(beat) => asked(beat, session, page),
+        Some(beat) => asked(beat, learning.answer, props.asking, page),
         None => html! { <End key={lesson.id.clone()} learning={learning.clone()} /> },
     };
     html! {
@@ -56,11 +67,10 @@ fn steps(lesson: &Lesson, here: usize) -> Html {
     html! { <span class="steps" aria-hidden="true">{ for (0..lesson.beats.len()).map(step) }</span> }
 }
 
-fn asked(beat: &Beat, session: &Session, page: &Page) -> Html {
+fn asked(beat: &Beat, answer: Option<Answer>, asking: bool, page: &Page) -> Html {
     let lang = page.lang;
-    let answer = session.stage().learning.answer;
     let aside = match answer {
-        None if session.lesson().is_asking() => {
+        None if asking => {
             html! { <>{ page.t(key!("learn.waits")) }{ " " }{ link("learn-tell", LearnIntent::Tell, page.t(key!("learn.tell"))) }</> }
         }
         None => {

@@ -13,10 +13,10 @@ use quorate_course::lecture::Moment;
 use quorate_course::lesson::{self, Beat};
 use quorate_run::PROTOCOLS;
 
-pub use card::card;
+pub use card::Card;
 pub use embedded_quiz::framed;
 pub use lecture_editor::Desk;
-pub use presentation::{closing, head, letters, moments};
+pub use presentation::{MomentList, closing, head, letters};
 pub use task::task_line;
 
 /// What a beat is called: its question, or else what is to be seen, or at least which protocol runs.

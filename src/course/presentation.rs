@@ -14,7 +14,7 @@ use quorate_session::{Intent, LearnIntent, Session, Tool, View};
 use yew::prelude::*;
 
 use super::{called, name_of};
-use crate::context::{Button, Page};
+use crate::context::{Button, Page, use_page};
 use crate::dialogs::help::Dialog;
 use crate::dialogs::share::picture;
 use crate::widgets::icons::{Sign, sign};
@@ -123,8 +123,16 @@ pub fn letters(learning: &Learning, lang: Lang) -> Html {
     html! { <ol class="present-options">{ for beat.options.iter().enumerate().map(option) }</ol> }
 }
 
-/// All moments, to go to any.
-pub fn moments(open: bool, learning: &Learning, page: &Page) -> Html {
+#[derive(Properties, PartialEq)]
+pub struct MomentListProps {
+    pub open: bool,
+    pub learning: Learning,
+}
+
+/// The dialog for jumping to any moment of the lecture or lesson.
+#[component]
+pub fn MomentList(props: &MomentListProps) -> Html {
+    let (open, learning, page) = (props.open, &props.learning, use_page());
     let moment = |(at, beat): (usize, &Beat)| {
         let planned = learning
             .lecture()

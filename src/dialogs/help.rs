@@ -1,7 +1,7 @@
 //! Dialogs, and the sheet of keys.
 
 use gloo::utils::document;
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::Intent;
 use quorate_session::input::keys::SHEET;
@@ -71,7 +71,14 @@ fn leave_field() {
     }
 }
 
-pub fn help_sheet(open: bool, lang: Lang) -> Html {
+#[derive(Properties, PartialEq)]
+pub struct HelpSheetProps {
+    pub open: bool,
+}
+
+#[component]
+pub fn HelpSheet(props: &HelpSheetProps) -> Html {
+    let (open, lang) = (props.open, use_page().lang);
     html! {
         <Dialog id="help-sheet" {open} title={t(lang, key!("help.title"))} closes={Intent::CloseHelp}>
           if open {

@@ -1,5 +1,7 @@
 //! The sheet: what may go wrong, how far the search has come, and what came of it.
 
+use std::rc::Rc;
+
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
 use quorate_run::search::Progress;
@@ -10,11 +12,22 @@ use yew::prelude::*;
 
 use super::bounds::bounds;
 use super::cards::{coverage, failure, findings};
-use crate::context::{Button, Page};
+use crate::context::{Button, use_page};
 use crate::dialogs::help::Dialog;
 
-/// `here`: the run on the stage is the one that the hunt is about.
-pub fn hunt_sheet(desk: &Desk, open: bool, here: bool, page: &Page) -> Html {
+#[derive(Properties, PartialEq)]
+pub struct SearchDialogProps {
+    /// The session copies this on write, so a change never alters the previous props.
+    pub desk: Rc<Desk>,
+    pub open: bool,
+    /// The search is about the current run.
+    pub here: bool,
+}
+
+#[component]
+pub fn SearchDialog(props: &SearchDialogProps) -> Html {
+    let (desk, open, here) = (&*props.desk, props.open, props.here);
+    let page = &use_page();
     let lang = page.lang;
     let stand = match &desk.status {
         Status::SetUp => "set-up",
