@@ -150,7 +150,7 @@ impl Session {
             self.edit_program(draft.into());
         }
         // The link holds only one question of a lesson file. The query may name the whole file.
-        if left.step_in_file().is_some() && query.contains_key("lesson") {
+        if left.step_in_file().is_some() && startup::names_lesson_file(query) {
             self.open_query(query, left.step_in_file());
         }
     }

@@ -115,3 +115,22 @@ fn a_file_is_opened_and_what_it_says_is_shared() {
     assert_eq!(visitor.notice(), Some(key!("file.refused")));
     assert_eq!(visitor.hash(), before);
 }
+
+#[test]
+fn reload_keeps_a_review_question_when_the_url_names_a_built_in_lesson() {
+    let query = &[("lesson", "split")];
+    let mut user = asked(query);
+    user.learns(LearnIntent::Again);
+    let left = user.session.leave(0.0).unwrap();
+    let link = left.link.clone();
+    let reloaded = Way {
+        query,
+        link: Some(&link),
+        left: Some(left),
+        ..Way::default()
+    }
+    .comes();
+    let question = |user: &Visitor| user.session.stage().learning.beat().unwrap().ask.clone();
+    assert_eq!(question(&reloaded), question(&user));
+    assert_eq!(reloaded.hash(), user.hash());
+}
