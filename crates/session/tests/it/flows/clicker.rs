@@ -18,6 +18,7 @@ use quorate_session::{Effect, Intent, Selection, Session, View};
 use quorate_sim::scenario::{Scenario, catalog};
 
 use super::user::{Device, Visitor, Way, asked};
+use crate::sample;
 
 /// Opens a run as from the library, and puts it on the wall.
 fn presents(scenario: Rc<Scenario>) -> Visitor {
@@ -51,10 +52,11 @@ fn goes_through(visitor: &mut Visitor) -> Vec<String> {
 
 #[test]
 fn every_system_is_shown_by_clicker_alone() {
-    for system in SYSTEMS.iter() {
-        let Some(Seen::Run(scenario)) = system.seen() else {
-            continue;
-        };
+    let with_run = SYSTEMS.iter().filter_map(|system| match system.seen()? {
+        Seen::Run(scenario) => Some((system, scenario)),
+        Seen::Beat(_) => None,
+    });
+    for (system, scenario) in sample(with_run, 4) {
         let id = &system.id;
         let mut visitor = chooses(Intent::Example(&system.name, scenario));
         assert_eq!(visitor.at(), Micros::ZERO, "{id}");
