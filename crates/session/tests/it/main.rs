@@ -1,6 +1,7 @@
 //! Integration tests of `quorate-session`.
 
 mod flows;
+mod fuzz;
 mod layout;
 
 use quorate_test_support::tier;

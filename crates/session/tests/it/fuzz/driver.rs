@@ -1,0 +1,172 @@
+//! Runs steps against a session, playing the part of the browser.
+
+use std::cell::Cell;
+use std::fmt;
+use std::rc::Rc;
+
+use quorate_core::i18n::Lang;
+use quorate_session::files::FilesIntent;
+use quorate_session::share::embed::{Frame, Wish};
+use quorate_session::startup::Query;
+use quorate_session::{Arrival, Effect, Intent, Left, Session, Theme};
+
+use super::checks;
+use crate::flows::user::{Device, fragment};
+
+const FRAME_MS: f64 = 50.0;
+// Every read advances the clock, so work with a time budget ends after a deterministic number of
+// slices. A frame gets a few simulation events. Any other step gets one slice of probing, which
+// would otherwise dominate the run time.
+const FRAME_TICK_MS: f64 = 1.6;
+const OTHER_TICK_MS: f64 = 4.0;
+
+thread_local! {
+    static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
+    static TICK_MS: Cell<f64> = const { Cell::new(OTHER_TICK_MS) };
+}
+
+fn read_clock() -> f64 {
+    NOW_MS.replace(NOW_MS.get() + TICK_MS.get())
+}
+
+/// How the page is opened.
+#[derive(Clone, Debug)]
+pub struct Start {
+    pub query: Query,
+    pub link: Option<String>,
+    pub embedded: Option<Frame>,
+    pub reduced_motion: bool,
+}
+
+#[derive(Clone, Debug)]
+pub enum Step {
+    Intent(Intent),
+    Frames(u8),
+    Key {
+        key: &'static str,
+        shift: bool,
+    },
+    OpenFile {
+        path: String,
+        bytes: Rc<[u8]>,
+    },
+    /// A command from the page that embeds this one.
+    Host(Wish),
+    FollowLink(String),
+    /// Follows the link to the current moment.
+    FollowOwnLink,
+    Reload,
+    StorageFull(bool),
+}
+
+impl fmt::Display for Step {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Step::Intent(intent) => write!(f, "{intent:?}"),
+            Step::OpenFile { path, .. } => write!(f, "OpenFile({path})"),
+            step => write!(f, "{step:?}"),
+        }
+    }
+}
+
+pub struct Driver {
+    pub session: Session,
+    start: Start,
+    storage: Rc<Device>,
+    effects: Vec<Effect>,
+}
+
+impl Driver {
+    pub fn new(start: &Start) -> Driver {
+        NOW_MS.set(0.0);
+        TICK_MS.set(OTHER_TICK_MS);
+        let storage = Rc::new(Device::default());
+        let (session, effects) = begin(start, None, &storage);
+        checks::after_step(&session);
+        Driver {
+            session,
+            start: start.clone(),
+            storage,
+            effects,
+        }
+    }
+
+    pub fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.effects)
+    }
+
+    pub fn run(&mut self, step: Step) {
+        let session = &mut self.session;
+        let effects = match step {
+            Step::Intent(intent) => session.update(intent),
+            Step::Frames(count) => {
+                TICK_MS.set(FRAME_TICK_MS);
+                for _ in 0..count {
+                    NOW_MS.set(NOW_MS.get() + FRAME_MS);
+                    session.frame(FRAME_MS);
+                }
+                TICK_MS.set(OTHER_TICK_MS);
+                checks::after_frame(session);
+                Vec::new()
+            }
+            Step::Key { key, shift } => session.press(key, shift),
+            Step::OpenFile { bytes, .. } => session.update(Intent::Files(FilesIntent::Read(bytes))),
+            Step::Host(wish) => session.grant(wish).unwrap_or_default(),
+            Step::FollowLink(link) => follow(session, &link),
+            Step::FollowOwnLink => {
+                let (link, before) = (session.link(), checks::Snapshot::of(session));
+                let effects = follow(session, &link);
+                before.check_followed_link(session);
+                effects
+            }
+            Step::Reload => self.reload(),
+            Step::StorageFull(full) => {
+                self.storage.full.set(full);
+                Vec::new()
+            }
+        };
+        self.effects.extend(effects);
+        checks::after_step(&self.session);
+    }
+
+    fn reload(&mut self) -> Vec<Effect> {
+        // An embedded page saves nothing.
+        let left = self.session.leave(0.0);
+        let left = left.filter(|_| self.start.embedded.is_none()).map(|left| {
+            let json = serde_json::to_string(&left).expect("saved state serializes");
+            serde_json::from_str::<Left>(&json).expect("saved state deserializes")
+        });
+        let before = left.is_some().then(|| checks::Snapshot::of(&self.session));
+        let (session, effects) = begin(&self.start, left, &self.storage);
+        self.session = session;
+        if let Some(before) = before {
+            before.check_reloaded(&self.session);
+        }
+        // Workers die with the page.
+        [Effect::EndWorkers].into_iter().chain(effects).collect()
+    }
+}
+
+fn follow(session: &mut Session, link: &str) -> Vec<Effect> {
+    let address = fragment(link).expect("generated links parse");
+    session.follow_link(&address).expect("generated links open")
+}
+
+fn begin(start: &Start, left: Option<Left>, storage: &Rc<Device>) -> (Session, Vec<Effect>) {
+    let link = left.as_ref().map(|left| &left.link).or(start.link.as_ref());
+    let query = start.query.iter();
+    let query: Vec<String> = query.map(|(key, value)| format!("{key}={value}")).collect();
+    Session::begin(Arrival {
+        page: format!("https://quorate.example/?{}", query.join("&")),
+        link: link.and_then(|link| fragment(link)),
+        query: start.query.clone(),
+        embedded: start.embedded,
+        left,
+        lang: Lang::En,
+        theme: Theme::Auto,
+        reduced_motion: start.reduced_motion,
+        cores: 2,
+        storage: storage.clone(),
+        clock: read_clock,
+    })
+}

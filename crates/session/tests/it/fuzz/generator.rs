@@ -1,0 +1,232 @@
+//! Generates starts and steps from a seed.
+
+use quorate_core::i18n::Lang;
+use quorate_course::exercise::coding;
+use quorate_course::lesson::{self, Place};
+use quorate_session::playback::speed::Speed;
+use quorate_session::search::HuntIntent;
+use quorate_session::share::embed::{Frame, Wish};
+use quorate_session::share::url::Address;
+use quorate_session::{Effect, Intent, Session, View};
+use quorate_sim::rng::{Draw, For};
+use quorate_sim::scenario::permalink;
+
+use super::corpus::Corpus;
+use super::driver::{Start, Step};
+use super::workers::Workers;
+
+/// Builds a random variant of an enum from a list of `weight => Variant(fields)`.
+///
+/// Fails to compile unless every variant of the enum is listed with a positive weight.
+macro_rules! any_variant {
+    ($generator:ident, $enum:ident {
+        $($weight:literal => $variant:ident $(($($item:expr),*))? $({$($field:ident: $value:expr),*})?,)*
+    }) => {'chosen: {
+        let _exhaustive = |value: $enum| match value { $($enum::$variant { .. } => {})* };
+        const { $(assert!($weight > 0);)* }
+        let mut remaining = $generator.below(0 $(+ $weight)*) as isize;
+        $(
+            remaining -= $weight;
+            if remaining < 0 {
+                break 'chosen $enum::$variant $(($($item),*))? $({$($field: $value),*})?;
+            }
+        )*
+        unreachable!("the draw is less than the sum of the weights")
+    }};
+}
+pub(super) use any_variant;
+
+#[rustfmt::skip]
+const KEYS: &[&str] = &[
+    " ", "ArrowLeft", "ArrowRight", "PageUp", "PageDown", "PageDown", "PageDown", "Home", "End",
+    "Enter", "Escape", "Backspace", "F5", "[", "]", "/", "?", ".", "0", "1", "2", "3", "5", "9",
+    "a", "b", "c", "d", "e", "f", "g", "h", "i", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t",
+    "v", "w", "x", "y", "z",
+];
+
+pub struct Generator<'a> {
+    pub corpus: &'a Corpus,
+    pub workers: Workers,
+    rng: Draw,
+    /// The file that the session has asked the browser to fetch.
+    pending_fetch: Option<String>,
+    /// The link that the session last put into the address bar.
+    last_link: Option<String>,
+}
+
+impl<'a> Generator<'a> {
+    pub fn new(corpus: &'a Corpus, seed: u64) -> Self {
+        Generator {
+            corpus,
+            workers: Workers::default(),
+            rng: Draw::new(seed, For::Command, 0, 0),
+            pending_fetch: None,
+            last_link: None,
+        }
+    }
+
+    /// Returns a number in `0..bound`, or 0 if that range is empty.
+    pub fn below(&mut self, bound: usize) -> usize {
+        self.rng.between(0, bound.saturating_sub(1) as u64) as usize
+    }
+
+    pub fn one_in(&mut self, n: usize) -> bool {
+        self.below(n) == 0
+    }
+
+    pub fn bool(&mut self) -> bool {
+        self.one_in(2)
+    }
+
+    pub fn pick<'s, T>(&mut self, items: &'s [T]) -> &'s T {
+        &items[self.below(items.len())]
+    }
+
+    /// Returns an index below `len`, or occasionally `len` itself, as a stale click would.
+    pub fn index(&mut self, len: usize) -> usize {
+        if self.one_in(12) {
+            len
+        } else {
+            self.below(len)
+        }
+    }
+
+    pub fn observe(&mut self, effects: Vec<Effect>) {
+        for effect in effects {
+            match effect {
+                Effect::Fetch(path) => self.pending_fetch = Some(path),
+                Effect::ShowLink(link) => self.last_link = Some(link),
+                effect => self.workers.apply(effect),
+            }
+        }
+    }
+
+    pub fn start(&mut self) -> Start {
+        let mut query = Vec::new();
+        let (mut link, mut embedded) = (None, None);
+        match self.below(9) {
+            0 | 1 => {}
+            2 => query.push(("lesson", self.pick(lesson::all()).id.clone())),
+            3 => query.push(("lecture", "quorums".to_owned())),
+            4 => query.push(("task", self.pick(coding::all()).id.clone())),
+            5 => {
+                let parameter = *self.pick(&["open", "lesson", "lecture", "task"]);
+                query.push((parameter, self.file().path.clone()));
+            }
+            6 | 7 => link = Some(self.link()),
+            _ => {
+                link = Some(self.link());
+                embedded = Some(Frame {
+                    takes_keys: self.bool(),
+                });
+            }
+        }
+        if self.bool() {
+            query.push(("view", self.pick(&View::ALL).word().to_owned()));
+        }
+        if self.one_in(3) {
+            query.push(("beat", self.below(8).to_string()));
+        }
+        Start {
+            query: query
+                .into_iter()
+                .map(|(key, value)| (key.to_owned(), value))
+                .collect(),
+            link,
+            embedded,
+            reduced_motion: self.one_in(5),
+        }
+    }
+
+    pub fn step(&mut self, session: &Session) -> Step {
+        if self.pending_fetch.is_some() && self.bool() {
+            let path = self.pending_fetch.take();
+            let mut files = self.corpus.files.iter().flatten();
+            let file = files.find(|file| Some(&file.path) == path.as_ref());
+            return file.expect("only files of the corpus are fetched").open();
+        }
+        if !self.workers.active().is_empty() && self.bool() {
+            let (id, message) = self.worker_reply();
+            return Step::Intent(Intent::Hunt(HuntIntent::Heard(id, message)));
+        }
+        if let Some((_, intent)) = session.toasts().latest().and_then(|it| it.action.as_ref())
+            && self.one_in(20)
+        {
+            return Step::Intent(intent.clone());
+        }
+        if session.embedded().is_some() && self.one_in(5) {
+            return Step::Host(self.host_command(session));
+        }
+        match self.below(400) {
+            0 => Step::Reload,
+            1 => Step::FollowOwnLink,
+            2 => Step::FollowLink(self.last_link.take().unwrap_or_else(|| self.link())),
+            3 => Step::StorageFull(self.one_in(3)),
+            4..7 => self.file().open(),
+            7..9 => Step::Frames(20),
+            9..40 => Step::Frames(1 + self.below(3) as u8),
+            40..80 => Step::Key {
+                key: self.pick::<&str>(KEYS),
+                shift: self.one_in(5),
+            },
+            _ => Step::Intent(self.intent(session)),
+        }
+    }
+
+    fn host_command(&mut self, session: &Session) -> Wish {
+        any_variant!(self, Wish {
+            2 => Play(self.bool()),
+            2 => StepOn,
+            2 => StepBack,
+            8 => Next,
+            4 => Previous,
+            1 => ToStart,
+            1 => ToEnd,
+            2 => GoToTime(self.time(session)),
+            2 => GoToStep(self.step_number(session)),
+            1 => Lane(self.branch(session)),
+            1 => Speed(*self.pick(&Speed::ALL)),
+            1 => Speak(*self.pick(&Lang::ALL)),
+            1 => Open(Box::new(self.address())),
+        })
+    }
+
+    fn link(&mut self) -> String {
+        self.address().link("https://quorate.example/")
+    }
+
+    /// Returns the address of a plain run, a built-in or custom question, or a coding task.
+    fn address(&mut self) -> Address {
+        let mut address = Address {
+            play: self.bool(),
+            ..Address::default()
+        };
+        let place = self.place();
+        let lesson = &lesson::all()[place.lesson];
+        let scenario = match self.below(5) {
+            0 => {
+                address.ask = place.name();
+                lesson.beats[place.beat].run.clone()
+            }
+            1 => {
+                let story = lesson::story_of(lesson, place.beat);
+                address.story = story.as_ref().and_then(permalink::encode_story);
+                lesson.beats[place.beat].run.clone()
+            }
+            2 => {
+                let task = self.pick(coding::all());
+                address.task = Some(task.id.clone());
+                task.scenario(&task.begin.program)
+            }
+            _ => self.pick(&self.corpus.scenarios).clone(),
+        };
+        address.scenario = permalink::encode(&scenario);
+        address
+    }
+
+    pub fn place(&mut self) -> Place {
+        let lesson = self.below(lesson::all().len());
+        let beat = self.below(lesson::all()[lesson].beats.len());
+        Place { lesson, beat }
+    }
+}

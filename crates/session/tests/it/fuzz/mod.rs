@@ -1,0 +1,85 @@
+//! A fuzzer for [`quorate_session::Session`].
+//!
+//! Each seed yields a start (first visit, lesson, lecture, task, link or embedded frame) and a
+//! sequence of steps: intents, frames, key presses, files, worker replies, links and reloads. After
+//! each step the fuzzer runs the queries that the UI renders from and checks invariants. A sequence
+//! that panics is shrunk and printed with its seed.
+
+mod checks;
+mod corpus;
+mod driver;
+mod generator;
+mod intents;
+mod shrink;
+mod values;
+mod workers;
+
+use quorate_test_support::{par_map, tier};
+
+use corpus::Corpus;
+use driver::{Driver, Start, Step};
+use generator::Generator;
+use shrink::{Panic, catch_panic};
+
+/// Other kinds of step, including key presses, do not count towards this number.
+const INTENTS_PER_SEED: u64 = 250;
+
+/// Generates and runs the sequence of one seed. Returns a report if it fails.
+fn fuzz(corpus: &Corpus, seed: u64) -> Option<String> {
+    let mut generator = Generator::new(corpus, seed);
+    let start = generator.start();
+    let mut steps = Vec::new();
+    let panic = catch_panic(|| {
+        let mut driver = Driver::new(&start);
+        let mut intents = 0;
+        while intents < INTENTS_PER_SEED {
+            generator.observe(driver.take_effects());
+            let step = generator.step(&driver.session);
+            intents += u64::from(matches!(step, Step::Intent(_)));
+            steps.push(step.clone());
+            driver.run(step);
+        }
+    })?;
+    Some(report(seed, &start, steps, &panic))
+}
+
+fn replay(start: &Start, steps: &[Step]) -> Option<Panic> {
+    catch_panic(|| {
+        let mut driver = Driver::new(start);
+        for step in steps {
+            driver.run(step.clone());
+        }
+    })
+}
+
+fn report(seed: u64, start: &Start, steps: Vec<Step>, panic: &Panic) -> String {
+    let original_len = steps.len();
+    let steps = shrink::shrink(steps, |steps| {
+        replay(start, steps).is_some_and(|other| other.location == panic.location)
+    });
+    let shrunk_panic = replay(start, &steps);
+    let Panic { location, message } = shrunk_panic.as_ref().unwrap_or(panic);
+    let lines: Vec<String> = steps.iter().map(|step| format!("  {step}")).collect();
+    format!(
+        "seed {seed} panicked at {location}: {message}\n\
+         start: {start:?}\n\
+         steps (shrunk from {original_len} to {}):\n{}",
+        steps.len(),
+        lines.join("\n"),
+    )
+}
+
+#[test]
+fn random_sequences_do_not_panic_or_break_invariants() {
+    let corpus = Corpus::load();
+    let seeds: Vec<u64> = tier::seed_range(24, 1_000_000 / INTENTS_PER_SEED).collect();
+    let mut intents = 0;
+    // Batches stop the run before a common failure has been shrunk a thousand times.
+    for batch in seeds.chunks(40) {
+        let reports = par_map(batch, |seed| fuzz(&corpus, *seed));
+        let reports: Vec<String> = reports.into_iter().flatten().collect();
+        assert!(reports.is_empty(), "{}", reports.join("\n\n"));
+        intents += batch.len() as u64 * INTENTS_PER_SEED;
+        println!("{intents} intents passed");
+    }
+}

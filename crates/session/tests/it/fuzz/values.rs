@@ -1,0 +1,247 @@
+//! Generates the values that intents carry. Most refer to things that exist in the session.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
+use quorate_core::localized::Words;
+use quorate_core::op::{Command, Key, Order};
+use quorate_course::lecture::{self, Moment, Shows};
+use quorate_protocols::params::{ParamKind, ParamValue};
+use quorate_run::view_model::{BranchId, MessageNo};
+use quorate_run::worker_protocol::FromWorker;
+use quorate_session::{Selection, Session};
+use quorate_sim::action::{Action, LinkTrouble, MessageKey};
+use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::Layout;
+
+use super::corpus::File;
+use super::generator::{Generator, any_variant};
+
+const TEXTS: &[&str] = &[
+    "",
+    " ",
+    "Week 3",
+    "法定人数",
+    "one\ntwo\n\nthree\nfour",
+    "**<b>\"{n}\" & `",
+    "https://course.example/q/?lesson=split#at",
+];
+
+impl<'a> Generator<'a> {
+    pub fn text(&mut self) -> String {
+        (*self.pick(TEXTS)).to_owned()
+    }
+
+    pub fn file(&mut self) -> &'a File {
+        let directory = self.pick(&self.corpus.files);
+        self.pick(directory)
+    }
+
+    /// Returns a short prefix of a valid file.
+    pub fn truncated_file(&mut self) -> Rc<[u8]> {
+        let bytes = self.file().text.as_bytes();
+        bytes[..self.below(bytes.len().min(40))].into()
+    }
+
+    /// Returns a valid program, or one that has lost a line.
+    pub fn program(&mut self) -> Rc<str> {
+        let mut lines: Vec<&str> = self.pick(&self.corpus.programs).lines().collect();
+        if self.one_in(3) && !lines.is_empty() {
+            lines.remove(self.below(lines.len()));
+        }
+        (lines.join("\n") + "\n").into()
+    }
+
+    pub fn node(&mut self, session: &Session) -> NodeId {
+        NodeId(self.index(session.stage().shown.stage.nodes.len()) as u8)
+    }
+
+    /// Returns a subset of the first `count` nodes.
+    pub fn subset(&mut self, count: usize) -> NodeSet {
+        (0..count as u8)
+            .filter(|_| self.bool())
+            .map(NodeId)
+            .collect()
+    }
+
+    fn nodes(&mut self, session: &Session) -> NodeSet {
+        self.subset(session.stage().shown.stage.nodes.len())
+    }
+
+    pub fn client(&mut self, session: &Session) -> ClientId {
+        ClientId(self.index(session.stage().shown.stage.clients.len()) as u8)
+    }
+
+    fn peer(&mut self, session: &Session) -> Peer {
+        any_variant!(self, Peer {
+            4 => Node(self.node(session)),
+            1 => Client(self.client(session)),
+        })
+    }
+
+    pub fn branch(&mut self, session: &Session) -> BranchId {
+        BranchId(self.index(session.stage().shown.lanes.len()) as u32)
+    }
+
+    pub fn time(&mut self, session: &Session) -> Micros {
+        Micros(self.below(session.stage().shown.end.at.0 as usize + 200_000) as u64)
+    }
+
+    pub fn step_number(&mut self, session: &Session) -> u64 {
+        self.index(session.stage().shown.end.step as usize + 1) as u64
+    }
+
+    fn message(&mut self, session: &Session) -> MessageNo {
+        let in_flight = &session.stage().dots;
+        if in_flight.is_empty() || self.one_in(8) {
+            return MessageNo(self.below(50) as u32);
+        }
+        self.pick(in_flight).message
+    }
+
+    fn message_key(&mut self, session: &Session) -> MessageKey {
+        let message = session.stage().run().message(self.message(session));
+        let unknown = || MessageKey {
+            from: self.peer(session),
+            to: self.peer(session),
+            number: 0,
+            copy: 0,
+        };
+        message.map_or_else(unknown, |message| message.key)
+    }
+
+    pub fn selection(&mut self, session: &Session) -> Selection {
+        any_variant!(self, Selection {
+            1 => Nothing,
+            5 => Node(self.node(session)),
+            1 => Client(self.client(session)),
+            2 => Link(self.peer(session), self.peer(session)),
+            2 => Message(self.message(session)),
+            1 => Nodes(self.nodes(session)),
+        })
+    }
+
+    pub fn action(&mut self, session: &Session) -> Action {
+        any_variant!(self, Action {
+            3 => Kill(self.node(session)),
+            3 => Restart(self.node(session)),
+            1 => Pause(self.node(session)),
+            1 => Resume(self.node(session)),
+            1 => Skew { node: self.node(session), permille: *self.pick(&[-500, 0, 500]) },
+            1 => Cut { from: self.peer(session), to: self.peer(session), both: self.bool() },
+            1 => Mend { from: self.peer(session), to: self.peer(session), both: self.bool() },
+            2 => Split(self.nodes(session)),
+            1 => Isolate(self.node(session)),
+            2 => HealAll,
+            1 => Trouble { a: self.peer(session), b: self.peer(session), trouble: self.trouble() },
+            1 => Drop(self.message_key(session)),
+            1 => Duplicate(self.message_key(session)),
+            1 => Delay { message: self.message_key(session), by: Micros::from_millis(100) },
+            1 => DeliverNow(self.message_key(session)),
+            3 => Request {
+                client: self.client(session),
+                node: self.bool().then(|| self.node(session)),
+                command: self.command()
+            },
+            1 => Ring { node: self.node(session), timer: self.below(3) as u8 },
+            1 => Order { node: self.node(session), order: self.order(session) },
+            1 => LoseDisk(self.node(session)),
+            1 => Lie { node: self.node(session), to: Peers::default().with(self.peer(session)) },
+        })
+    }
+
+    fn trouble(&mut self) -> LinkTrouble {
+        LinkTrouble {
+            slow_percent: self.bool().then_some(400),
+            loss_permille: self.bool().then_some(300),
+        }
+    }
+
+    fn command(&mut self) -> Command {
+        let key = Key(self.below(2) as u8);
+        let value = 1 + self.below(9) as u32;
+        // `Nothing` and `Members` are internal log entries, which clients cannot request.
+        match self.below(8) {
+            0 => Command::Swap {
+                key,
+                from: self.bool().then_some(1),
+                to: value,
+            },
+            1 => Command::Append { key, digit: value },
+            2 | 3 => Command::Read { key },
+            _ => Command::Write { key, value },
+        }
+    }
+
+    fn order(&mut self, session: &Session) -> Order {
+        any_variant!(self, Order {
+            1 => HandOver(self.node(session)),
+            1 => AddLearner(self.node(session)),
+            1 => AddVoter(self.node(session)),
+            1 => Remove(self.node(session)),
+            1 => Voters(self.nodes(session)),
+        })
+    }
+
+    /// Returns a scenario of the library, or the current one with one setting changed.
+    pub fn scenario(&mut self, session: &Session) -> Rc<Scenario> {
+        let params = &session.stage().focused().shown.spec.params;
+        if self.bool() || params.is_empty() {
+            return Rc::new(self.pick(&self.corpus.scenarios).clone());
+        }
+        let mut scenario = (*session.stage().focused().base).clone();
+        scenario.seed = self.below(3) as u64;
+        let param = self.pick(params);
+        let value = match &param.kind {
+            // Large clusters are slow, so the range is capped. The result may be invalid.
+            ParamKind::Number { min, max } => {
+                let cap = if param.id.ends_with("_ms") { 1_000 } else { 8 };
+                ParamValue::Number(min + self.index((max - min).min(cap) as usize + 1) as u32)
+            }
+            ParamKind::Choice(choices) => ParamValue::Word(self.pick(choices).0.to_owned()),
+            ParamKind::Switch => ParamValue::switch(self.bool()),
+            ParamKind::Program => ParamValue::Word(self.program().to_string()),
+        };
+        scenario.params.insert(param.id.to_owned(), value);
+        Rc::new(scenario)
+    }
+
+    /// Returns the id of a rule of the current protocol, if it has any.
+    pub fn rule(&mut self, session: &Session) -> &'static str {
+        let rules = &session.stage().focused().shown.spec.rules;
+        let rule = rules.get(self.below(rules.len()));
+        rule.map_or("unknown", |rule| rule.id)
+    }
+
+    /// Returns an edited copy of a moment of the user's lecture, or of the built-in one.
+    pub fn lecture_moment(&mut self, session: &Session) -> Box<Moment> {
+        let own = session
+            .lectures()
+            .first()
+            .filter(|it| !it.moments.is_empty());
+        let lecture = own.map_or(lecture::ready_made(), |lecture| lecture);
+        let mut moment = self.pick(&lecture.moments).clone();
+        moment.layout = Some(*self.pick(&Layout::ALL));
+        if let Shows::Own(beat) = &mut moment.beat {
+            beat.card = Words {
+                en: "Edited".to_owned(),
+                zh: String::new(),
+            };
+        }
+        Box::new(moment)
+    }
+
+    /// Returns the next message of a running worker, which occasionally crashes instead.
+    pub fn worker_reply(&mut self) -> (usize, FromWorker) {
+        let active = self.workers.active();
+        if active.is_empty() {
+            // The only message that is not a reply to one of the session's requests.
+            return (0, FromWorker::Swept(Vec::new(), 0));
+        }
+        let id = *self.pick(&active);
+        if self.one_in(25) {
+            return (id, FromWorker::Failed("out of memory".to_owned()));
+        }
+        (id, self.workers.next_message(id))
+    }
+}

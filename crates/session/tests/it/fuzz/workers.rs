@@ -1,0 +1,99 @@
+//! Simulated search workers. They run the real model checker, but only for a few states.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use quorate_run::search::{Ended, Hunt};
+use quorate_run::worker_protocol::{FromWorker, ToWorker};
+use quorate_session::Effect;
+
+const STATES_PER_SLICE: u64 = 40;
+const MAX_SLICES: u32 = 3;
+
+#[derive(Default)]
+pub struct Workers(BTreeMap<usize, Worker>);
+
+#[derive(Default)]
+struct Worker {
+    search: Option<Hunt>,
+    slices: u32,
+    paused: bool,
+    outbox: VecDeque<FromWorker>,
+}
+
+impl Workers {
+    pub fn apply(&mut self, effect: Effect) {
+        match effect {
+            Effect::StartWorker(id) => {
+                let mut worker = Worker::default();
+                worker.outbox.push_back(FromWorker::Ready);
+                self.0.insert(id, worker);
+            }
+            Effect::TellWorker(id, message) => {
+                if let Some(worker) = self.0.get_mut(&id) {
+                    worker.receive(message);
+                }
+            }
+            Effect::EndWorker(id) => drop(self.0.remove(&id)),
+            Effect::EndWorkers => self.0.clear(),
+            _ => {}
+        }
+    }
+
+    /// Returns the ids of the workers that have something to send or to do.
+    pub fn active(&self) -> Vec<usize> {
+        let active = self.0.iter().filter(|(_, worker)| {
+            !worker.outbox.is_empty() || (worker.search.is_some() && !worker.paused)
+        });
+        active.map(|(id, _)| *id).collect()
+    }
+
+    /// Returns the next message of an active worker.
+    pub fn next_message(&mut self, id: usize) -> FromWorker {
+        let worker = self.0.get_mut(&id).expect("the worker is active");
+        while worker.outbox.is_empty() {
+            worker.run_slice();
+        }
+        worker.outbox.pop_front().expect("the outbox is not empty")
+    }
+}
+
+impl Worker {
+    fn receive(&mut self, message: ToWorker) {
+        match message {
+            ToWorker::Begin(job) => match Hunt::new(job) {
+                Ok(search) => self.search = Some(search),
+                Err(error) => self
+                    .outbox
+                    .push_back(FromWorker::Failed(format!("{error:?}"))),
+            },
+            ToWorker::Pause => self.paused = true,
+            ToWorker::GoOn => self.paused = false,
+            ToWorker::Stop => self.finish(),
+            ToWorker::Sweep(..) => panic!("the session does not start sweeps"),
+        }
+    }
+
+    fn run_slice(&mut self) {
+        let search = self.search.as_mut().expect("the worker is searching");
+        let findings = search.run_for(STATES_PER_SLICE);
+        self.slices += 1;
+        self.paused = !findings.is_empty();
+        let progress = search.progress();
+        self.outbox
+            .extend(progress.map(|progress| FromWorker::Progress(progress, 0)));
+        self.outbox
+            .extend(findings.into_iter().map(FromWorker::Found));
+        if search.is_done() || self.slices >= MAX_SLICES {
+            self.finish();
+        }
+    }
+
+    fn finish(&mut self) {
+        if let Some(mut search) = self.search.take() {
+            if !search.is_done() {
+                search.stop(Ended::Stopped);
+            }
+            self.outbox.push_back(FromWorker::Done(search.coverage()));
+        }
+    }
+}
