@@ -1,5 +1,5 @@
-//! The picture of a tree of blocks, in all runs that have one and on stages of all sizes: nothing lies on
-//! anything else, and all of it is inside.
+//! Checks that block tree layouts stay inside the viewport and have no overlaps, for all blockchain
+//! scenarios and a range of stage sizes.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -14,7 +14,7 @@ use quorate_run::{Run, open};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{self, ENTRIES};
 
-/// From a phone to a projector, in pixels.
+/// Stage sizes in pixels, from a phone to a projector.
 const STAGES: [(f64, f64); 7] = [
     (1020., 541.),
     (812., 520.),
@@ -24,11 +24,12 @@ const STAGES: [(f64, f64); 7] = [
     (700., 330.),
     (768., 900.),
 ];
-/// Between two moments that are looked at, and when the last one is.
+/// The interval of simulated time between checks.
 const STEP: Micros = Micros::from_millis(190);
 const END: Micros = Micros::from_millis(9_000);
 
-/// All runs in which nodes build on blocks.
+/// Returns the named blockchain scenarios from the catalog and the lessons, plus default ones of
+/// several sizes.
 fn runs() -> Vec<(String, Scenario)> {
     let catalogue = ENTRIES
         .iter()
@@ -53,7 +54,7 @@ fn runs() -> Vec<(String, Scenario)> {
 fn nothing_lies_on_anything_else() {
     let mut wrong = Vec::new();
     for (what, scenario) in runs() {
-        let mut run = open(&scenario).expect("it opens");
+        let mut run = open(&scenario).expect("the scenario is valid");
         while run.moment().at < END {
             run.advance_to(run.moment().at.plus(STEP));
             for (width, height) in STAGES {
@@ -72,20 +73,20 @@ fn nothing_lies_on_anything_else() {
     }
     assert!(
         wrong.is_empty(),
-        "{} in all: {:#?}",
+        "{} layout problems: {:#?}",
         wrong.len(),
         &wrong[..wrong.len().min(40)]
     );
 }
 
-/// Whatever lies on something, or sticks out.
+/// Describes every element that overlaps another or leaves the viewport.
 fn overlaps(run: &Run, frame: Frame) -> Vec<String> {
     let stage = run.stage();
     let plan = Plan::of(frame, Arrangement::Ring, &stage, true);
-    let tree = plan.tree.as_ref().expect("there are blocks");
+    let tree = plan.tree.as_ref().expect("the layout has a block tree");
     let mut things: Vec<(String, Rect)> = Vec::new();
     for (node, disc) in plan.nodes.iter().enumerate() {
-        // The square within a disc: corners of two may pass.
+        // Use roughly the inscribed square, since the bounding boxes of separate discs may overlap.
         let side = disc.r * 1.5;
         things.push((
             format!("node {}", node + 1),
@@ -101,7 +102,7 @@ fn overlaps(run: &Run, frame: Frame) -> Vec<String> {
             .blocktree
             .as_ref()
             .and_then(|tree| tree.block(block.name));
-        let height = height.expect("it is in the tree").height;
+        let height = height.expect("the block exists").height;
         things.push((
             format!("block {height}"),
             Rect::around(block.at, block.size, block.size),
@@ -115,7 +116,7 @@ fn overlaps(run: &Run, frame: Frame) -> Vec<String> {
         if let Shape::Text { text, .. } = shape {
             things.push((
                 format!("“{text}”"),
-                shape.words().expect("it has words").grown(-1.5),
+                shape.words().expect("a text shape has bounds").grown(-1.5),
             ));
         }
     }
@@ -123,13 +124,13 @@ fn overlaps(run: &Run, frame: Frame) -> Vec<String> {
     let mut found = Vec::new();
     for (at, (what, room)) in things.iter().enumerate() {
         if !bounds.holds(*room) {
-            found.push(format!("{what} sticks out"));
+            found.push(format!("{what} is outside the viewport"));
         }
         for (other, its) in &things[at + 1..] {
-            // A payment is written on the edge of its own block.
+            // A payment tag is meant to overlap the edge of its block.
             let is_own = what.starts_with("block") && other.contains('=');
             if !is_own && room.overlaps(*its) {
-                found.push(format!("{what} lies on {other}"));
+                found.push(format!("{what} overlaps {other}"));
             }
         }
     }

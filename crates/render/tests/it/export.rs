@@ -1,5 +1,5 @@
-//! Exports of the catalogue's scenarios: each is well-formed, says what the run says, and has no
-//! words of another language.
+//! Checks that exports of the catalog scenarios are well-formed, match the run and use the
+//! requested language.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -13,7 +13,7 @@ use quorate_sim::scenario::file::Layout;
 use quorate_test_support::tier;
 
 fn played(scenario: &quorate_sim::scenario::Scenario, until_ms: u64) -> Run {
-    let mut player = open(scenario).expect("the catalogue opens");
+    let mut player = open(scenario).expect("the scenario is valid");
     player.advance_to(Micros::from_millis(until_ms));
     player
 }
@@ -51,7 +51,7 @@ fn for_each_export(formats: &[Format], check: impl Fn(&Run, Format, Lang, &str))
 #[test]
 fn pictures_are_xml_and_show_every_node() {
     for_each_export(&[Format::Diagram, Format::Stage], |player, _, _, text| {
-        let picture = roxmltree::Document::parse(text).expect("a picture is XML");
+        let picture = roxmltree::Document::parse(text).expect("the SVG is well-formed XML");
         let texts = picture
             .descendants()
             .filter(|node| node.has_tag_name("text"));
@@ -69,7 +69,6 @@ fn pictures_are_xml_and_show_every_node() {
     });
 }
 
-/// Words are dropped before they touch others.
 #[test]
 fn a_diagram_can_be_read() {
     for entry in ENTRIES {
@@ -78,7 +77,7 @@ fn a_diagram_can_be_read() {
             for lang in [Lang::En, Lang::Zh] {
                 let options = Options::all(&player, lang);
                 let picture = picture(&player, Format::Diagram, options);
-                let picture = picture.expect("a diagram is a picture");
+                let picture = picture.expect("the diagram format has a picture");
                 let blocks: Vec<(Rect, &str)> = picture.shapes.iter().filter_map(block).collect();
                 for (i, (a, first)) in blocks.iter().enumerate() {
                     for (b, second) in &blocks[..i] {
@@ -90,7 +89,7 @@ fn a_diagram_can_be_read() {
     }
 }
 
-/// The room that words take.
+/// Returns the tight bounds and the content of a text shape.
 fn block(shape: &Shape) -> Option<(Rect, &str)> {
     let Shape::Text { at, text, style } = shape else {
         return None;
@@ -108,7 +107,7 @@ fn block(shape: &Shape) -> Option<(Rect, &str)> {
 #[test]
 fn data_is_json_and_repeats_the_run() {
     for_each_export(&[Format::Json], |player, _, _, text| {
-        let data: serde_json::Value = serde_json::from_str(text).expect("it is JSON");
+        let data: serde_json::Value = serde_json::from_str(text).expect("the export is valid JSON");
         let events = data["events"].as_array().expect("events are a list");
         assert_eq!(events.len() as u64, player.moment().step);
         assert_eq!(data["hash"], format!("{:016x}", player.hash()));
@@ -120,8 +119,10 @@ fn data_is_json_and_repeats_the_run() {
             assert_eq!(told["outcome"], outcome);
             assert_eq!(told["value"].as_u64(), value.map(u64::from));
         }
-        let link = data["scenario_link"].as_str().expect("a link is text");
-        let scenario = quorate_sim::scenario::permalink::decode(link).expect("the link opens");
+        let link = data["scenario_link"]
+            .as_str()
+            .expect("the link is a string");
+        let scenario = quorate_sim::scenario::permalink::decode(link).expect("the link decodes");
         assert_eq!(scenario, player.scenario());
     });
 }
@@ -160,11 +161,13 @@ fn a_sequence_diagram_tells_the_opening_story() {
     assert!(!chinese.contains("Node"), "{chinese}");
 }
 
-/// Raft's heartbeats, each by itself or in notes.
 #[test]
 fn heartbeats_are_folded_if_wanted() {
     let entry = ENTRIES.iter().find(|entry| entry.id == "raft-figure-8");
-    let player = played(&entry.expect("it is there").scenario(), 3_000);
+    let player = played(
+        &entry.expect("the scenario is in the catalog").scenario(),
+        3_000,
+    );
     let lines = |folded| {
         let options = Options {
             folded,
@@ -179,11 +182,15 @@ fn heartbeats_are_folded_if_wanted() {
     assert!(notes > 0 && none == 0, "{notes} and {none} notes");
 }
 
-/// As on the page, a broken promise comes first, and it has a sign besides its colour.
+/// As on the page, a property violation takes priority in the status line and is marked by a symbol
+/// as well as by color.
 #[test]
 fn a_picture_says_what_is_broken() {
     let entry = ENTRIES.iter().find(|entry| entry.id == "raft-figure-8");
-    let player = played(&entry.expect("it is there").scenario(), 3_000);
+    let player = played(
+        &entry.expect("the scenario is in the catalog").scenario(),
+        3_000,
+    );
     let text = export(&player, Format::Stage, whole(&player));
     for words in ["✕ A guarantee is broken.", "Meanwhile: Committed."] {
         assert!(text.contains(words), "{words} is not in\n{text}");
@@ -196,7 +203,7 @@ fn a_flowchart_marks_the_phase_of_the_moment() {
     let text = export(&player, Format::Phases, whole(&player));
     let progress = player.stage().scene.progress;
     let lit = (0..player.spec().phases.len()).find(|at| progress.is_lit(*at));
-    let phase = lit.expect("a vote is under way");
+    let phase = lit.expect("a vote is in progress");
     assert!(text.contains(&format!("class p{phase} now")), "{text}");
     let names = player.spec().phases.len();
     assert_eq!(text.matches("-->").count(), names - 1);

@@ -1,5 +1,5 @@
-//! Everything that the stage states is in its picture, for all protocols and layouts, and what is saved is
-//! that picture.
+//! Checks that the stage's display list shows everything in the view model, for all protocols and
+//! layouts, and that the exported picture contains the same shapes.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +23,7 @@ use quorate_test_support::tier;
 
 const LAYOUTS: [Layout; 3] = [Layout::Ring, Layout::Chart, Layout::Logs];
 
-/// Several things go wrong, each with another node where there are enough.
+/// Returns one fault of each kind, spread over different nodes if there are enough.
 fn trouble(nodes: usize) -> Vec<Action> {
     let node = |id: usize| NodeId((id % nodes) as u8);
     let peer = |id: usize| Peer::Node(node(id));
@@ -66,7 +66,7 @@ impl Drawn<'_> {
     fn says(&self, owner: Owner, words: &str) -> bool {
         let own = self.groups.iter().filter(|group| group.owner == owner);
         let mut shapes = own.flat_map(|group| &group.shapes);
-        // What does not fit is shortened.
+        // The text may have been truncated with an ellipsis.
         shapes.any(|shape| match shape {
             Shape::Text { text, .. } => match text.strip_suffix('…') {
                 Some(begin) => words.starts_with(begin),
@@ -76,7 +76,7 @@ impl Drawn<'_> {
         })
     }
 
-    /// What is stated and not drawn.
+    /// Describes each element of the view model that is not drawn.
     fn missing(&self) -> Vec<String> {
         let mut missing = Vec::new();
         let mut need = |is_there: bool, what: String| {
@@ -101,7 +101,7 @@ impl Drawn<'_> {
             if let Some(badge) = badge {
                 need(has(Kind::Badge(badge)), format!("{badge:?} of {id}"));
             }
-            // Among blocks, those that count say it.
+            // The block tree layout has no vote arcs.
             if node.face.tally.is_some() && is_up && self.plan.tree.is_none() {
                 need(has(Kind::Votes), format!("the votes of {id}"));
             }
@@ -140,14 +140,14 @@ impl Drawn<'_> {
             let owner = Owner::Link(fault.from.min(fault.to), fault.from.max(fault.to));
             let kinds = [Kind::Cut, Kind::Trouble];
             let is_drawn = kinds.iter().any(|kind| self.group(owner, *kind).is_some());
-            // In a crowd, the outline of a side says it for all the links that it cuts.
+            // In a crowded layout, the component outlines stand in for the individual cuts.
             let is_crowd = self.plan.nodes.len() > 15 || self.plan.tree.is_some();
             let is_told = is_split && is_crowd;
-            need(is_drawn || is_told, format!("what is wrong with {owner:?}"));
+            need(is_drawn || is_told, format!("the fault on {owner:?}"));
         }
         if is_split && self.plan.slots.is_none() {
             let is_side = |group: &Group| matches!(group.kind, Kind::Tear | Kind::Side);
-            need(self.groups.iter().any(is_side), "the split".to_owned());
+            need(self.groups.iter().any(is_side), "the partition".to_owned());
         }
         for block in self.plan.tree.iter().flat_map(|tree| &tree.blocks) {
             let height = self
@@ -155,19 +155,20 @@ impl Drawn<'_> {
                 .blocktree
                 .as_ref()
                 .and_then(|tree| tree.block(block.name));
-            let height = height.expect("it is in the tree").height.to_string();
+            let height = height.expect("the block exists").height.to_string();
             let is_there = self.says(Owner::Nobody, &height);
             need(is_there, format!("block {height}"));
         }
         if self.plan.chart.is_some() {
             let commit = self.group(Owner::Nobody, Kind::Commit);
-            need(commit.is_some(), "the commit".to_owned());
+            need(commit.is_some(), "the commit box".to_owned());
         }
         missing
     }
 }
 
-/// The kinds in the picture of a run, in all layouts.
+/// Checks the stage in every layout, and returns the debug names of the group kinds that were
+/// drawn.
 fn check(run: &Run, what: &str) -> BTreeSet<String> {
     let mut stage = run.stage();
     stage.scene = summary(&stage.scene, Some(&advice_on(run)), &run.promises());
@@ -183,20 +184,24 @@ fn check(run: &Run, what: &str) -> BTreeSet<String> {
             groups: &groups,
         };
         let missing = drawn.missing();
-        assert!(missing.is_empty(), "{what}, {layout:?}: no {missing:?}");
+        assert!(
+            missing.is_empty(),
+            "{what}, {layout:?}: missing {missing:?}"
+        );
         let options = Options {
             layout,
             ..Options::all(run, Lang::En)
         };
-        let saved = saved(run, Format::Stage, options).expect("the stage is a picture");
+        let saved = saved(run, Format::Stage, options).expect("the stage format has a picture");
         let mut shapes = saved.shapes.iter();
         for group in &groups {
-            // The page's verdict, which the commit repeats, is one that was thought over.
+            // Skip the commit box, which depends on the status line and thus on the availability
+            // diagnosis.
             let mut own = group.shapes.iter().filter(|_| group.kind != Kind::Commit);
             let is_saved = own.all(|shape| shapes.any(|saved| saved == shape));
             assert!(
                 is_saved,
-                "{what}, {layout:?}: {:?} is not saved",
+                "{what}, {layout:?}: {:?} is missing from the export",
                 group.kind
             );
         }
@@ -209,24 +214,24 @@ fn check(run: &Run, what: &str) -> BTreeSet<String> {
 fn what_the_stage_states_is_drawn_and_saved() {
     let mut kinds = BTreeSet::new();
     for entry in ENTRIES.iter().step_by(tier::scaled(10, 1)) {
-        let mut run = open(&entry.scenario()).expect("the catalogue opens");
+        let mut run = open(&entry.scenario()).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(400));
         kinds.extend(check(&run, entry.id));
         run.advance_to(Micros::from_millis(3_000));
         kinds.extend(check(&run, entry.id));
         let nodes = run.stage().nodes.len();
         for action in trouble(nodes) {
-            // Not everything can be done to every cluster.
+            // Some actions are not valid for every cluster.
             run.act(action).ok();
         }
-        kinds.extend(check(&run, &format!("{} in trouble", entry.id)));
+        kinds.extend(check(&run, &format!("{} with faults", entry.id)));
         let half: NodeSet = (0..nodes as u8 / 2).map(NodeId).collect();
         run.act(Action::Split(half)).ok();
         run.advance_to(run.moment().at.plus(Micros::from_millis(200)));
-        kinds.extend(check(&run, &format!("{} split", entry.id)));
+        kinds.extend(check(&run, &format!("{} partitioned", entry.id)));
     }
-    // A client asks for one thing at a time.
-    let mut run = open(&catalog::plain("vote")).expect("the catalogue opens");
+    // A client has one outstanding request at a time, so the others are queued.
+    let mut run = open(&catalog::plain("vote")).expect("the scenario is valid");
     let ask = Action::Request {
         client: ClientId(0),
         node: None,
@@ -235,20 +240,31 @@ fn what_the_stage_states_is_drawn_and_saved() {
             value: 1,
         },
     };
-    run.act_together(&[ask; 3]).expect("it can be asked");
+    run.act_together(&[ask; 3])
+        .expect("the requests are accepted");
     kinds.extend(check(&run, "a queue"));
     if !tier::is_soak() {
         return;
     }
     // The whole catalog covers every kind of element.
-    for badge in [
-        "Dead", "Paused", "Crown", "Clock", "Tick", "Cross", "Waits", "Mask",
-    ] {
-        assert!(kinds.contains(&format!("Badge({badge})")), "{badge}");
-    }
-    for kind in [
-        "Story", "Asked", "Tear", "Side", "Verdict", "Queue", "Trouble",
-    ] {
-        assert!(kinds.contains(kind), "{kind}");
+    let expected = [
+        Kind::Badge(Badge::Dead),
+        Kind::Badge(Badge::Paused),
+        Kind::Badge(Badge::Crown),
+        Kind::Badge(Badge::Clock),
+        Kind::Badge(Badge::Tick),
+        Kind::Badge(Badge::Cross),
+        Kind::Badge(Badge::Waits),
+        Kind::Badge(Badge::Mask),
+        Kind::Story,
+        Kind::Asked,
+        Kind::Tear,
+        Kind::Side,
+        Kind::Verdict,
+        Kind::Queue,
+        Kind::Trouble,
+    ];
+    for kind in expected {
+        assert!(kinds.contains(&format!("{kind:?}")), "{kind:?}");
     }
 }

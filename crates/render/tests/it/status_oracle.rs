@@ -1,5 +1,5 @@
-//! What is said of a run is what one finds by looking at its nodes and links, one by one: in random runs of every
-//! protocol, at their end.
+//! Compares the status shown for a run with a naive recomputation from node and link state, at the
+//! end of random runs of the built-in protocols.
 
 use proptest::prelude::*;
 use quorate_core::i18n::TextKey;
@@ -16,16 +16,17 @@ use quorate_test_support::any_action::any_action;
 use quorate_test_support::any_scenario::any_scenario;
 use quorate_test_support::tier;
 
-/// The protocol of this number, with any settings.
+/// Starts a run of the protocol with this index, with random parameters, busy clients and 5%
+/// message loss.
 fn opened(number: usize, seed: u64) -> Run {
     let (protocol, ..) = PROTOCOLS[number];
     let mut scenario = any_scenario(protocol, seed, &[]);
     scenario.clients.busy_every = Some(Micros::from_millis(100));
     scenario.network.loss_permille = 50;
-    open(&scenario).expect("it is sound")
+    open(&scenario).expect("the scenario is valid")
 }
 
-/// What the timeline says is still wrong.
+/// Returns the faults that the timeline shows as still active.
 fn lasting(run: &Run) -> Vec<Band> {
     let bands = run.timeline(Micros::ZERO, run.end().at).bands.into_iter();
     bands.filter(|band| band.to.is_none()).collect()
@@ -36,7 +37,7 @@ fn is_wrong(bands: &[Band], node: Option<NodeId>, what: &[TextKey]) -> bool {
     bands.iter().any(is_it)
 }
 
-/// Entries that the picture of the logs gets wrong: a node knows what is committed in their slots.
+/// Returns the log cells whose displayed state contradicts an entry that some node has committed.
 fn wrong_signs(stage: &Stage) -> Vec<ShownSlot> {
     let logs = || stage.nodes.iter().filter_map(|node| node.face.log.as_ref());
     let wrong = |shown: &ShownSlot| {
@@ -57,7 +58,8 @@ fn wrong_signs(stage: &Stage) -> Vec<ShownSlot> {
     shown.filter(wrong).collect()
 }
 
-/// Whose disks hold what was decided last.
+/// Returns the nodes that store the latest decision, first according to the monitor and then
+/// according to their durable state.
 fn holders(run: &Run) -> Option<(NodeSet, NodeSet)> {
     let here = run.here();
     let last = here.monitor.last(&here.world)?;
@@ -109,7 +111,7 @@ proptest! {
         if let Some((said, found)) = holders(&run) {
             prop_assert_eq!(said, found);
         }
-        // What is said to arrive can be dropped.
+        // A message shown as in flight can be dropped.
         let numbers = (0..run.messages_sent()).map(MessageNo);
         let under_way = numbers.filter_map(|no| run.message(no).filter(|it| it.fate == Fate::UnderWay));
         if let Some(message) = under_way.last() {
@@ -118,13 +120,13 @@ proptest! {
     }
 }
 
-/// Some messages are lost now and then. Whoever asks once more is answered.
+/// Random message loss must not be diagnosed as unavailability, since a retry can succeed.
 #[test]
 fn a_lossy_network_blocks_nobody() {
     for protocol in ["register", "broadcast"] {
         let number = PROTOCOLS.iter().position(|(id, ..)| *id == protocol);
         for seed in 0..30 {
-            let mut run = opened(number.expect("it is there"), seed);
+            let mut run = opened(number.expect("the protocol is registered"), seed);
             run.advance_to(Micros::from_millis(1_000));
             assert!(!advice_on(&run).blocked, "{protocol}, seed {seed}");
         }
