@@ -1,5 +1,5 @@
-//! All protocols as one type, for whoever runs what a scenario names: its states and messages are those
-//! of one of the others. The explorer's models and the tests of a protocol run the others directly.
+//! Runtime dispatch over all protocols, for callers that select a protocol from a scenario. The
+//! model checker's models and the protocol tests use the concrete types directly.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -26,12 +26,14 @@ use crate::vote::coordinator::PrimaryVote;
 use crate::zab::Zab;
 use crate::{Capabilities, Held, Input, Outbox, Output, Protocol, Slot, State};
 
-/// States of one protocol never meet another protocol: a run has one protocol for good.
-const NEVER_MIXED: &str = "a run has one protocol from its beginning to its end";
+const NEVER_MIXED: &str = "state and messages belong to the protocol of the run";
 
 macro_rules! all_as_one {
     ($($name:ident($protocol:ty)),* $(,)?) => {
-        /// One of all protocols.
+        /// An enum over all protocols that forwards [`Protocol`] and [`Teach`] to the active
+        /// variant.
+        ///
+        /// Its methods panic if given a state, message or timer of a different variant.
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
         pub enum AnyProtocol { $($name($protocol)),* }
 
@@ -39,7 +41,7 @@ macro_rules! all_as_one {
             target_arch = "wasm32",
             expect(
                 clippy::large_enum_variant,
-                reason = "there is one for each node, and a box would cost more than it saves"
+                reason = "there is only one value per node, so boxing would cost more than it saves"
             )
         )]
         #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -408,7 +410,7 @@ impl AnyProtocol {
     }
 }
 
-/// Passes on what one protocol's step wants done.
+/// Moves the outputs of a concrete protocol into `out`, wrapping its messages and timers.
 fn hand_on<P: Protocol>(
     inner: Outbox<P>,
     out: &mut Outbox<AnyProtocol>,

@@ -1,8 +1,9 @@
-//! What a protocol says of itself, for people.
+//! Protocol introspection for the UI.
 //!
-//! A node says what it is and what it counts; a message, what it is called and which question it answers.
-//! From that [`crate::view_model::node`] and [`crate::view_model::summary`] make all that is on show: roles, arcs, dial, chart,
-//! inspector and the sentence on the present. What a cluster can still do is not said here: the simulator is asked.
+//! Through [`Teach`], a protocol reports each node's role and vote counts, labels its messages, and
+//! tells which vote a message belongs to. [`crate::view_model::node`] and
+//! [`crate::view_model::summary`] derive everything on screen from these reports. Availability is
+//! not reported here; it is determined by simulation.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -13,12 +14,14 @@ use crate::view_model::input::Last;
 use crate::view_model::{Field, Promise, Spec, Tone};
 use crate::{PropertyId, Protocol, Slot};
 
-/// A protocol that can be shown.
+/// A protocol that can describe its state for display.
 pub trait Teach: Protocol {
-    /// What a node can ask the others: for their votes in a term, for copies of a slot.
+    /// Identifies what a node is collecting votes on, such as its election in a term or the
+    /// replication of a slot.
     type Question: Clone + std::fmt::Debug;
 
-    /// Its phases, promises and essay. Settings and rules are added by whoever has read them.
+    /// Returns the protocol's metadata. The caller fills in `params` and `rules` from the
+    /// [`Form`](crate::param_reader::Form) that built the protocol.
     fn spec(&self) -> Spec;
 
     /// Returns the labels for slots and decided values.
@@ -26,7 +29,7 @@ pub trait Teach: Protocol {
         &LogLabels
     }
 
-    /// What a node is, by what it knows itself.
+    /// Describes a node, using only its local state.
     fn node(
         &self,
         me: NodeId,
@@ -34,56 +37,57 @@ pub trait Teach: Protocol {
         volatile: &Self::Volatile,
     ) -> Face<Self::Question>;
 
-    /// Who must hold what is decided, and how many of them, where a leader knows better than
-    /// [`Spec::keeps`].
+    /// Returns the nodes that store decisions and how many of them must store each one, according
+    /// to the leader's state. Overrides [`Spec::keeps`].
     fn kept_by(&self, _leader: &Self::Durable) -> Option<(NodeSet, u8)> {
         None
     }
-    /// The latest term that a node knows of, where each has one leader.
+    /// Returns the latest term that the node has seen, if the protocol has one leader per term.
     fn term(&self, _durable: &Self::Durable) -> Option<u64> {
         None
     }
 
-    /// A node's log, where it keeps one.
+    /// Returns the node's log, if the protocol has one.
     fn log(&self, _durable: &Self::Durable, _volatile: &Self::Volatile) -> Option<ShownLog> {
         None
     }
 
-    /// Where a node may be at work on a request and count nothing for it: whether it is.
+    /// Returns whether the node is processing `request` without collecting votes for it.
     fn works_on(&self, _volatile: &Self::Volatile, _request: RequestId) -> bool {
         false
     }
 
-    /// How a message between nodes is called.
+    /// Describes a message between nodes.
     fn message(&self, message: &Self::Message) -> Label;
 
-    /// Whether a message says yes or no to a question of its receiver; `None` when it is about
-    /// something else.
+    /// Returns whether `message` is a vote for or against `question`, or `None` if it is unrelated.
     fn answer(&self, message: &Self::Message, question: &Self::Question) -> Option<bool>;
 
-    /// What was asked to decide this, where votes that come late can be told from other messages.
+    /// Returns the subject of the vote that led to a decision, if votes that arrive after the
+    /// decision can be told apart from other messages.
     fn question_of(&self, _last: &Last) -> Option<Self::Question> {
         None
     }
 
-    /// Where not just any so many answers to a question are enough: groups of which one must say yes
-    /// as a whole.
+    /// Returns the explicit quorums for `question`, one of which must vote yes unanimously. Empty
+    /// if any set with enough votes is a quorum.
     fn groups(&self, _question: &Self::Question) -> Vec<NodeSet> {
         Vec::new()
     }
 
-    /// Where nobody who has said no says yes the next time: what it means that too many have.
+    /// If rejections are final, returns the message to show once they make a quorum impossible.
     fn in_vain(&self, _question: &Self::Question) -> Option<Say> {
         None
     }
 
+    /// Returns the display name of a timer.
     fn timer(&self, timer: Self::Timer) -> Say;
-    /// Where a node tries to lead when this timer expires: the longest that it runs.
+    /// Returns the maximum duration of `timer` if it is an election timer.
     fn election(&self, _timer: Self::Timer) -> Option<Micros> {
         None
     }
 
-    /// What an administrator can sensibly tell this node now, while these are up.
+    /// Returns the admin commands to offer for this node, given the nodes that are up.
     fn orders(
         &self,
         _me: NodeId,
@@ -95,21 +99,22 @@ pub trait Teach: Protocol {
     }
 }
 
-/// A node as it sees itself.
+/// A protocol's description of one node.
 pub struct Face<Q> {
     pub role: Say,
-    /// [`Tone::Accent`] for who leads or, where nobody does, for who asks for something.
+    /// [`Tone::Accent`] marks the leader or, in a leaderless protocol, a node coordinating a
+    /// request.
     pub tone: Tone,
-    /// A few words under the node. Without them it shows what it has stored.
+    /// A short text below the node. Defaults to the node's stored value.
     pub caption: Option<Say>,
-    /// What it counts answers to, the most important first.
+    /// The votes that the node is collecting, most important first.
     pub counts: Vec<Count<Q>>,
-    /// What only this protocol knows of it, for the inspector.
+    /// Protocol-specific rows for the inspector.
     pub fields: Vec<Field>,
 }
 
 impl<Q> Face<Q> {
-    /// The same with other names for its questions.
+    /// Converts the subject of each vote count.
     pub fn map<R>(self, name: impl Fn(Q) -> R) -> Face<R> {
         let counts = self.counts.into_iter();
         Face {
@@ -122,35 +127,36 @@ impl<Q> Face<Q> {
     }
 }
 
-/// What a node keeps in order.
+/// A protocol-independent copy of a node's log.
 pub struct ShownLog {
-    /// What comes before is folded.
+    /// The slot of the first entry. Earlier slots are compacted.
     pub first: Slot,
-    /// Each with the number of the attempt in which it was written.
+    /// Each command with the term (or ballot or epoch) in which it was written.
     pub entries: Vec<(u32, Command)>,
-    /// What the protocol calls such an attempt: a term, a ballot, an epoch.
+    /// Formats a term using the protocol's word for it: term, ballot or epoch.
     pub attempt: fn(u32) -> Say,
-    /// All slots below are committed, as far as this node knows.
+    /// The node knows that all slots below this one are committed.
     pub commit: Slot,
 }
 
-/// Answers to one question, as a node has counted them.
+/// The votes that a node has received on one subject.
 pub struct Count<Q> {
     pub question: Q,
-    /// What is counted: "votes for x = 7".
+    /// A title such as "votes for x = 7".
     pub what: Say,
-    /// Which box of the chart it belongs to.
+    /// Index into [`Spec::phases`].
     pub phase: usize,
-    /// The term or ballot it belongs to: of two counts the later one matters.
+    /// The term or ballot of the vote. The summary prefers counts with a higher value.
     pub age: u64,
-    /// Whose client waits for it.
+    /// The client request that is waiting for this vote.
     pub request: Option<RequestId>,
     pub yes: NodeSet,
     pub no: NodeSet,
-    /// So many of these must say yes.
+    /// The nodes that are eligible to vote.
     pub members: NodeSet,
+    /// The number of yes votes that form a quorum.
     pub need: u8,
-    /// A node that counts for several, and for how many.
+    /// A node with several votes, and its weight.
     pub heavy: Option<(NodeId, u8)>,
 }
 
@@ -171,36 +177,36 @@ impl<Q> Count<Q> {
     }
 }
 
-/// A message as people call it.
+/// A protocol's description of one message.
 pub struct Label {
     pub text: Say,
     pub tone: Tone,
-    /// Which box of the chart it belongs to; `None` for what is sent again and again while nothing
-    /// happens, which may be hidden.
+    /// Index into [`Spec::phases`]. `None` marks background traffic such as heartbeats, which the
+    /// UI may hide.
     pub phase: Option<usize>,
     pub fields: Vec<Field>,
 }
 
-/// A line of an inspector with a number.
+/// Creates an inspector row that shows a number.
 pub fn number(name: Say, n: impl Into<i64>) -> Field {
     let value = quorate_core::say!("plain.number", n = n.into());
     Field { name, value }
 }
 
-/// A line of an inspector with a node.
+/// Creates an inspector row that shows a node.
 pub fn who(name: Say, node: NodeId) -> Field {
     let value = quorate_core::say!("plain.node", who = node);
     Field { name, value }
 }
 
-/// How long after the last fault every request should be answered, where nodes wait for each other's word for
-/// so long: that is enough for many an election.
+/// Returns the time after the last fault within which every request should be answered, given the
+/// protocol's base timeout. It allows for many rounds of elections.
 pub fn answer_within(patience: Micros) -> Micros {
     Micros::from_millis(30_000).max(Micros(patience.0 * 120))
 }
 
-/// `promise!(agreement, Agreement)`: the promise of that name, with the texts `promise.agreement.name`
-/// and `promise.agreement.hint`.
+/// `promise!(agreement, Agreement)` defines a guaranteed property with the text keys
+/// `promise.agreement.name` and `promise.agreement.hint`.
 macro_rules! promise {
     ($id:ident, $variant:ident) => {
         Promise {
@@ -212,8 +218,8 @@ macro_rules! promise {
     };
 }
 
-/// `spec!(raft)`: what is said of a protocol of that name if it says nothing else.
-/// A second argument replaces the default essay key, `raft.essay`.
+/// `spec!(raft)` creates the default [`Spec`] for the protocol `raft`. A second argument replaces
+/// the default essay key, `raft.essay`.
 #[macro_export]
 macro_rules! spec {
     ($protocol:ident) => {
@@ -245,7 +251,8 @@ macro_rules! spec {
     };
 }
 
-/// `phase!(raft, elect)`: a box of the chart, with the texts `raft.phase.elect` and its `.hint`.
+/// `phase!(raft, elect)` creates a phase with the text keys `raft.phase.elect` and
+/// `raft.phase.elect.hint`.
 #[macro_export]
 macro_rules! phase {
     ($protocol:ident, $id:ident) => {
@@ -261,7 +268,7 @@ macro_rules! phase {
     };
 }
 
-/// The promises that protocols choose from. Who checks them is in `check`.
+// The properties that protocols can list. `PropertyId` documents each of them.
 pub const ONE_LEADER: Promise = promise!(one_leader, OneLeader);
 pub const AGREEMENT: Promise = promise!(agreement, Agreement);
 pub const SURVIVAL: Promise = promise!(survival, Survival);

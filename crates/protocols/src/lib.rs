@@ -1,8 +1,38 @@
-//! Protocols as pure steps: a node's state and one input in, outputs out.
+//! Replication and consensus protocols, written as deterministic state machines without I/O.
 //!
-//! A protocol never sends, waits, draws or stores anything itself. It returns what it wants done
-//! and the world does it, so that the simulator, the explorer and a test all run the very same
-//! code. It knows ids and messages, and nothing of time, chance, the network or languages.
+//! A [`Protocol`] maps a node's state and one [`Input`] (a message, client request, timeout or
+//! admin command) to a new state and a list of [`Output`]s. It never sends, sleeps, samples random
+//! numbers or writes to disk itself. A [`host::Host`] performs the outputs, so the simulator, the
+//! model checker and the tests all run the same protocol code.
+//!
+//! - [`raft`], [`paxos`], [`zab`], [`pbft`] and their sibling modules implement one protocol each,
+//!   using the building blocks in [`common`].
+//! - [`registry`] constructs a protocol from the [`params`] of a scenario, as an
+//!   [`any::AnyProtocol`].
+//! - [`inspect`] and [`view_model`] describe protocol state for the UI.
+//!
+//! # Example
+//!
+//! A single-node Raft cluster elects itself when its election timer fires:
+//!
+//! ```
+//! use quorate_core::ids::{Micros, NodeId};
+//! use quorate_protocols::raft::{Config, Raft, Role, Timer};
+//! use quorate_protocols::{Input, Outbox, Protocol, State};
+//!
+//! let raft = Raft(Config::plain(1));
+//! let mut out = Outbox::default();
+//! let mut durable = raft.blank();
+//! let mut volatile = raft.start(NodeId(0), &mut durable, false, &mut out);
+//!
+//! let state = State {
+//!     durable: &mut durable,
+//!     volatile: &mut volatile,
+//!     clock: Micros::ZERO,
+//! };
+//! raft.step(NodeId(0), state, Input::Timeout(Timer::Election), &mut out);
+//! assert!(matches!(volatile.role, Role::Leader(_)));
+//! ```
 
 pub mod any;
 pub mod bracha;
@@ -39,17 +69,17 @@ use quorate_core::op::{Command, Decree, Key, Order, RequestId, Response};
 pub use capabilities::Capabilities;
 pub use property::{PropertyId, PropertyKind, UnknownPropertyError};
 
-/// A family of identical nodes running one protocol with one set of parameters (`self`).
+/// A protocol together with its configuration. All nodes of a cluster run the same value.
 pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
-    /// What a restart gets back. Everything else is lost.
+    /// Per-node state that survives a restart.
     type Durable: Clone + Eq + Hash + Debug;
-    /// What a restart loses.
+    /// Per-node state that is lost on a restart.
     type Volatile: Clone + Eq + Hash + Debug;
     type Message: Clone + Eq + Hash + Debug;
-    /// Names a timer; a node has at most one running under each name.
+    /// Identifies a timer. A node has at most one running timer per value.
     type Timer: Copy + Eq + Ord + Hash + Debug;
 
-    /// How many nodes there are.
+    /// Returns the number of nodes in the cluster.
     fn size(&self) -> u8;
 
     /// Returns the constant characteristics of this configuration.
@@ -57,10 +87,10 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         Capabilities::default()
     }
 
-    /// What a node has on its disk before it first starts.
+    /// Returns a node's durable state before its first start.
     fn blank(&self) -> Self::Durable;
 
-    /// A node starts, for the first time or again, with what its disk holds.
+    /// Starts or restarts a node from its durable state and returns its initial volatile state.
     fn start(
         &self,
         me: NodeId,
@@ -69,40 +99,41 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         out: &mut Outbox<Self>,
     ) -> Self::Volatile;
 
-    /// One input, and everything that follows from it.
+    /// Handles one input on node `me`.
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>);
 
-    /// Whom a client asks when it has no better idea.
+    /// Returns the node that a client contacts until it learns of a better one.
     fn first_contact(&self, client: ClientId) -> NodeId;
 
-    /// What the disk holds as this node's vote or decision for a slot. `Forgotten` for slots that
-    /// are settled and so far back that only their effect is kept.
+    /// Returns the vote or decision that `durable` stores for `slot`.
     fn held(&self, durable: &Self::Durable, slot: Slot) -> Held;
 
-    /// Whether a node stands for a service outside the cluster, which is taken to be always there.
+    /// Returns whether `node` models a service outside the cluster, which is assumed never to fail.
     fn never_fails(&self, _node: NodeId) -> bool {
         false
     }
 
-    /// Whether clients have any use for this node: not where it only serves others.
+    /// Returns whether clients may send requests to `node`.
     fn takes_requests(&self, node: NodeId) -> bool {
         !self.never_fails(node)
     }
 
-    /// What a liar runs. By itself it only tells some one thing and others another; here it can say what no
-    /// honest node would.
+    /// Returns the configuration that a Byzantine node runs.
+    ///
+    /// By default, a Byzantine node only equivocates, by running honest twins that talk to
+    /// different peers. Override this to send messages that no honest node would send.
     fn lying(&self) -> Self {
         self.clone()
     }
 
-    /// Whether a client sends the same request again, to this node or another, when nobody answers. Where
-    /// nodes do not recognise what they have carried out, it may take effect twice.
+    /// Returns whether a client resends an unanswered request, to the same or another node. Unless
+    /// nodes deduplicate requests, a retried request may take effect twice.
     fn may_repeat(&self, _command: Command) -> bool {
         true
     }
 
-    /// What a node would say that a key holds, if it were asked alone. Replicas that are to
-    /// converge are compared by it.
+    /// Returns the value of `key` in this node's local state. The convergence check compares these
+    /// values across replicas.
     fn stored(
         &self,
         _durable: &Self::Durable,
@@ -112,52 +143,52 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         None
     }
 
-    /// Whether a node is to keep this key at all. Only those that do are compared.
+    /// Returns whether `node` stores `key`. Only replicas of a key are compared for convergence.
     fn is_replica(&self, _node: NodeId, _key: Key) -> bool {
         true
     }
 
-    /// What this disk holds and no disk may, whatever has happened, in a sentence.
+    /// Describes the invariant that `durable` violates, if any.
     fn unsound(&self, _durable: &Self::Durable) -> Option<Say> {
         None
     }
 
-    /// Which nodes could go on, and decide anew, if they were all that is left: none of those who
-    /// keep a decision may be missing from every such group. `None` when every such group has one
-    /// of `keepers` in it.
+    /// Returns a set of nodes, disjoint from `keepers`, that could make new decisions on its own
+    /// and so lose a value stored only on `keepers`. Returns `None` if every quorum intersects
+    /// `keepers`.
     fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
         let rest = NodeSet::all(self.size()).difference(keepers);
         (rest.len() >= common::quorum::majority(self.size())).then_some(rest)
     }
 
-    /// Whether these nodes, running and in touch with each other, can answer every request.
+    /// Returns whether `group` can serve every request if its nodes are up and mutually connected.
     fn can_serve(&self, group: NodeSet) -> bool {
         group.len() >= common::quorum::majority(self.size())
     }
 }
 
-/// A place in the order of decisions.
+/// A zero-based position in the sequence of decisions, such as a log index.
 pub type Slot = u32;
 
-/// What a disk says about a slot.
+/// The content of one slot in a node's durable state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Held {
     Nothing,
+    /// The slot was decided and compacted; only its effect on the state machine remains.
     Value(Decree),
     Forgotten,
 }
 
-/// A node's two kinds of state, for a step to change.
+/// Mutable access to a node's state during a step.
 pub struct State<'a, P: Protocol> {
     pub durable: &'a mut P::Durable,
     pub volatile: &'a mut P::Volatile,
-    /// What the node's own clock shows. Clocks of different nodes need not agree: what rests on
-    /// them is a rule that can be broken.
+    /// The node's local clock. Clocks are not synchronized and may drift.
     pub clock: Micros,
 }
 
-/// A step under way: one node, what it knows, and where its wishes go. A protocol writes its handlers
-/// for its own kind of turn.
+/// The context of one step. Each protocol implements its handlers as methods of its own
+/// instantiation of this type.
 pub struct Turn<'a, P: Protocol> {
     pub config: &'a P,
     pub me: NodeId,
@@ -185,7 +216,7 @@ impl<'a, P: Protocol> Turn<'a, P> {
     }
 }
 
-/// What happens to a node.
+/// An event that a node handles in one step.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Input<P: Protocol> {
     Message { from: NodeId, message: P::Message },
@@ -194,7 +225,7 @@ pub enum Input<P: Protocol> {
     Order(Order),
 }
 
-/// What a message carries: something between nodes, or something between a node and a client.
+/// The content of a network message, between two nodes or between a node and a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Body<P: Protocol> {
     Between(P::Message),
@@ -202,16 +233,17 @@ pub enum Body<P: Protocol> {
     Response { id: RequestId, response: Response },
 }
 
-/// How long to wait. Chance is asked for, not drawn.
+/// The duration of a timer. The host samples random durations, which keeps protocols deterministic.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Wait {
     Exactly(Micros),
+    /// Uniformly distributed between the two bounds.
     Between(Micros, Micros),
-    /// So long on average, and at any moment as long again: for what comes by luck.
+    /// Exponentially distributed with this mean, for memoryless processes such as mining.
     Exponential(Micros),
 }
 
-/// What a node wants done.
+/// An effect that a node requests from its host.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Output<P: Protocol> {
     Send {
@@ -223,7 +255,7 @@ pub enum Output<P: Protocol> {
         wait: Wait,
     },
     CancelTimer(P::Timer),
-    /// The disk was written in this step, before anything said in it leaves the node.
+    /// Durable state was modified. The write completes before any message of this step is sent.
     Persisted,
     Answer {
         id: RequestId,
@@ -232,50 +264,49 @@ pub enum Output<P: Protocol> {
     Note(Note),
 }
 
-/// Facts that promises are checked against, and marks for the timeline.
+/// An event that a node reports to the property monitor and the timeline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Note {
-    /// This node's disk now holds this vote for the slot.
+    /// The node's durable state now stores this vote for the slot.
     Holds { slot: Slot, decree: Decree },
-    /// Everything below this slot is settled and folded together on this node's disk.
+    /// The node has compacted all slots below `below`, which are decided.
     Settled { below: Slot },
-    /// This node's disk holds nothing from this slot on, whatever it held before.
+    /// The node's durable state no longer stores any slot at or after `from`.
     Cleared { from: Slot },
-    /// This node threw away what a client had asked for: who leads now does not have it.
+    /// The node discarded a client's entry because the current leader does not have it.
     Dropped { decree: Decree },
-    /// What is decided below this slot says that these nodes have a vote. While there are two
-    /// sets, a decision takes a majority of each; otherwise `joining` is empty.
+    /// The voting members according to the decided slots below `below`. In a joint configuration, a
+    /// decision needs a majority of both sets; otherwise `joining` is empty.
     Voters {
         below: Slot,
         voters: NodeSet,
         joining: NodeSet,
     },
-    /// This node takes the slot as decided.
+    /// The node considers the slot decided.
     Decided { slot: Slot, decree: Decree },
-    /// This node took the lead for a term.
+    /// The node became the leader of a term.
     Leads { term: u32 },
-    /// Enough nodes hold this write for its coordinator to call it done. For protocols in which
+    /// Enough nodes store this write for its coordinator to acknowledge it. Used by protocols whose
     /// writes have no slot.
     Wrote { command: Command },
-    /// This node took the slot as decided, and does so no longer. `lost` where it does not have this
-    /// elsewhere, either.
+    /// The node no longer considers the slot decided. `lost` is set if it does not have the command
+    /// in another slot either.
     TakenBack {
         slot: Slot,
         decree: Decree,
         lost: bool,
     },
-    /// This node gave a proposal up: no quorum is possible for it any more, or in time.
+    /// The node abandoned a proposal because it cannot reach a quorum, or not in time.
     GaveUp { slot: Slot },
 }
 
-/// Collects the outputs of one step, in order.
 #[derive(Debug)]
 pub struct Outbox<P: Protocol> {
     pub outputs: Vec<Output<P>>,
 }
 
 impl<P: Protocol> Clone for Outbox<P> {
-    /// An outbox is empty between steps.
+    /// Returns an empty outbox, since outboxes are drained after every step.
     fn clone(&self) -> Self {
         Outbox::default()
     }
@@ -294,7 +325,7 @@ impl<P: Protocol> Outbox<P> {
         self.outputs.push(Output::Send { to, message });
     }
 
-    /// Sends to all nodes of a cluster of n but `me`.
+    /// Sends `message` to all nodes except `me`.
     pub fn broadcast(&mut self, me: NodeId, n: u8, message: &P::Message) {
         for to in (0..n).map(NodeId).filter(|&to| to != me) {
             self.send(to, message.clone());

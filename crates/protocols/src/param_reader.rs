@@ -1,5 +1,7 @@
-//! Building a protocol from a scenario's settings. What is read is written down as it is read, so that
-//! the page's form, the documentation and the protocol itself come from one list.
+//! Reads and validates the parameters of a scenario while a protocol is being constructed.
+//!
+//! Each read also records a [`ParamSpec`], so the constructor is the single source for the
+//! protocol's configuration, the settings form and the documentation.
 
 use std::ops::RangeInclusive;
 
@@ -12,7 +14,7 @@ use crate::PropertyId;
 use crate::params::{BROKEN_RULES, BadParam, ParamKind, ParamSpec, ParamValue, Params};
 use crate::view_model::Rule;
 
-/// What a setting is called in files, and the keys of its label and of a sentence on it.
+/// The id of a parameter or rule in scenario files, and the text keys of its label and help.
 #[derive(Clone, Copy)]
 pub struct Named {
     pub id: &'static str,
@@ -20,8 +22,8 @@ pub struct Named {
     pub hint: TextKey,
 }
 
-/// `param!(raft, nodes)`: the setting `nodes`, with the texts `raft.param.nodes` and
-/// `raft.param.nodes.hint`. `rule!(raft, forget_vote)` is the same for a rule that can be broken.
+/// `param!(raft, nodes)` describes the parameter `nodes`, with the text keys `raft.param.nodes` and
+/// `raft.param.nodes.hint`.
 #[macro_export]
 macro_rules! param {
     ($protocol:ident, $id:ident) => {
@@ -29,6 +31,7 @@ macro_rules! param {
     };
 }
 
+/// Like [`param!`], for a rule that can be disabled: `rule!(raft, forget_vote)`.
 #[macro_export]
 macro_rules! rule {
     ($protocol:ident, $id:ident) => {
@@ -36,6 +39,7 @@ macro_rules! rule {
     };
 }
 
+/// The shared implementation of [`param!`] and [`rule!`].
 #[macro_export]
 macro_rules! named {
     ($protocol:ident, $kind:ident, $id:ident) => {
@@ -60,8 +64,8 @@ macro_rules! named {
     };
 }
 
-/// `words!(raft, reads: log = Reads::Log, index = Reads::Index)`: the choices of a setting, with the
-/// texts `raft.reads.log` and so on. The first is the default.
+/// `words!(raft, reads: log = Reads::Log, index = Reads::Index)` lists the options of a choice
+/// parameter, with the text keys `raft.reads.log` and so on. The first option is the default.
 #[macro_export]
 macro_rules! words {
     ($protocol:ident, $param:ident: $($word:ident = $value:expr),* $(,)?) => {
@@ -75,27 +79,27 @@ macro_rules! words {
     };
 }
 
-/// Whether nodes remember the last request of each client: of most protocols that keep a log.
+/// The switch for client sessions (request deduplication), shared by most log-based protocols.
 pub const SESSIONS: Named = crate::param!(settings, sessions);
 
-/// The settings of a scenario, read one by one.
+/// Reads the parameters of a scenario and records their specs.
 pub struct Form<'a> {
     set: &'a Params,
-    broken: &'a [String],
-    /// For choices that are to differ from run to run.
+    disabled_rules: &'a [String],
+    /// Seeds choices that should vary between runs.
     pub lot: u64,
-    /// What has been read, as the page shows it.
+    /// The parameters read so far, in display order.
     pub params: Vec<ParamSpec>,
-    /// The rules that can be broken with these settings.
+    /// The rules that can be disabled with the current parameters.
     pub rules: Vec<Rule>,
     known_rules: Vec<&'static str>,
 }
 
 impl<'a> Form<'a> {
-    pub fn new(set: &'a Params, broken: &'a [String], lot: u64) -> Form<'a> {
+    pub fn new(set: &'a Params, disabled_rules: &'a [String], lot: u64) -> Form<'a> {
         Form {
             set,
-            broken,
+            disabled_rules,
             lot,
             params: Vec::new(),
             rules: Vec::new(),
@@ -114,7 +118,7 @@ impl<'a> Form<'a> {
         });
     }
 
-    /// A number within a range, or its default.
+    /// Reads a number within `range`. The default is clamped to the range.
     pub fn number(
         &mut self,
         named: Named,
@@ -132,7 +136,7 @@ impl<'a> Form<'a> {
         Ok(number)
     }
 
-    /// How many nodes something is about.
+    /// Reads a number of nodes.
     pub fn nodes(
         &mut self,
         named: Named,
@@ -141,10 +145,10 @@ impl<'a> Form<'a> {
     ) -> Result<u8, BadParam> {
         let (min, max) = range.into_inner();
         let number = self.number(named, min.into()..=max.into(), default.into())?;
-        Ok(u8::try_from(number).expect("the range is one of bytes"))
+        Ok(u8::try_from(number).expect("the range fits in u8"))
     }
 
-    /// A time in milliseconds; files may say `"2s"` as well.
+    /// Reads a duration, given as a number of milliseconds or as a string such as `"2s"`.
     pub fn millis(
         &mut self,
         named: Named,
@@ -174,7 +178,7 @@ impl<'a> Form<'a> {
         Ok(Micros::from_millis(millis.into()))
     }
 
-    /// One of a few words; the first is the default.
+    /// Reads one of several named options. The first option is the default.
     pub fn choice<T: Copy, const N: usize>(
         &mut self,
         named: Named,
@@ -194,7 +198,7 @@ impl<'a> Form<'a> {
         Ok(value)
     }
 
-    /// On or off.
+    /// Reads a boolean.
     pub fn switch(&mut self, named: Named, default: bool) -> Result<bool, BadParam> {
         let on = match self.set.get(named.id) {
             None => default,
@@ -206,7 +210,7 @@ impl<'a> Form<'a> {
         Ok(on)
     }
 
-    /// A program, of several lines.
+    /// Reads the source code of a program.
     pub fn program(&mut self, named: Named, usual: &str) -> Result<String, BadParam> {
         let text = match self.set.get(named.id) {
             None => usual.to_owned(),
@@ -217,13 +221,19 @@ impl<'a> Form<'a> {
         Ok(text)
     }
 
-    /// The setting read last has no effect with the others as they are, and is not shown.
+    /// Hides the most recently read parameter, because other parameters leave it without effect.
     pub fn hide_last(&mut self) {
-        self.params.last_mut().expect("something was read").hidden = true;
+        self.params
+            .last_mut()
+            .expect("a parameter has been read")
+            .hidden = true;
     }
 
-    /// Whether a rule is broken on purpose, and what that can break. One that does nothing with these
-    /// settings is not offered, but a scenario may name it all the same.
+    /// Registers a rule and returns whether the scenario disables it.
+    ///
+    /// `breaks` lists the properties that disabling the rule can violate. If `applies` is false,
+    /// the rule has no effect with the current parameters and the UI does not offer it, but a
+    /// scenario may still name it.
     pub fn broken(&mut self, named: Named, breaks: &'static [PropertyId], applies: bool) -> bool {
         self.known_rules.push(named.id);
         if applies {
@@ -234,10 +244,10 @@ impl<'a> Form<'a> {
                 breaks,
             });
         }
-        self.broken.iter().any(|rule| rule == named.id)
+        self.disabled_rules.iter().any(|rule| rule == named.id)
     }
 
-    /// Refuses names that nothing asked for.
+    /// Fails if the scenario names a parameter or rule that was never read.
     pub fn finish(&self) -> Result<(), BadParam> {
         let known = |id: &&String| self.params.iter().any(|param| param.id == **id);
         if let Some(id) = self.set.keys().find(|id| !known(id)) {
@@ -246,7 +256,7 @@ impl<'a> Form<'a> {
             return Err(BadParam::new(id, why));
         }
         let known = |rule: &&String| self.known_rules.contains(&rule.as_str());
-        match self.broken.iter().find(|rule| !known(rule)) {
+        match self.disabled_rules.iter().find(|rule| !known(rule)) {
             Some(rule) => {
                 let known = self.known_rules.join(", ");
                 let why = say!(
@@ -276,7 +286,7 @@ mod tests {
         let rules = ["forget_vote".to_owned()];
         let mut form = Form::new(&set, &rules, 0);
         assert_eq!(form.nodes(param!(raft, nodes), 1..=9, 5), Ok(7));
-        let refused = form.finish().expect_err("nobody asked for reads");
+        let refused = form.finish().expect_err("`reads` has not been read");
         assert_eq!(refused.id, "reads");
         let words = words!(raft, reads: log = 1, index = 2);
         assert_eq!(form.choice(param!(raft, reads), words), Ok(2));

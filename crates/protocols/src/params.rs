@@ -1,6 +1,5 @@
-//! Parameters as data: what can be set, within which range, and what is set. The page makes its
-//! form from the specs, scenario files are checked against them, and a protocol is built from the
-//! values.
+//! Protocol parameters: their specs, values and errors. The specs drive the settings form and the
+//! validation of scenario files.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -12,43 +11,44 @@ use quorate_core::say;
 use serde::de::{Error, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// The parameters that a scenario sets, by name. What is not set has its default.
+/// The parameters that a scenario sets, by id. Missing parameters take their defaults.
 pub type Params = BTreeMap<String, ParamValue>;
 
-/// What one parameter may be.
+/// The type and allowed values of a parameter.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ParamKind {
     Number {
         min: u32,
         max: u32,
     },
-    /// One of a few words; each has its own label key.
+    /// One of several options, each given as its name and the text key of its label.
     Choice(Vec<(&'static str, TextKey)>),
-    /// On or off: [`YES`] or [`NO`].
+    /// A boolean, stored as [`YES`] or [`NO`].
     Switch,
-    /// A program, of several lines.
+    /// Multi-line source code.
     Program,
 }
 
-/// The words of a switch.
+/// The value of a switch that is on.
 pub const YES: &str = "yes";
+/// The value of a switch that is off.
 pub const NO: &str = "no";
 
-/// One parameter of a protocol.
+/// The description and current value of a parameter.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ParamSpec {
-    /// Its name in scenario files.
+    /// The name used in scenario files.
     pub id: &'static str,
-    /// Keys of its label and of a sentence of help.
     pub name: TextKey,
+    /// Text key of the help sentence.
     pub hint: TextKey,
     pub kind: ParamKind,
     pub value: ParamValue,
-    /// Without effect while the other parameters are as they are: not shown.
+    /// The parameter is not shown because other parameters leave it without effect.
     pub hidden: bool,
 }
 
-/// What a parameter is set to. Files have the bare number or word.
+/// The value of a parameter. It is serialized untagged, as a number, a string or a list of lines.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ParamValue {
     Number(u32),
@@ -59,7 +59,7 @@ impl Serialize for ParamValue {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
         match self {
             ParamValue::Number(number) => to.serialize_u32(*number),
-            // A program can be read and compared line by line.
+            // One array element per line keeps programs readable and easy to diff.
             ParamValue::Word(text) if text.contains('\n') => to.collect_seq(text.split('\n')),
             ParamValue::Word(word) => to.serialize_str(word),
         }
@@ -89,7 +89,7 @@ impl<'de> Deserialize<'de> for ParamValue {
     }
 }
 
-/// Finds out by looking whether it is a number, a word, or `true` or `false` for a switch.
+/// Accepts a number, a string, a boolean (for a switch) or a list of lines (for a program).
 struct EitherKind;
 
 impl<'de> Visitor<'de> for EitherKind {
@@ -112,7 +112,6 @@ impl<'de> Visitor<'de> for EitherKind {
         Ok(ParamValue::Word(word.to_owned()))
     }
 
-    /// A program, line by line.
     fn visit_seq<A: SeqAccess<'de>>(self, mut lines: A) -> Result<ParamValue, A::Error> {
         let mut text = Vec::new();
         while let Some(line) = lines.next_element::<String>()? {
@@ -123,7 +122,7 @@ impl<'de> Visitor<'de> for EitherKind {
 }
 
 impl ParamValue {
-    /// What somebody types for it.
+    /// Interprets user input as a number or boolean if possible, and otherwise as a string.
     pub fn typed(text: &str) -> ParamValue {
         match (text.parse(), text) {
             (Ok(number), _) => ParamValue::Number(number),
@@ -133,27 +132,28 @@ impl ParamValue {
         }
     }
 
-    /// What a switch is set to.
+    /// Returns the value that represents a boolean.
     pub fn switch(on: bool) -> ParamValue {
         ParamValue::Word(if on { YES } else { NO }.to_owned())
     }
 }
 
-/// What can be refused besides a parameter, by its name in a scenario file.
+/// The [`BadParam::id`] of an error in the scenario's `protocol` field.
 pub const PROTOCOL: &str = "protocol";
+/// The [`BadParam::id`] of an error in the scenario's list of disabled rules.
 pub const BROKEN_RULES: &str = "broken_rules";
 
-/// Why a set of parameters is refused: which one, and a sentence.
+/// The error returned when a parameter is invalid.
 #[derive(Clone, PartialEq, Debug)]
 pub struct BadParam {
     pub id: String,
     pub why: Say,
-    /// The parameter that was changed, when that made this one impossible.
+    /// Another parameter whose change made this one invalid.
     pub changed: Option<String>,
 }
 
 impl BadParam {
-    /// Both in one sentence, with its place in a scenario file.
+    /// Returns the error message, including the JSON pointer to the field in the scenario file.
     pub fn say(self) -> Say {
         let field = match self.id.as_str() {
             id @ (PROTOCOL | BROKEN_RULES) => format!("/{id}"),
@@ -170,7 +170,7 @@ impl BadParam {
         }
     }
 
-    /// With what somebody has just changed, so that the refusal can be shown there as well.
+    /// Records which other parameter was just changed, so that the UI can show the error there too.
     pub fn after_change(mut self, before: &Params, after: &Params) -> BadParam {
         let changed = after
             .iter()
@@ -181,13 +181,13 @@ impl BadParam {
         self
     }
 
-    /// A word that is none of those it can be.
+    /// Creates the error for a value that is not among the `known` options.
     pub fn one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> BadParam {
         let known: Vec<&str> = known.into_iter().collect();
         BadParam::new(id, say!("file.one_of", known = known.join(", ").as_str()))
     }
 
-    /// A number out of its range.
+    /// Creates the error for a number outside `min..=max`.
     pub fn range(id: &str, min: u32, max: u32) -> BadParam {
         BadParam::new(id, say!("field.range", min = min, max = max))
     }

@@ -144,7 +144,7 @@ mod tests {
     fn unknown_name_is_rejected() {
         let error = "agrement"
             .parse::<PropertyId>()
-            .expect_err("it is misspelled");
+            .expect_err("the name is misspelled");
         assert_eq!(error.to_string(), "unknown property `agrement`");
     }
 }

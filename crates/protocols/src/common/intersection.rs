@@ -1,4 +1,5 @@
-//! Two kinds of quorum, any two of which are to share a node: what one has decided, the other then hears of.
+//! Quorum intersection. If any two quorums share an honest node, each learns what the other
+//! decided.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
@@ -6,20 +7,21 @@ use quorate_core::key;
 
 use crate::common::quorum::Quorum;
 
-/// What the quorums of a cluster are to do for each other.
+/// The requirement that every quorum of one kind intersects every quorum of another kind.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Overlap {
-    /// Key of a kind's name, and which groups are of it.
+    /// The first kind of quorum, with the text key of its name.
     pub one: (TextKey, Quorum),
+    /// The second kind of quorum, with the text key of its name.
     pub other: (TextKey, Quorum),
-    /// Out of the first so many nodes.
+    /// Quorums are drawn from the nodes `0..nodes`.
     pub nodes: u8,
-    /// So many nodes may lie. Two quorums then have to share one more than these.
+    /// The number of Byzantine nodes. Two quorums must share more nodes than this.
     pub liars: u8,
 }
 
 impl Overlap {
-    /// A kind that is to overlap with itself, as where all that counts is decided by votes.
+    /// Requires any two sets of `need` voters to intersect.
     pub fn of_votes(need: u8, nodes: u8) -> Overlap {
         let votes = Quorum::of_size(need);
         Overlap {
@@ -30,7 +32,7 @@ impl Overlap {
         }
     }
 
-    /// Whoever leads is voted for, and what it writes is copied.
+    /// Requires election quorums to intersect replication quorums.
     pub fn of_leader(votes: u8, copies: u8, nodes: u8) -> Overlap {
         Overlap {
             one: (key!("raft.meeting.elect"), Quorum::of_size(votes)),
@@ -40,21 +42,22 @@ impl Overlap {
         }
     }
 
-    /// Whether any two share a node that does not lie.
+    /// Returns whether any two quorums share an honest node.
     pub fn is_given(&self) -> bool {
         self.least_shared().len() > self.liars
     }
 
-    /// What the two share that share as little as any two.
+    /// Returns the smallest intersection of two quorums.
     pub fn least_shared(&self) -> NodeSet {
         let (one, other) = self.furthest_apart();
         one.intersection(other)
     }
 
-    /// One of each kind that share as few nodes as any two do.
+    /// Returns one quorum of each kind such that their intersection is as small as possible.
     pub fn furthest_apart(&self) -> (NodeSet, NodeSet) {
         let firsts = match &self.one.1 {
-            // Nodes with one vote are all alike: what matters is whether the heavy one is in it.
+            // Nodes with one vote are interchangeable, so there are only two cases: with and
+            // without the weighted node.
             votes @ Quorum::Votes { .. } => {
                 let with = votes.fill((0..self.nodes).map(NodeId));
                 let without = votes.fill((1..self.nodes).chain(0..1).map(NodeId));
@@ -64,10 +67,10 @@ impl Overlap {
         };
         let pairs = firsts.into_iter().map(|one| (one, self.away_from(one)));
         let pair = pairs.min_by_key(|(one, other)| one.intersection(*other).len());
-        pair.expect("there are quorums in every cluster")
+        pair.expect("every cluster has a quorum")
     }
 
-    /// One of the other kind that shares as few nodes with a group as any does.
+    /// Returns a quorum of the second kind that shares as few nodes with `group` as possible.
     pub fn away_from(&self, group: NodeSet) -> NodeSet {
         match &self.other.1 {
             votes @ Quorum::Votes { .. } => {
@@ -79,7 +82,10 @@ impl Overlap {
             }
             Quorum::Lines(lines) => {
                 let shared = |line: &&NodeSet| line.intersection(group).len();
-                *lines.iter().min_by_key(shared).expect("there is a line")
+                *lines
+                    .iter()
+                    .min_by_key(shared)
+                    .expect("there is at least one quorum")
             }
         }
     }
@@ -105,7 +111,8 @@ mod tests {
         }
     }
 
-    /// Counted over all pairs of groups, with every size and with node 1 as heavy as it may be.
+    /// Compares with brute force over all pairs of node sets, for every threshold and several
+    /// weights.
     #[test]
     fn no_two_quorums_share_fewer_nodes_than_the_two_that_are_furthest_apart() {
         for nodes in 1..=5u8 {

@@ -1,5 +1,5 @@
-//! The log that a leader writes and others copy: a snapshot of what is folded, and the entries after
-//! it. Raft and its relatives share it.
+//! A leader-replicated log without gaps: a snapshot of the compacted prefix, followed by entries.
+//! Used by Raft and similar protocols.
 
 use std::collections::VecDeque;
 
@@ -12,32 +12,32 @@ use super::state_machine::Store;
 use crate::inspect::ShownLog;
 use crate::{Held, Note, Outbox, Protocol, Slot};
 
-/// So many entries are kept one by one after they are committed, where a protocol has no setting for it.
+/// The compaction threshold, in committed entries, for protocols that do not make it configurable.
 pub const COMMITTED_MAX: Slot = 128;
 
-/// One slot of the log.
+/// A log entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Entry<X = ()> {
-    /// In which term a leader put it there.
+    /// The term of the leader that created the entry.
     pub term: u32,
     pub decree: Decree,
-    /// What else the protocol keeps there; by default nothing.
+    /// Protocol-specific data, such as a Raft configuration.
     pub extra: X,
 }
 
-/// What committed slots add up to, without the slots.
+/// The state that results from a compacted prefix of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Snapshot<X = ()> {
-    /// Covers all slots below.
+    /// The snapshot covers all slots below this one.
     pub end: Slot,
-    /// The term of the last slot that it covers; 0 for none.
+    /// The term of the last covered slot, or 0 if the snapshot is empty.
     pub term: u32,
     pub store: Store,
-    /// The last that an entry held which was not the default.
+    /// The most recent non-default `extra` among the covered entries.
     pub extra: X,
 }
 
-/// One node's log. The terms of its entries never fall from one slot to the next.
+/// One node's log. Terms never decrease from one slot to the next.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Log<X = ()> {
     base: Snapshot<X>,
@@ -49,14 +49,14 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         &self.base
     }
 
-    /// An empty log, whose store remembers what clients asked for, or does not.
+    /// Creates an empty log. `sessions` enables request deduplication in its state machine.
     pub fn with(sessions: bool, extra: X) -> Log<X> {
         let mut log = Log::default();
         (log.base.store, log.base.extra) = (Store::with_sessions(sessions), extra);
         log
     }
 
-    /// The slot after the last one.
+    /// Returns the slot after the last entry.
     pub fn end(&self) -> Slot {
         self.base.end + self.entries.len() as Slot
     }
@@ -69,7 +69,8 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         self.entries.get(slot.checked_sub(self.base.end)? as usize)
     }
 
-    /// The term of the slot before this one; `None` for what is folded or not there.
+    /// Returns the term of the entry before `slot`, or `None` if it is compacted or absent. The
+    /// term of the snapshot's last entry is still known.
     pub fn term_before(&self, slot: Slot) -> Option<u32> {
         if slot == self.base.end {
             return Some(self.base.term);
@@ -77,7 +78,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         self.get(slot.checked_sub(1)?).map(|entry| entry.term)
     }
 
-    /// Where the entries of the term begin that the slot before this one belongs to.
+    /// Returns the first uncompacted slot with the same term as the entry before `slot`.
     pub fn term_begins(&self, slot: Slot) -> Slot {
         let term = self.term_before(slot);
         let mut first = slot.max(self.base.end);
@@ -87,13 +88,13 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         first
     }
 
-    /// The entries from a slot on.
+    /// Returns the uncompacted entries at or after `slot`.
     pub fn from(&self, slot: Slot) -> impl Iterator<Item = &Entry<X>> {
         let folded = slot.saturating_sub(self.base.end) as usize;
         self.entries.iter().skip(folded)
     }
 
-    /// The log as people see it, when so many slots are committed and terms are called so.
+    /// Returns the log for display.
     pub fn shown(&self, commit: Slot, attempt: fn(u32) -> Say) -> ShownLog {
         let entries = self.entries.iter();
         ShownLog {
@@ -106,7 +107,8 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    /// The slot that holds this request, if any. Without sessions nobody looks.
+    /// Returns the slot that contains request `id`. Without sessions, requests are not deduplicated
+    /// and the result is always `None`.
     pub fn slot_of(&self, id: RequestId) -> Option<Slot> {
         if !self.base.store.has_sessions() {
             return None;
@@ -124,26 +126,31 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    /// Adds an entry at the end.
     pub fn push(&mut self, entry: Entry<X>) {
-        debug_assert!(entry.term >= self.last_term(), "terms never fall");
+        debug_assert!(entry.term >= self.last_term(), "log terms never decrease");
         self.entries.push_back(entry);
     }
 
-    /// Takes away everything from a slot on: who leads does not have it there.
+    /// Removes the entries at or after `from`, and reports their client requests as discarded.
     pub fn truncate<P: Protocol>(&mut self, from: Slot, out: &mut Outbox<P>) {
-        assert!(from >= self.base.end, "what is folded stays");
+        assert!(from >= self.base.end, "cannot truncate compacted entries");
         out.note(Note::Cleared { from });
         drop_all(self.from(from), out);
         self.entries.truncate((from - self.base.end) as usize);
-        debug_assert!(self.end() <= from, "nothing is left behind");
+        debug_assert!(self.end() <= from, "truncation removes the whole suffix");
     }
 
-    /// Folds everything below a slot together.
+    /// Moves all entries below `below` into the snapshot.
     pub fn fold(&mut self, below: Slot) {
-        assert!(below <= self.end(), "only what is there is folded");
+        assert!(
+            below <= self.end(),
+            "cannot compact past the end of the log"
+        );
         while self.base.end < below {
-            let entry = self.entries.pop_front().expect("it is there");
+            let entry = self
+                .entries
+                .pop_front()
+                .expect("the range was checked above");
             self.base.store.apply(entry.decree);
             self.base.end += 1;
             self.base.term = entry.term;
@@ -153,7 +160,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    /// Keeps the log short: once so many of its entries are committed, the older half is folded.
+    /// Once the log holds at least `most` committed entries, compacts all but `most / 2` of them.
     pub fn keep_short<P: Protocol>(&mut self, commit: Slot, most: Slot, out: &mut Outbox<P>) {
         if commit.saturating_sub(self.base.end) >= most {
             self.fold(commit - most / 2);
@@ -164,7 +171,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    /// Gives way to another log as a whole.
+    /// Replaces the whole log, and reports client requests missing from the new log as discarded.
     pub fn replace<P: Protocol>(&mut self, theirs: Log<X>, out: &mut Outbox<P>) {
         let base = theirs.base.end;
         out.note(Note::Settled { below: base });
@@ -180,9 +187,12 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         out.persist();
     }
 
-    /// Begins with a snapshot from elsewhere; keeps what follows it, if that fits.
+    /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
     pub fn install(&mut self, snapshot: &Snapshot<X>) {
-        assert!(snapshot.end > self.base.end, "a snapshot brings news");
+        assert!(
+            snapshot.end > self.base.end,
+            "the snapshot must be newer than the current one"
+        );
         let fits = self.term_before(snapshot.end) == Some(snapshot.term);
         let covered = (snapshot.end - self.base.end) as usize;
         if fits {
@@ -191,11 +201,14 @@ impl<X: Clone + PartialEq + Default> Log<X> {
             self.entries.clear();
         }
         self.base = snapshot.clone();
-        debug_assert!(self.end() >= snapshot.end, "it is all there");
+        debug_assert!(
+            self.end() >= snapshot.end,
+            "the log covers the installed snapshot"
+        );
     }
 }
 
-/// Says of each of these, which were asked for, that it is thrown away.
+/// Emits [`Note::Dropped`] for each entry that carries a client request.
 fn drop_all<'a, P: Protocol, X: 'a>(
     entries: impl Iterator<Item = &'a Entry<X>>,
     out: &mut Outbox<P>,
@@ -206,7 +219,7 @@ fn drop_all<'a, P: Protocol, X: 'a>(
     asked_for.for_each(|decree| out.note(Note::Dropped { decree }));
 }
 
-/// Entries on their way to those who copy a log; `None` when there are none.
+/// Returns the label of a message that replicates `entries`, or `None` if there are none.
 pub fn sent<X>(entries: &[Entry<X>], says: impl Fn(&Entry<X>) -> Say) -> Option<Say> {
     match entries {
         [] => None,
@@ -215,7 +228,7 @@ pub fn sent<X>(entries: &[Entry<X>], says: impl Fn(&Entry<X>) -> Say) -> Option<
     }
 }
 
-/// Who has a slot: the leader, and every node whose copy is known to end behind it.
+/// Returns the nodes known to store `slot`. `ends` yields the end of each node's matching prefix.
 pub fn copied_by(leader: NodeId, slot: Slot, ends: impl Iterator<Item = Slot>) -> NodeSet {
     let copies = (0u8..).map(NodeId).zip(ends);
     let have = copies.filter(|(_, end)| *end > slot).map(|(node, _)| node);

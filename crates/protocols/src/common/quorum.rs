@@ -1,30 +1,31 @@
-//! Which groups are a quorum, and nothing else: how many are enough, and when two groups must overlap.
+//! Quorum systems: vote thresholds, weighted votes and explicit node sets.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
-/// The smallest number that is more than half of n.
+/// Returns the smallest number greater than `n / 2`.
 pub const fn majority(n: u8) -> u8 {
     n / 2 + 1
 }
 
-/// How many votes a decision takes.
+/// A rule for the number of votes that a decision requires.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Threshold {
     /// More than half: ⌊n/2⌋+1.
     Majority,
-    /// Document 5's formula, ⌈n/2+1⌉: one more than a majority when n is odd.
+    /// ⌈n/2+1⌉, the formula in the article "Quorum机制在实际系统中的应用" (Quorums in Real Systems). It is one
+    /// more than a majority when n is odd.
     CeilHalfPlusOne,
     All,
     One,
-    /// Enough that one of them is not among t faulty ones.
+    /// t+1, which includes at least one correct node if t nodes are faulty.
     TPlusOne(u8),
-    /// Enough that a majority of them is not among t faulty ones.
+    /// 2t+1, of which a majority is correct if t nodes are faulty.
     TwoTPlusOne(u8),
     Exactly(u8),
 }
 
 impl Threshold {
-    /// The number of votes, between 1 and n.
+    /// Returns the required number of votes among `n` nodes, clamped to `1..=n`.
     pub fn need(self, n: u8) -> u8 {
         let need = match self {
             Threshold::Majority => majority(n),
@@ -39,22 +40,22 @@ impl Threshold {
     }
 }
 
-/// When a group is a quorum.
+/// Defines which sets of nodes are quorums.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Quorum {
-    /// With so many votes, where node 1 has `weight` of them and the others one each.
+    /// Any set with at least `need` votes. `NodeId(0)` has `weight` votes; other nodes have one.
     Votes { need: u8, weight: u8 },
-    /// With all nodes of one of these lines.
+    /// Any superset of one of these sets, such as the rows of a grid.
     Lines(Vec<NodeSet>),
 }
 
 impl Quorum {
-    /// Any so many nodes.
+    /// Returns the system in which any `need` nodes form a quorum.
     pub fn of_size(need: u8) -> Quorum {
         Quorum::Votes { need, weight: 1 }
     }
 
-    /// Whether this group is one, or has one in it.
+    /// Returns whether `group` contains a quorum.
     pub fn is_met(&self, group: NodeSet) -> bool {
         match self {
             Quorum::Votes { need, weight } => {
@@ -69,23 +70,23 @@ impl Quorum {
         }
     }
 
-    /// Whether node 1 has more votes than the others.
+    /// Returns whether `NodeId(0)` has more than one vote.
     pub fn is_weighted(&self) -> bool {
         matches!(self, Quorum::Votes { weight: 2.., .. })
     }
 
-    /// The fewest nodes that are ever enough.
+    /// Returns the size of the smallest quorum.
     pub fn smallest(&self) -> u8 {
         match self {
             Quorum::Votes { need, weight } => 1 + need.saturating_sub(*weight),
             Quorum::Lines(lines) => {
                 let sizes = lines.iter().map(|line| line.len());
-                sizes.min().expect("there is a line")
+                sizes.min().expect("there is at least one quorum")
             }
         }
     }
 
-    /// Takes nodes in this order until they are enough, and gives back those that are not needed.
+    /// Builds a minimal quorum by adding nodes in the given order, then removing redundant ones.
     pub fn fill(&self, order: impl Iterator<Item = NodeId>) -> NodeSet {
         let (mut group, mut taken) = (NodeSet::EMPTY, Vec::new());
         for node in order {
@@ -104,7 +105,7 @@ impl Quorum {
     }
 }
 
-/// Whether any group of a and any group of b among n must share a member.
+/// Returns whether any two subsets of `n` nodes with sizes `a` and `b` must intersect.
 pub const fn must_meet(n: u8, a: u8, b: u8) -> bool {
     a as u16 + b as u16 > n as u16
 }
@@ -142,11 +143,11 @@ mod tests {
         assert_eq!(
             Threshold::Exactly(9).need(5),
             5,
-            "never more than there are"
+            "clamped to the cluster size"
         );
     }
 
-    /// Meeting is what the arithmetic says it is: counted over all pairs of groups of small sizes.
+    /// Compares with brute force over all pairs of subsets.
     #[test]
     fn groups_meet_exactly_when_their_sizes_exceed_n() {
         for n in 1..=6u8 {

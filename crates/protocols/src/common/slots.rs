@@ -1,7 +1,8 @@
-//! A log whose slots are accepted and decided one by one, in any order: what a node has accepted in
-//! each, what of that is decided, and the state that all decided slots up to the first gap add up to.
-//! Slots long decided are folded into the state they led to, so that a log stays short however long a
-//! run is. A log that is copied from a leader as a whole is another thing: see [`super::log`].
+//! A Paxos-style log, whose slots are accepted and decided independently and in any order.
+//!
+//! Decided slots are applied to the state machine up to the first gap. Old applied slots are
+//! compacted into a snapshot, which bounds the size of the log. For a log without gaps that is
+//! copied from a leader, see [`super::log`].
 
 use std::collections::VecDeque;
 
@@ -12,35 +13,35 @@ use super::state_machine::Store;
 use crate::inspect::ShownLog;
 use crate::{Held, Slot};
 
-/// So many applied slots are kept one by one, for nodes that need to catch up, where nothing else is set.
+/// The default number of applied slots that stay uncompacted, so that lagging nodes can catch up.
 pub const KEPT: Slot = 64;
 
-/// Nobody accepts anything further than this ahead of what it has applied.
+/// The size of the window of slots, starting at the first unapplied one, that may be accepted.
 const AHEAD_MAX: Slot = 192;
 
-/// What was accepted in a slot.
+/// The value accepted in a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry<B> {
-    /// In which attempt: whatever the protocol numbers them by, a ballot or a term.
+    /// The ballot or term in which the value was accepted.
     pub ballot: B,
     pub decree: Decree,
     pub decided: bool,
 }
 
-/// The state after all slots below one.
+/// The state machine after applying all slots below `below`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Snapshot {
     pub below: Slot,
     store: Store,
 }
 
-/// One node's slots.
+/// One node's log. `B` is the protocol's ballot or term type.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Slots<B> {
-    /// What is folded. `folded.below` is the slot of the first of `entries`.
+    /// The compacted prefix. It ends at the slot of the first element of `entries`.
     folded: Snapshot,
     entries: VecDeque<Option<Entry<B>>>,
-    /// All decided slots up to the first that is not.
+    /// The state after all decided slots up to the first gap.
     latest: Snapshot,
 }
 
@@ -55,22 +56,22 @@ impl<B> Default for Slots<B> {
 }
 
 impl<B: Copy + Ord> Slots<B> {
-    /// The first slot that is kept on its own.
+    /// Returns the first uncompacted slot.
     pub fn base(&self) -> Slot {
         self.folded.below
     }
 
-    /// The slot after the last one of which anything is known.
+    /// Returns the slot after the last known one.
     pub fn end(&self) -> Slot {
         self.base() + self.entries.len() as Slot
     }
 
-    /// All slots below this one are decided and applied.
+    /// Returns the first unapplied slot. All earlier slots are decided and applied.
     pub fn applied(&self) -> Slot {
         self.latest.below
     }
 
-    /// The state after those.
+    /// Returns the state machine after all applied slots.
     pub fn store(&self) -> &Store {
         &self.latest.store
     }
@@ -92,16 +93,20 @@ impl<B: Copy + Ord> Slots<B> {
         }
     }
 
-    /// Whether something may be accepted in this slot. The bound rests on what is applied, and
-    /// not on what is folded: whoever hears a node's decided slots can then accept whatever that
-    /// node has accepted.
+    /// Returns whether a value may be accepted in `slot`.
+    ///
+    /// The window starts at the first unapplied slot rather than at the snapshot, so a node that
+    /// has learned another node's decided slots can accept everything that node has accepted.
     pub fn is_open(&self, slot: Slot) -> bool {
         slot < self.applied() + AHEAD_MAX && !self.is_decided(slot)
     }
 
-    /// Writes an acceptance down.
+    /// Stores an accepted value. Panics if the slot is not open.
     pub fn put(&mut self, slot: Slot, entry: Entry<B>) {
-        assert!(self.is_open(slot), "decided slots are never written again");
+        assert!(
+            self.is_open(slot),
+            "the slot must be undecided and within the window"
+        );
         let index = (slot - self.base()) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
@@ -109,31 +114,30 @@ impl<B: Copy + Ord> Slots<B> {
         let before = self.entries[index].replace(entry);
         debug_assert!(
             before.is_none_or(|before| before.ballot <= entry.ballot || entry.decided),
-            "ballots only grow"
+            "the accepted ballot never decreases"
         );
         debug_assert!(
             self.entries.len() <= (KEPT + AHEAD_MAX) as usize,
-            "a log stays short"
+            "the log size is bounded"
         );
     }
 
-    /// Marks a slot as decided with what was accepted in it.
+    /// Marks the value accepted in `slot` as decided.
     pub fn decide(&mut self, slot: Slot) {
         let index = (slot - self.base()) as usize;
         let entry = self.entries[index].as_mut();
-        entry
-            .expect("only what was accepted can be decided")
-            .decided = true;
+        entry.expect("a decided slot has an accepted value").decided = true;
     }
 
-    /// Drops what was accepted and is not known to be decided (a broken rule).
+    /// Drops accepted values that are not known to be decided. This is unsafe, and models a node
+    /// that does not persist its votes.
     pub fn forget_undecided(&mut self) {
         for entry in &mut self.entries {
             *entry = entry.filter(|entry| entry.decided);
         }
     }
 
-    /// The entries from a slot on, in order.
+    /// Returns the entries at or after `slot`, in order.
     pub fn from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<B>)> {
         let base = self.base();
         let skip = slot.saturating_sub(base) as usize;
@@ -141,8 +145,7 @@ impl<B: Copy + Ord> Slots<B> {
         numbered.filter_map(move |(i, entry)| entry.map(|entry| (base + i as Slot, entry)))
     }
 
-    /// The log as people see it; `number` is that of an attempt. What has not reached this node is
-    /// shown as nothing.
+    /// Returns the log for display. Gaps appear as no-ops with term 0.
     pub fn shown(&self, number: impl Fn(B) -> u32, attempt: fn(u32) -> Say) -> ShownLog {
         let entries = self.entries.iter().map(|entry| match entry {
             Some(entry) => (number(entry.ballot), entry.decree.command),
@@ -156,8 +159,8 @@ impl<B: Copy + Ord> Slots<B> {
         }
     }
 
-    /// Lets decided slots take effect, in order, up to the first gap. Tells each, and what its client is
-    /// to be answered if it still waits. So many of them are kept one by one.
+    /// Applies decided slots up to the first gap, then compacts all but the last `kept` applied
+    /// slots. Calls `done` with each command and the response for its client, if any.
     pub fn apply_in_order(&mut self, kept: Slot, mut done: impl FnMut(Decree, Option<Response>)) {
         let before = self.applied();
         while let Some(&entry) = self.get(self.applied()).filter(|entry| entry.decided) {
@@ -167,15 +170,14 @@ impl<B: Copy + Ord> Slots<B> {
         }
         while self.applied() - self.base() > kept {
             let oldest = self.entries.pop_front().flatten();
-            let oldest = oldest.expect("what is applied was accepted");
+            let oldest = oldest.expect("an applied slot has an entry");
             self.folded.store.apply(oldest.decree);
             self.folded.below += 1;
         }
         debug_assert!(self.applied() >= before && self.base() <= self.applied());
     }
 
-    /// Takes over the state that somebody else's decided slots add up to; false when it says
-    /// nothing new.
+    /// Installs another node's snapshot. Returns `false` if its slots are already applied.
     pub fn adopt(&mut self, snapshot: &Snapshot) -> bool {
         if snapshot.below <= self.applied() {
             return false;
@@ -188,7 +190,8 @@ impl<B: Copy + Ord> Slots<B> {
         true
     }
 
-    /// What a node lacks that has applied everything below `from`, besides the entries since.
+    /// Returns the snapshot if a node that needs slots starting at `from` cannot catch up from the
+    /// entries alone.
     pub fn snapshot_for(&self, from: Slot) -> Option<Box<Snapshot>> {
         (from < self.base()).then(|| Box::new(self.folded.clone()))
     }
@@ -249,14 +252,14 @@ mod tests {
             let mut behind = decided(known);
             if let Some(snapshot) = log.snapshot_for(behind.applied()) {
                 assert!(behind.adopt(&snapshot));
-                assert!(!behind.adopt(&snapshot), "nothing new the second time");
+                assert!(!behind.adopt(&snapshot), "a second install has no effect");
             }
             for (slot, entry) in log.from(behind.applied()) {
                 behind.put(slot, entry);
             }
             behind.apply_in_order(KEPT, |_, _| {});
             assert_eq!(behind.applied(), 200);
-            assert_eq!(behind.store(), log.store(), "from {known} on");
+            assert_eq!(behind.store(), log.store(), "starting from slot {known}");
         }
     }
 }

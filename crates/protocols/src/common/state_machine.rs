@@ -1,22 +1,23 @@
-//! The state that a replicated log adds up to: the values of the keys, and what each client was
-//! told last. Nodes that apply the same decrees in the same order hold the same store and give the
-//! same answers, so whoever happens to lead can answer, and a request that was decided twice
-//! (because its client asked again, or a new leader proposed it again) takes effect once. Without
-//! sessions nobody remembers requests, and it takes effect twice.
+//! The replicated key-value state machine, with client sessions.
+//!
+//! Nodes that apply the same commands in the same order reach the same state and produce the same
+//! responses, so any leader can answer a client. A request can be decided twice, if its client
+//! retries or a new leader proposes it again. Sessions ensure that it takes effect only once.
 
 use quorate_core::ids::ClientId;
 use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 
-/// What is appended to stays below this, so that it can be shown.
+/// Exclusive upper bound on a value to which a digit is appended, so that it fits on screen.
 const DIGITS_MAX: u32 = 1_000_000_000;
 
-/// Values and answers. Its size is bounded by the number of keys and of clients.
+/// The values of all keys and the client sessions. Its size is bounded by the numbers of keys and
+/// clients.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Store {
     values: [Option<u32>; Key::COUNT as usize],
-    /// The latest request of each client that took effect, and its answer; sorted by client.
+    /// Each client's latest applied request number and its response, sorted by client.
     answers: Vec<(ClientId, u32, Response)>,
-    /// There are no sessions.
+    /// Requests are not deduplicated, so a retried request can take effect twice.
     forgets: bool,
 }
 
@@ -32,9 +33,10 @@ impl Store {
         !self.forgets
     }
 
-    /// Lets the next decree of the log take effect; returns what its client is to be told. A
-    /// decree that was applied before changes nothing and is answered as it was. `None` for what
-    /// nobody waits for: a gap filler, or a request that its client has long left behind.
+    /// Applies the next log entry and returns the response for its client.
+    ///
+    /// A duplicate changes nothing and yields the cached response. Returns `None` if no client is
+    /// waiting: for a no-op, or for a request superseded by a later one from the same client.
     pub fn apply(&mut self, decree: Decree) -> Option<Response> {
         let id = decree.request?;
         if self.forgets {
@@ -48,14 +50,14 @@ impl Store {
         Some(response)
     }
 
-    /// This is what the client is told from now on, whether or not anything has taken effect.
+    /// Records `response` in the client's session without executing anything.
     pub fn settle(&mut self, id: RequestId, response: Response) {
         let answer = (id.client, id.number, response);
         match self.place(id.client) {
             Ok(at) => {
                 debug_assert!(
                     self.answers[at].1 < id.number,
-                    "a client's requests are settled in the order it asked them"
+                    "a client's requests complete in order"
                 );
                 self.answers[at] = answer;
             }
@@ -63,24 +65,23 @@ impl Store {
         }
     }
 
-    /// What a key holds.
     pub fn value(&self, key: Key) -> Option<u32> {
         self.values[place(key)]
     }
 
-    /// What the client was told about this request, if it is the latest of its client.
+    /// Returns the cached response if `id` is its client's latest applied request.
     pub fn answered(&self, id: RequestId) -> Option<Response> {
         let (_, number, response) = self.answers[self.place(id.client).ok()?];
         (number == id.number).then_some(response)
     }
 
-    /// Whether a later request of the same client took effect, so that nobody waits for this one.
+    /// Returns whether a later request from the same client has been applied.
     pub fn is_past(&self, id: RequestId) -> bool {
         self.place(id.client)
             .is_ok_and(|at| self.answers[at].1 > id.number)
     }
 
-    /// Lets a command take effect, whoever asked, and however often.
+    /// Executes a command without deduplication.
     pub fn execute(&mut self, command: Command) -> Response {
         match command {
             Command::Nothing | Command::Members { .. } => Response::Done { value: None },
@@ -102,7 +103,7 @@ impl Store {
             Command::Append { key, digit } => {
                 let cell = &mut self.values[place(key)];
                 match cell.unwrap_or_default().checked_mul(10) {
-                    // Nothing can stand after a 0, and a number has only so many digits.
+                    // Appending to 0 would need a leading zero, which a number cannot represent.
                     _ if *cell == Some(0) => Response::Failed,
                     Some(shifted) if shifted < DIGITS_MAX => {
                         *cell = Some(shifted + digit.clamp(1, 9));
@@ -147,7 +148,7 @@ mod tests {
             store.apply(decree(0, 12, append(1))),
             Some(Response::Failed)
         );
-        assert_eq!(store.value(X), Some(0), "what failed changed nothing");
+        assert_eq!(store.value(X), Some(0), "a failed append has no effect");
     }
 
     const X: Key = Key(0);
@@ -197,16 +198,20 @@ mod tests {
         let worked = Some(Response::Swapped { worked: true });
         assert_eq!(store.apply(first), worked);
         let kept = store.clone();
-        assert_eq!(store.apply(first), worked, "answered as it was");
+        assert_eq!(
+            store.apply(first),
+            worked,
+            "a duplicate gets the cached response"
+        );
         assert_eq!(store, kept);
-        let id = first.request.expect("a client asked it");
+        let id = first.request.expect("the entry has a request id");
         assert_eq!(store.answered(id), worked);
 
-        // Another client's request is another request.
+        // Request numbers are per client, so this is not a duplicate.
         store.apply(decree(1, 1, Command::Write { key: X, value: 6 }));
         assert_eq!(store.value(X), Some(6));
 
-        // An old request turns up after its client went on.
+        // The old request is decided again after a later one from the same client.
         store.apply(decree(3, 4, Command::Read { key: X }));
         assert_eq!(store.apply(first), None);
         assert!(store.is_past(id) && store.answered(id).is_none());

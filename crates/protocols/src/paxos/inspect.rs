@@ -1,4 +1,4 @@
-//! What both forms of Paxos have in common for people, and their settings.
+//! Parameters and introspection shared by single-decree Paxos and Multi-Paxos.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NODES_MAX, NodeId, NodeSet};
@@ -18,14 +18,14 @@ use crate::params::BadParam;
 use crate::view_model::Spec;
 use crate::{PropertyId, Slot, param, rule, spec, words};
 
-/// Whatever keeps a proposer from hearing what was chosen can end with a second value.
+/// The properties at risk when a proposer can miss a chosen value.
 const BREAKS: &[PropertyId] = &[
     PropertyId::Agreement,
     PropertyId::Survival,
     PropertyId::Linearizable,
 ];
 
-/// Builds a cluster from a scenario's settings.
+/// Constructs single-decree Paxos or Multi-Paxos from the parameters of a scenario.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let forget_promise = form.broken(rule!(paxos, forget_promise), BREAKS, true);
     let apart = form.broken(rule!(paxos, quorums_apart), BREAKS, true);
@@ -33,7 +33,7 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let modes = words!(paxos, mode: single = false, multi = true);
     let has_log = form.choice(param!(paxos, mode), modes)?;
     let nodes = form.nodes(param!(paxos, nodes), 1..=NODES_MAX, 5)?;
-    // The sizes are read below.
+    // The zeros are placeholders for the parameters read below.
     let systems = words!(paxos, quorums: majority = System::Majority,
         sizes = System::Sizes { q1: 0, q2: 0 }, grid = System::Grid,
         weighted = System::Weighted { weight: 0 });
@@ -80,29 +80,29 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     })
 }
 
-/// Where they are in the charts: a leader does phase 1 before anybody asks for anything.
+// Indices into the phase charts. In Multi-Paxos, phase 1 precedes the client's request.
 pub(super) const LEAD: usize = 0;
 pub(super) const PREPARE: usize = 1;
 pub(super) const ACCEPT: usize = 2;
 pub(super) const CHOSEN: usize = 3;
 
-/// What a proposer asks for: in which phase of the chart, ballot and slot. Where each key is decided by
-/// itself, keys are slots; promises for a whole log are asked for in slot 0.
+/// The subject of a vote: the index of its phase, its ballot and its slot. Single-decree Paxos uses
+/// the key as the slot. Multi-Paxos uses slot 0 for phase 1, which covers the whole log.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Question(pub usize, pub Ballot, pub Slot);
 
 impl Ballot {
-    /// As people see it: round and node, such as `3.2`.
+    /// Formats the ballot as round and node, such as `3.2`.
     pub(super) fn say(self) -> Say {
         say!("paxos.ballot", round = self.round, who = self.node)
     }
 }
 
 impl Config {
-    /// What is said of both forms.
+    /// Returns the metadata common to both variants.
     pub(super) fn spec(&self, essay: TextKey) -> Spec {
         let mut promises = vec![AGREEMENT, SURVIVAL, LINEARIZABLE, COMMITS];
-        // Proposers that never back off may duel for ever.
+        // Without backoff, dueling proposers can livelock.
         if self.back_off {
             promises.push(ANSWERED);
         }
@@ -122,7 +122,7 @@ impl Config {
         }
     }
 
-    /// The rows or columns of a grid.
+    /// Returns the rows or columns of a grid quorum system, and nothing for other systems.
     pub(super) fn groups(&self, question: &Question) -> Vec<NodeSet> {
         match self.quorum(question) {
             Quorum::Lines(lines) => lines,
@@ -130,7 +130,8 @@ impl Config {
         }
     }
 
-    /// Promises, or acceptances of a decree, as a proposer has counted them.
+    /// Describes the promises or, if `decree` is given, the acceptances that a proposer has
+    /// received.
     pub(super) fn count(
         &self,
         question: Question,
@@ -148,7 +149,7 @@ impl Config {
         };
         let (what, need, heavy) = match self.quorum(&question) {
             Quorum::Votes { need, weight } => (what, need, Some((NodeId(0), weight))),
-            // One of the groups below, as a whole.
+            // The quorum size is taken from `groups` instead.
             Quorum::Lines(_) => (say!("paxos.counts.line", what = what), 0, None),
         };
         Count {
@@ -166,7 +167,7 @@ impl Config {
     }
 }
 
-/// What was accepted, as in `3.2: x = 7`.
+/// Formats an accepted value, such as `3.2: x = 7`.
 pub(super) fn in_ballot((ballot, decree): Accepted) -> Say {
     let what = decree.command;
     say!("paxos.in_ballot", ballot = ballot.say(), what = what)

@@ -1,23 +1,33 @@
-//! Paxos (Lamport, "The Part-Time Parliament", 1998, and "Paxos Made Simple", 2001): nodes that
-//! can fail, over a network that can lose, delay and repeat, agree on values.
+//! Paxos (Lamport, "The Part-Time Parliament", 1998, and "Paxos Made Simple", 2001).
 //!
-//! - Every proposal has a **ballot**, a number that no other proposer uses. Ballots are ordered.
-//! - **Phase 1.** A proposer asks the acceptors to promise that they take part in no ballot below
-//!   its own. An acceptor that promises also tells what it has accepted last, and in which ballot.
-//! - **Phase 2.** With promises from a quorum Q1, the proposer asks the acceptors to accept a
-//!   value: of those it was told of, the one of the highest ballot; its own if it was told of none.
-//!   An acceptor accepts unless it has promised a higher ballot. A value that a quorum Q2 has
-//!   accepted in one ballot is chosen.
+//! # Algorithm
 //!
-//! Why no two values are chosen: every Q1 meets every Q2. So when a value is chosen, any later
-//! proposer hears of it, from an acceptor that is in its Q1 and was in that Q2, and proposes that
-//! very value again. Which groups are quorums is otherwise free; see [`quorums`].
+//! Every proposal has a [`Ballot`]. Ballots are totally ordered and unique to their proposer.
 //!
-//! Two forms of it run here: [`single`], where each key is decided once and for good, and
-//! [`multi`], where one proposer does phase 1 for a whole log and then leads.
+//! - **Phase 1.** The proposer sends `Prepare`. An acceptor replies with a `Promise` to reject
+//!   lower ballots, and reports the value it last accepted, with its ballot.
+//! - **Phase 2.** With promises from a quorum Q1, the proposer sends `Accept` for the reported
+//!   value with the highest ballot, or for its own value if none was reported. An acceptor replies
+//!   `Accepted` unless it has promised a higher ballot. A value is chosen once a quorum Q2 has
+//!   accepted it in the same ballot.
 //!
-//! Assumed: disks keep what is on them, and nodes may be slow but do not lie. [`Broken`] switches
-//! the rules off one by one. Left out: changes of membership, leases, batches.
+//! [`single`] decides each key once. [`multi`] runs phase 1 once for a whole log, which makes the
+//! proposer a stable leader.
+//!
+//! # Quorum rule
+//!
+//! Every Q1 must intersect every Q2. Once a value is chosen, every later proposer learns it from an
+//! acceptor in the intersection and proposes it again. See [`quorums`] for the supported systems.
+//!
+//! # Assumptions
+//!
+//! Messages may be lost, delayed, reordered or duplicated. Nodes may crash and restart with their
+//! durable state intact, but are not Byzantine. [`Broken`] disables individual safety rules.
+//!
+//! # Simplifications
+//!
+//! Every node is proposer, acceptor and learner. There are no membership changes, leases or
+//! batches.
 
 pub mod inspect;
 pub mod multi;
@@ -30,7 +40,7 @@ use quorate_core::op::Decree;
 use self::quorums::Quorums;
 pub use inspect::build;
 
-/// The number of a proposal. No two nodes share one, since it ends in the node's own.
+/// A proposal number, ordered by round and then by node. The node id makes it unique.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Ballot {
     pub round: u32,
@@ -38,43 +48,43 @@ pub struct Ballot {
 }
 
 impl Ballot {
-    /// Below all ballots that anyone uses.
+    /// A ballot lower than any that a proposer uses.
     pub const NONE: Ballot = Ballot {
         round: 0,
         node: NodeId(0),
     };
 }
 
-/// What an acceptor has accepted: in which ballot, and what.
+/// An accepted value and the ballot in which it was accepted.
 pub type Accepted = (Ballot, Decree);
 
-/// Of two acceptances, the one of the higher ballot.
+/// Returns the accepted value with the higher ballot.
 fn later(one: Option<Accepted>, other: Option<Accepted>) -> Option<Accepted> {
     let both = one.into_iter().chain(other);
     both.max_by_key(|&(ballot, _)| ballot)
 }
 
-/// Rules that can be switched off.
+/// Safety rules that are disabled to demonstrate the resulting failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// An acceptor that restarts has forgotten what it promised and accepted.
+    /// An acceptor loses its promises and accepted values on restart.
     pub forget_promise: bool,
-    /// A proposer proposes its own value, whatever it was told.
+    /// A proposer ignores the accepted values reported in phase 1.
     pub ignore_learnt: bool,
 }
 
-/// With what parameters Paxos runs.
+/// The parameters shared by single-decree Paxos and Multi-Paxos.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Config {
     pub quorums: Quorums,
-    /// Whether a proposer that was rejected waits before it takes a higher ballot.
+    /// Whether a rejected proposer waits for a random time before trying a higher ballot.
     pub back_off: bool,
     pub broken: Broken,
-    /// How long a proposer waits for answers before it asks again.
+    /// The retransmission timeout. All other timeouts are multiples of it.
     pub patience: Micros,
 }
 
-/// The longest that a leader may be silent, in hundredths of the patience.
+/// The maximum election timeout, as a percentage of the base timeout.
 const SILENCE_MAX: u64 = 800;
 
 impl Config {
@@ -82,17 +92,15 @@ impl Config {
         self.quorums.nodes
     }
 
-    /// Whether these promises are enough.
     fn promised(&self, group: NodeSet) -> bool {
         self.quorums.first().is_met(group)
     }
 
-    /// Whether these acceptances are enough.
     fn accepted(&self, group: NodeSet) -> bool {
         self.quorums.second().is_met(group)
     }
 
-    /// So many hundredths of the patience.
+    /// Returns a percentage of the base timeout, at least one microsecond.
     fn percent(&self, percent: u64) -> Micros {
         Micros((self.patience.0 * percent / 100).max(1))
     }

@@ -1,7 +1,8 @@
-//! Which groups of nodes are a quorum, and nothing else. Paxos has two kinds: a *promise quorum*
-//! (phase 1, Q1) and an *acceptance quorum* (phase 2, Q2). All that safety asks of them is that
-//! any two of different kinds share a node (Howard, Malkhi and Spiegelman, "Flexible Paxos",
-//! 2016); two quorums of one kind need not meet.
+//! Quorum systems for Paxos.
+//!
+//! Safety requires only that every phase 1 quorum (Q1) intersects every phase 2 quorum (Q2). Two
+//! quorums of the same phase may be disjoint (Howard, Malkhi and Spiegelman, "Flexible Paxos",
+//! 2016).
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
@@ -9,30 +10,29 @@ use quorate_core::key;
 use crate::common::intersection::Overlap;
 use crate::common::quorum::{Quorum, majority};
 
-/// How quorums are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum System {
-    /// More than half, for both.
+    /// A majority in both phases.
     Majority,
-    /// Any q1 nodes, and any q2.
+    /// Any `q1` nodes in phase 1 and any `q2` nodes in phase 2.
     Sizes { q1: u8, q2: u8 },
-    /// Nodes stand in rows and columns; Q1 is a whole row, Q2 a whole column.
+    /// Nodes form a grid. Q1 is a full row and Q2 is a column.
     Grid,
-    /// Node 1 has several votes, the others one each; more than half of the votes, for both.
+    /// A majority of votes in both phases. `NodeId(0)` has `weight` votes; other nodes have one.
     Weighted { weight: u8 },
 }
 
-/// The quorums of a cluster.
+/// The phase 1 and phase 2 quorums of a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Quorums {
     pub nodes: u8,
     pub system: System,
-    /// Broken on purpose: the two kinds need not meet.
+    /// Disables the intersection rule by changing the quorums so that Q1 and Q2 can be disjoint.
     pub apart: bool,
 }
 
 impl Quorums {
-    /// Phase 1: enough promises to propose something.
+    /// Returns the quorum of promises that a proposer needs before it proposes a value.
     pub fn first(&self) -> Quorum {
         let n = self.nodes;
         let (need, weight) = match self.system {
@@ -40,7 +40,8 @@ impl Quorums {
             System::Majority => (majority(n), 1),
             System::Sizes { q1, .. } if self.apart => (q1.min(n - 1).max(1), 1),
             System::Sizes { q1, .. } => (q1, 1),
-            // Where quorums need not meet, a shorter last row will do.
+            // An incomplete last row does not intersect every column, so it normally does not
+            // count.
             System::Grid => return Quorum::Lines(rows(n, self.apart)),
             System::Weighted { weight } => {
                 let all = weight + n - 1;
@@ -51,11 +52,11 @@ impl Quorums {
         Quorum::Votes { need, weight }
     }
 
-    /// Phase 2: enough acceptances for a value to be chosen.
+    /// Returns the quorum of acceptances that makes a value chosen.
     pub fn second(&self) -> Quorum {
         let n = self.nodes;
         let need = match self.system {
-            // As many as there can be without having to meet the others.
+            // Shrink Q2 just enough to fit outside Q1.
             System::Sizes { q1, q2 } if self.apart => q2.min(n.saturating_sub(q1)).max(1),
             System::Sizes { q2, .. } => q2,
             System::Grid if !self.apart => return Quorum::Lines(columns(n)),
@@ -64,7 +65,7 @@ impl Quorums {
         Quorum::Votes { need, weight: 1 }
     }
 
-    /// The two kinds, any two of which are to share a node.
+    /// Returns the intersection requirement between Q1 and Q2.
     pub fn overlap(&self) -> Overlap {
         Overlap {
             one: (key!("paxos.meeting.promise"), self.first()),
@@ -75,12 +76,12 @@ impl Quorums {
     }
 }
 
-/// How long the rows are: as long as there are rows, or a little longer.
+/// Returns the number of columns in a grid of `n` nodes, ⌈√n⌉.
 pub fn width(n: u8) -> u8 {
     (1..=n).find(|c| c * c >= n).unwrap_or(1)
 }
 
-/// The rows of a grid of n nodes. When they do not fill it, the last is shorter.
+/// Returns the rows of the grid. An incomplete last row is included only if `with_short` is set.
 fn rows(n: u8, with_short: bool) -> Vec<NodeSet> {
     let width = width(n);
     let starts = (0..n).step_by(width.into());
@@ -105,7 +106,7 @@ mod tests {
             .collect()
     }
 
-    /// All systems for n nodes, kept and broken.
+    /// Returns all quorum systems for `n` nodes, with and without the intersection rule.
     fn systems(n: u8) -> Vec<Quorums> {
         let mut systems = vec![System::Majority, System::Grid];
         systems.extend((1..=5).map(|weight| System::Weighted { weight }));
@@ -121,7 +122,6 @@ mod tests {
         systems.into_iter().flat_map(quorums).collect()
     }
 
-    /// Counted over all pairs of groups.
     #[test]
     fn kinds_meet_exactly_when_no_two_groups_are_apart() {
         for n in 1..=6 {
@@ -142,7 +142,6 @@ mod tests {
         }
     }
 
-    /// Counted over all groups.
     #[test]
     fn the_smallest_quorum_is_the_fewest_nodes_that_are_enough() {
         for n in 1..=6 {

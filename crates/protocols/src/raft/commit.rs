@@ -1,4 +1,4 @@
-//! What counts as committed, what follows from it, and folding what is long committed.
+//! Committing and applying entries, log compaction and snapshot installation.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
@@ -7,7 +7,7 @@ use super::{Message, Raft, Role, Turn};
 use crate::{Note, Slot};
 
 impl Turn<'_, Raft> {
-    /// Looks how far the copies of the log go (5.3 and 5.4.2).
+    /// Advances the leader's commit index to the longest prefix stored on a quorum (§5.3, §5.4.2).
     pub(super) fn commit_what_a_quorum_has(&mut self) {
         let log = &self.durable.log;
         let Role::Leader(leader) = &self.volatile.role else {
@@ -23,8 +23,7 @@ impl Turn<'_, Raft> {
         while to > self.volatile.commit && !log.members().quorum(holders(to)) {
             to -= 1;
         }
-        // A copy of an entry of an old term proves nothing: a leader that does not have it can
-        // still be elected.
+        // An entry from an earlier term can be overwritten even if a quorum stores it (Figure 8).
         let own = log.term_before(to) == Some(self.durable.term);
         if to > self.volatile.commit && (own || self.config.0.broken.count_old_terms) {
             self.commit_up_to(to);
@@ -34,16 +33,21 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// All slots below are committed: they take effect in order, and a leader answers who asked.
+    /// Commits and applies all slots below `to`, then compacts the log if necessary. Only the
+    /// leader responds to clients.
     pub(super) fn commit_up_to(&mut self, to: Slot) {
         assert!(
             to <= self.durable.log.end(),
-            "only what is there is committed"
+            "cannot commit past the end of the log"
         );
         let leads = self.leads();
         while self.volatile.commit < to {
             let slot = self.volatile.commit;
-            let entry = self.durable.log.get(slot).expect("it is there");
+            let entry = self
+                .durable
+                .log
+                .get(slot)
+                .expect("uncommitted entries are not compacted");
             let decree = entry.decree;
             if let Some(members) = entry.extra.as_deref() {
                 let (voters, joining) = (members.voters, members.joining);
@@ -64,7 +68,7 @@ impl Turn<'_, Raft> {
         self.durable.log.keep_short(commit, most, self.out);
     }
 
-    /// A leader whose removal is committed has done its last duty.
+    /// Steps down once a configuration that excludes this leader is committed.
     fn leave_if_removed(&mut self) {
         let log = &self.durable.log;
         if log.members_end() <= self.volatile.commit && !log.members().votes(self.me) {
@@ -72,7 +76,8 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// InstallSnapshot: the leader no longer has what this node misses.
+    /// Handles a snapshot, which the leader sends when it has compacted entries that this node
+    /// lacks.
     pub(super) fn on_install(&mut self, leader: NodeId, snapshot: &Snapshot, round: u32) {
         if snapshot.end > self.volatile.commit {
             let log = &mut self.durable.log;

@@ -1,4 +1,4 @@
-//! With what parameters a cluster runs, and the times that follow from them.
+//! Raft's parameters and the timeouts derived from them.
 
 use quorate_core::ids::{Micros, NODES_MAX, NodeId};
 
@@ -8,76 +8,83 @@ use crate::param_reader::{Form, SESSIONS};
 use crate::params::BadParam;
 use crate::{PropertyId, Wait, param, rule, words};
 
-/// How long a node waits for a leader.
+/// How election timeouts are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Timers {
-    /// Anew by chance each time, as in the paper.
+    /// Randomized on every reset, as in the paper.
     Random,
-    /// Each node a little longer than the one before: predictable, and they never collide.
+    /// Fixed and increasing with the node id, so that elections are predictable and do not collide.
     Spread,
-    /// All the same: they collide for ever.
+    /// Fixed and equal on all nodes, so that split votes can repeat forever.
     Aligned,
 }
 
-/// What a read goes through.
+/// How reads are served. See [`super::reads`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Reads {
+    /// The read is replicated as a log entry.
     Log,
+    /// The leader confirms its leadership with a round of heartbeats.
     Index,
+    /// The leader answers locally while it holds a lease.
     Lease,
+    /// Any node answers from its local state. This is not linearizable.
     Stale,
 }
 
-/// How the members change.
+/// The membership change algorithm.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Change {
+    /// Adds or removes one voter at a time (dissertation §4.1).
     Single,
+    /// Joint consensus (dissertation §4.3).
     Joint,
 }
 
-/// Rules of Raft that can be switched off.
+/// Safety rules that are disabled to demonstrate the resulting failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// What a majority has is committed, whatever its term (figure 8).
+    /// The leader commits entries of earlier terms by counting replicas (Figure 8).
     pub count_old_terms: bool,
-    /// Whom a node voted for is not on its disk.
+    /// A node forgets its vote on restart.
     pub forget_vote: bool,
-    /// A vote does not depend on the logs.
+    /// Voters skip the check that the candidate's log is up to date (§5.4.1).
     pub no_log_check: bool,
-    /// Members may change before the leader has committed anything in its term.
+    /// A leader may change the membership before committing an entry in its term.
     pub change_uncommitted: bool,
-    /// A lease trusts all clocks to run equally fast.
+    /// Leases make no allowance for clock drift.
     pub trust_lease: bool,
 }
 
-/// With what parameters a cluster runs.
+/// The parameters of a Raft cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Config {
     pub nodes: u8,
-    /// The first so many nodes vote at the beginning.
+    /// The number of initial voters, which have the lowest node ids.
     pub voters: u8,
-    /// The last so many nodes learn at the beginning, and do not vote.
+    /// The number of initial learners, which have the highest node ids.
     pub learners: u8,
     pub timers: Timers,
     pub pre_vote: bool,
     pub check_quorum: bool,
     pub reads: Reads,
     pub change: Change,
-    /// So many committed entries are kept before half of them are folded together.
+    /// The number of committed entries at which the older half is compacted.
     pub compact: u32,
-    /// What a client asks for again takes effect once (6.3 of the dissertation).
+    /// Whether client sessions deduplicate retried requests (dissertation §6.3).
     pub sessions: bool,
     pub broken: Broken,
-    /// What all other times are made from.
+    /// The base timeout. All timers are multiples of it.
     pub patience: Micros,
 }
 
+/// The properties at risk when committed entries can be overwritten.
 const LOGS_DIFFER: &[PropertyId] = &[
     PropertyId::Agreement,
     PropertyId::Survival,
     PropertyId::Linearizable,
 ];
-/// Where members change, who leads can differ, too.
+/// The properties at risk when, in addition, a term can have two leaders.
 const ALL_DIFFER: &[PropertyId] = &[
     PropertyId::OneLeader,
     PropertyId::Agreement,
@@ -85,7 +92,7 @@ const ALL_DIFFER: &[PropertyId] = &[
     PropertyId::Linearizable,
 ];
 
-/// Builds a cluster from a scenario's settings.
+/// Constructs Raft from the parameters of a scenario.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(raft, nodes), 1..=NODES_MAX, 5)?;
     let learners = form.nodes(param!(raft, learners), 0..=nodes - 1, 0)?;
@@ -133,17 +140,17 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     Ok(Raft(config).into())
 }
 
-/// The shortest election time-out, in hundredths of the patience. A leader that was heard more
-/// recently is believed to be there.
+/// The minimum election timeout. This and the following constants are percentages of the base
+/// timeout.
 pub(super) const ELECTION_MIN: u64 = 400;
 const ELECTION_MAX: u64 = 800;
 pub(super) const HEARTBEAT: u64 = 40;
-/// Clocks may run from half to double speed. A leader's lease, shown by a clock of half the speed,
-/// must end before the shortest election time-out does, measured by one of double the speed.
+/// The lease duration. Clocks run at between half and double speed, so a lease on the slowest clock
+/// must expire by the time the minimum election timeout does on the fastest.
 const LEASE: u64 = ELECTION_MIN / 4;
 
 impl Config {
-    /// A cluster in which all nodes vote and nothing special is switched on.
+    /// Returns the default configuration, in which all nodes vote and no extension is enabled.
     pub fn plain(nodes: u8) -> Config {
         Config {
             nodes,
@@ -161,6 +168,7 @@ impl Config {
         }
     }
 
+    /// Returns a percentage of the base timeout, at least one microsecond.
     fn part(&self, percent: u64) -> Micros {
         Micros((self.patience.0 * percent / 100).max(1))
     }
@@ -181,7 +189,7 @@ impl Config {
         self.part(ELECTION_MAX)
     }
 
-    /// How long after asking a majority a leader may answer reads alone, by its own clock.
+    /// Returns the lease duration, measured on the leader's clock from when it sent the heartbeats.
     pub(super) fn lease(&self) -> Micros {
         self.part(if self.broken.trust_lease {
             ELECTION_MIN
@@ -190,12 +198,13 @@ impl Config {
         })
     }
 
-    /// A span of time in which leases and the waits for a leader are whole numbers.
+    /// Returns a time unit that evenly divides the lease and the minimum election timeout.
     pub(super) fn lease_unit(&self) -> Micros {
         self.part(LEASE)
     }
 
-    /// Whether a node refuses its vote while it believes that a leader is there.
+    /// Returns whether a node that has recently heard from a leader rejects vote requests
+    /// (dissertation §4.2.3).
     pub(super) fn loyal_voters(&self) -> bool {
         self.check_quorum || self.reads == Reads::Lease
     }

@@ -1,4 +1,4 @@
-//! Terms, votes, and how the lead is taken, kept, handed over and lost.
+//! Leader election, including PreVote, CheckQuorum and leadership transfer.
 
 use std::collections::VecDeque;
 
@@ -18,7 +18,7 @@ impl Turn<'_, Raft> {
         self.durable.log.may_lead(self.me, self.volatile.commit)
     }
 
-    /// Waits for a leader, if this node may become one itself.
+    /// Restarts the election timer, or cancels it if this node is the leader or cannot campaign.
     pub(super) fn await_leader(&mut self) {
         if self.may_lead() && !self.leads() {
             let wait = self.config.0.election_wait(self.me);
@@ -28,9 +28,9 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// A later term has begun, and nobody has this node's vote in it yet.
+    /// Moves to a later term as a follower that has not voted.
     pub(super) fn enter_term(&mut self, term: u32) {
-        assert!(term > self.durable.term, "terms only grow");
+        assert!(term > self.durable.term, "the term must increase");
         self.durable.term = term;
         self.durable.voted_for = None;
         self.out.persist();
@@ -38,7 +38,6 @@ impl Turn<'_, Raft> {
         self.step_down();
     }
 
-    /// Whatever it was, it is a follower now.
     pub(super) fn step_down(&mut self) {
         if self.leads() {
             for timer in [Timer::Heartbeat, Timer::Quorum, Timer::HandOver] {
@@ -49,16 +48,15 @@ impl Turn<'_, Raft> {
             self.await_leader();
         }
         self.volatile.role = Role::Follower;
-        debug_assert!(!self.leads(), "it has stepped down");
+        debug_assert!(!self.leads(), "the node is a follower");
     }
 
-    /// No leader for too long.
     pub(super) fn on_election_due(&mut self) {
         if self.leads() || !self.may_lead() {
             return;
         }
         if self.volatile.loyal && self.config.0.reads == Reads::Lease {
-            return self.await_leader(); // the leader counts on it, whoever made the timer ring
+            return self.await_leader(); // honor the leader's lease even if the timer was fired early
         }
         self.volatile.leader = None;
         if self.config.0.pre_vote {
@@ -68,7 +66,7 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// Asks all voters for their vote.
+    /// Starts an election or a PreVote by requesting votes from all voters.
     fn stand(&mut self, why: Why) {
         let ballot = Ballot {
             yes: NodeSet::EMPTY.with(self.me),
@@ -99,10 +97,11 @@ impl Turn<'_, Raft> {
         self.count_votes();
     }
 
-    /// RequestVote. `theirs` is the last term and the end of the candidate's log.
+    /// Handles a vote request. `theirs` is the last term and last index of the candidate's log,
+    /// which compare lexicographically (§5.4.1).
     pub(super) fn on_ask_vote(&mut self, from: NodeId, term: u32, theirs: (u32, Slot), why: Why) {
         let trial = why == Why::Trial;
-        // While a leader is there, a node that cannot hear it is no reason for an election.
+        // Leader stickiness: a node that cannot hear a live leader must not depose it.
         let loyal = why != Why::HandedOver
             && (self.volatile.loyal || self.leads())
             && (trial || self.config.0.loyal_voters());
@@ -119,7 +118,7 @@ impl Turn<'_, Raft> {
         };
         let granted = !loyal && free && up_to_date;
         if granted && !trial {
-            debug_assert!(!self.leads(), "a leader has voted for itself");
+            debug_assert!(!self.leads(), "a leader has already voted for itself");
             self.durable.voted_for = Some(from);
             self.out.persist();
             self.await_leader();
@@ -159,7 +158,6 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// Takes the lead.
     fn lead(&mut self) {
         let begins = self.durable.log.end();
         let peer = Peer {
@@ -200,16 +198,21 @@ impl Turn<'_, Raft> {
             let wait = self.config.0.after(ELECTION_MIN);
             self.out.set_timer(Timer::Quorum, wait);
         }
-        // Who counts entries of old terms needs none of its own.
+        // Append a no-op so that entries of earlier terms can be committed (§5.4.2).
         if !self.config.0.broken.count_old_terms {
             self.append(Decree::GAP, None);
         }
         self.on_heartbeat_due();
         self.commit_what_a_quorum_has();
-        debug_assert_eq!(self.durable.voted_for, Some(self.me), "it voted for itself");
+        debug_assert_eq!(
+            self.durable.voted_for,
+            Some(self.me),
+            "a leader has voted for itself"
+        );
     }
 
-    /// A leader of `term` has spoken. False when it has nothing to say any more; then it is told.
+    /// Follows the sender of a leader's message and returns whether to process the message. A stale
+    /// leader is sent a rejection with the current term.
     pub(super) fn follow(&mut self, leader: NodeId, term: u32, prev: Slot, round: u32) -> bool {
         if term < self.durable.term {
             let refusal = Message::Rejected {
@@ -225,7 +228,7 @@ impl Turn<'_, Raft> {
             self.enter_term(term);
         }
         if self.leads() {
-            return false; // two leaders in one term: only where a rule is broken
+            return false; // two leaders in one term, possible only with a safety rule disabled
         }
         self.volatile.role = Role::Follower;
         self.volatile.leader = Some(leader);
@@ -238,7 +241,7 @@ impl Turn<'_, Raft> {
         true
     }
 
-    /// A leader that was not heard of by a quorum for so long may have been replaced.
+    /// CheckQuorum: steps down unless a quorum has responded since the previous check.
     pub(super) fn on_quorum_check(&mut self) {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
@@ -257,7 +260,7 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// An administrator wants another leader. It is brought up to date first.
+    /// Starts a leadership transfer. The target is first brought up to date (dissertation §3.10).
     pub(super) fn on_hand_over(&mut self, to: NodeId) {
         let eligible = to != self.me && self.durable.log.members().votes(to);
         let Role::Leader(leader) = &mut self.volatile.role else {
@@ -273,6 +276,7 @@ impl Turn<'_, Raft> {
         self.hand_over_if_ready();
     }
 
+    /// Sends `TimeoutNow` if a transfer is in progress and its target has the whole log.
     pub(super) fn hand_over_if_ready(&mut self) {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
@@ -288,7 +292,7 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// The other did not take over: go on leading.
+    /// Aborts the transfer and resumes accepting requests.
     pub(super) fn on_hand_over_late(&mut self) {
         if let Role::Leader(leader) = &mut self.volatile.role {
             leader.hands_to = None;

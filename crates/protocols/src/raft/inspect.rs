@@ -1,4 +1,4 @@
-//! Raft for people.
+//! Introspection of Raft for the UI.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -28,7 +28,7 @@ const PHASES: [Phase; 4] = [
 const ELECT: usize = 0;
 const REPLICATE: usize = 2;
 
-/// What a node asks the others for.
+/// The subject of a vote: an election or the replication of a slot.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Question {
     Votes { term: u32, trial: bool },
@@ -42,8 +42,8 @@ impl Teach for Raft {
         let config = &self.0;
         let quorum = majority(config.voters);
         let mut promises = vec![ONE_LEADER, AGREEMENT, SURVIVAL];
-        // Not promised: fresh answers from whoever is asked, one effect of what is asked twice, and answers
-        // from a cluster whose timers collide for ever.
+        // Stale reads and duplicated requests violate linearizability. Identical election timeouts
+        // can prevent progress.
         if config.reads != Reads::Stale && config.sessions {
             promises.push(LINEARIZABLE);
         }
@@ -144,7 +144,7 @@ impl Teach for Raft {
             phase,
             fields,
         };
-        let term = |term: u32| number(say!("field.term"), term);
+        let term = |value: u32| number(say!("field.term"), value);
         let ends = |end: Slot| number(say!("raft.field.end"), end);
         match message {
             Message::AskVote {
@@ -267,7 +267,7 @@ impl Teach for Raft {
         (timer == Timer::Election).then(|| self.0.longest_election())
     }
 
-    /// A leader can hand over, and change the members.
+    /// Offers leadership transfers and membership changes on the leader.
     fn orders(
         &self,
         me: NodeId,
@@ -275,7 +275,7 @@ impl Teach for Raft {
         volatile: &Volatile,
         up: NodeSet,
     ) -> Vec<Order> {
-        /// So many orders of one kind are offered.
+        /// The maximum number of commands of each kind to offer.
         const ORDERS_MAX: usize = 8;
         if !matches!(volatile.role, Role::Leader(_)) {
             return Vec::new();
@@ -301,7 +301,7 @@ impl Teach for Raft {
     }
 }
 
-/// The copies of the first slot that would commit all before it, while there is one.
+/// Counts the replicas of the leader's first uncommitted entry of its own term, if there is one.
 fn copies(
     me: NodeId,
     durable: &Durable,
@@ -326,7 +326,7 @@ fn copies(
     Some(count)
 }
 
-/// A count among the voters. While there are two sets, of the one that is further from its majority.
+/// Builds a vote count. In a joint configuration, it shows the voter set that lacks more votes.
 fn count(
     question: Question,
     what: Say,
@@ -356,7 +356,7 @@ fn count(
     }
 }
 
-/// What an entry says.
+/// Returns the display text of an entry.
 fn entry(entry: &Entry) -> Say {
     match (&entry.extra, entry.decree.command) {
         (Some(members), _) => set_of(members),
@@ -380,7 +380,7 @@ fn entry_field((slot, held): (Slot, &Entry)) -> Field {
     }
 }
 
-/// A set of members in a few words.
+/// Returns the display text of a configuration.
 fn set_of(members: &Members) -> Say {
     let (voters, learners) = (members.voters, members.learners);
     if members.is_joint() {
@@ -396,7 +396,7 @@ fn set_of(members: &Members) -> Say {
     }
 }
 
-/// What the inspector says of a node.
+/// Returns the inspector rows of a node.
 fn fields(durable: &Durable, volatile: &Volatile) -> Vec<Field> {
     let log = &durable.log;
     let mut fields = vec![number(say!("field.term"), durable.term)];

@@ -1,4 +1,4 @@
-//! The shared log, with the members that its entries name.
+//! The Raft log: a [`crate::common::log::Log`] that also tracks the cluster configuration.
 
 use std::ops::Deref;
 
@@ -9,7 +9,7 @@ use super::membership::Members;
 use crate::common::log;
 use crate::{Outbox, Slot};
 
-/// From an entry that names some on, these are the members. Its decree says which change it is.
+/// The new configuration, if the entry is a configuration change.
 type Named = Option<Box<Members>>;
 pub type Entry = log::Entry<Named>;
 pub type Snapshot = log::Snapshot<Named>;
@@ -18,7 +18,7 @@ pub type Snapshot = log::Snapshot<Named>;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Log {
     log: log::Log<Named>,
-    /// The latest members that the log names, and the slot after the one that does.
+    /// The latest configuration in the log, and the slot after its entry.
     members: (Members, Slot),
 }
 
@@ -38,23 +38,25 @@ impl Log {
         }
     }
 
-    /// The members that count: those of the last entry that names any, committed or not.
+    /// Returns the latest configuration, which takes effect even before it is committed.
     pub fn members(&self) -> &Members {
         &self.members.0
     }
 
-    /// Once this many slots are committed, so are the members.
+    /// Returns the commit index at which the latest configuration is committed.
     pub fn members_end(&self) -> Slot {
         self.members.1
     }
 
-    /// Whether a node has a vote, or had one until a change that may not be committed yet: then it
-    /// may be the only one that can bring the change about, and has to stand for election.
+    /// Returns whether `node` may start an election.
+    ///
+    /// This includes a voter whose removal is not known to be committed, because it may be the only
+    /// node that can complete the change (dissertation §4.2.2).
     pub fn may_lead(&self, node: NodeId, commit: Slot) -> bool {
         if self.members.0.votes(node) || self.members.1 <= commit {
             return self.members.0.votes(node);
         }
-        // The members of the last change known to be committed, and of all after it.
+        // Check the last committed configuration and all later ones.
         let known = (commit - self.base().end) as usize;
         let committed = self
             .from(0)
@@ -65,7 +67,6 @@ impl Log {
         committed.is_some_and(|members| members.votes(node)) || after.any(|m| m.votes(node))
     }
 
-    /// Adds an entry at the end.
     pub fn push(&mut self, entry: Entry) {
         let named = entry.extra.as_deref().copied();
         self.log.push(entry);
@@ -74,7 +75,7 @@ impl Log {
         }
     }
 
-    /// Takes away everything from a slot on.
+    /// Removes the entries at or after `from`, reverting to an earlier configuration if necessary.
     pub fn truncate(&mut self, from: Slot, out: &mut Outbox<Raft>) {
         self.log.truncate(from, out);
         if self.members.1 > from {
@@ -82,13 +83,16 @@ impl Log {
         }
     }
 
-    /// Folds the older half once so many entries are committed.
+    /// Compacts the log once it holds at least `most` committed entries.
     pub fn keep_short(&mut self, commit: Slot, most: Slot, out: &mut Outbox<Raft>) {
         self.log.keep_short(commit, most, out);
-        debug_assert!(self.members.1 <= self.end(), "members are of this log");
+        debug_assert!(
+            self.members.1 <= self.end(),
+            "the configuration entry is within the log"
+        );
     }
 
-    /// Begins with a snapshot from elsewhere; keeps what follows it, if that fits.
+    /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
     pub fn install(&mut self, snapshot: &Snapshot) {
         self.log.install(snapshot);
         self.find_members();
@@ -100,6 +104,9 @@ impl Log {
         let entries = (base.end + 1..).zip(self.from(0));
         let named = entries.filter_map(|(end, entry)| Some((Some(entry.extra.as_deref()?), end)));
         let (members, end) = named.last().unwrap_or(first);
-        self.members = (*members.expect("a log begins with members"), end);
+        self.members = (
+            *members.expect("the snapshot always has a configuration"),
+            end,
+        );
     }
 }

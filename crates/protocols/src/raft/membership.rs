@@ -1,4 +1,4 @@
-//! Who takes part: quorums of a set of members, and how one set becomes another.
+//! Cluster configurations and membership changes (dissertation chapter 4).
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, Order};
@@ -6,18 +6,17 @@ use quorate_core::op::{Command, Decree, Order};
 use super::{Change, Config, Raft, Role, Turn};
 use crate::common::quorum::majority;
 
-/// Who votes and who learns.
+/// A cluster configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Members {
     pub voters: NodeSet,
-    /// Between two sets of voters: the later one. A decision takes a majority of both.
+    /// In a joint configuration, the new voters (C_new), while `voters` is C_old. Otherwise empty.
     pub joining: NodeSet,
-    /// Get all entries and count for nothing.
+    /// Non-voting members, which receive the log but do not count toward quorums.
     pub learners: NodeSet,
 }
 
 impl Members {
-    /// Those that a cluster begins with.
     pub fn initial(config: &Config) -> Members {
         let all = NodeSet::all(config.nodes);
         Members {
@@ -31,7 +30,6 @@ impl Members {
         !self.joining.is_empty()
     }
 
-    /// Whether a node has a vote.
     pub fn votes(&self, node: NodeId) -> bool {
         self.all_voters().contains(node)
     }
@@ -40,18 +38,19 @@ impl Members {
         self.voters.union(self.joining)
     }
 
-    /// Everybody who gets the log.
+    /// Returns all nodes that receive the log.
     pub fn everyone(&self) -> NodeSet {
         self.all_voters().union(self.learners)
     }
 
-    /// Whether these are enough: more than half, and in a joint configuration of both sets.
+    /// Returns whether `yes` contains a majority of the voters, and of the new voters if joint.
     pub fn quorum(&self, yes: NodeSet) -> bool {
         let enough = |voters: NodeSet| yes.intersection(voters).len() >= majority(voters.len());
         enough(self.voters) && (self.joining.is_empty() || enough(self.joining))
     }
 
-    /// A number for this set of members, different for different sets.
+    /// Returns an identifier for this configuration: a bitmap if it consists of voters only and
+    /// they fit, and otherwise an FNV-1a hash.
     fn mark(&self) -> u32 {
         if let Some(mark) = Command::mark_of_voters(self.voters)
             && self.everyone() == self.voters
@@ -67,7 +66,7 @@ impl Members {
         mixed & !Command::VOTERS
     }
 
-    /// As the log holds it.
+    /// Returns the log command that represents this configuration.
     pub fn decree(&self) -> Decree {
         Decree {
             request: None,
@@ -75,8 +74,9 @@ impl Members {
         }
     }
 
-    /// The next set on the way to a goal, when these nodes have caught up; `None` while nobody
-    /// has. Whoever is to vote learns first, so that a quorum never waits for an empty log.
+    /// Returns the next configuration on the way to `goal`, or `None` while new voters are still
+    /// catching up. A new voter first joins as a learner, so that quorums never wait for an empty
+    /// log.
     fn towards(
         &self,
         goal: &Members,
@@ -108,7 +108,7 @@ impl Members {
                 ..*self
             });
         }
-        // The leader itself leaves last.
+        // Remove the leader last.
         let leaving = self.voters.difference(goal.voters);
         let node = leaving.without(me).iter().next().unwrap_or(me);
         Some(Members {
@@ -117,7 +117,7 @@ impl Members {
         })
     }
 
-    /// What a joint configuration ends in.
+    /// Returns the configuration that follows this joint configuration.
     fn settled(&self) -> Members {
         Members {
             voters: self.joining,
@@ -126,7 +126,7 @@ impl Members {
         }
     }
 
-    /// What an order asks for.
+    /// Returns the configuration that an admin command asks for.
     fn ordered(&self, order: Order) -> Members {
         let (mut voters, mut learners) = (self.voters, self.learners);
         match order {
@@ -152,8 +152,8 @@ impl Members {
 }
 
 impl Turn<'_, Raft> {
-    /// An administrator wants other members. The leader keeps that in mind until it is done; a
-    /// later order takes the place of an earlier one, and a new leader knows nothing of it.
+    /// Sets the leader's target configuration. It replaces any previous target and is lost when the
+    /// leader changes.
     pub(super) fn on_change_of_members(&mut self, order: Order) {
         let members = *self.durable.log.members();
         let now = if members.is_joint() {
@@ -166,13 +166,13 @@ impl Turn<'_, Raft> {
             return;
         };
         if goal.voters.is_empty() {
-            return; // somebody has to vote
+            return; // a cluster needs at least one voter
         }
         leader.goal = (goal != now).then(|| Box::new(goal));
         self.pursue_goal();
     }
 
-    /// Goes one step towards the goal, if the last step is done.
+    /// Appends the next configuration toward the target, once the previous one is committed.
     pub(super) fn pursue_goal(&mut self) {
         let log = &self.durable.log;
         let members = *log.members();
@@ -180,13 +180,13 @@ impl Turn<'_, Raft> {
             return;
         };
         if log.members_end() > self.volatile.commit {
-            return; // one change at a time
+            return; // only one change may be uncommitted
         }
         if members.is_joint() {
             return self.change_to(members.settled());
         }
-        // The rule that was missing from the dissertation's first version: without an entry of
-        // its own term committed, a leader does not know of a change that is under way elsewhere.
+        // Until it commits an entry of its own term, a leader cannot rule out an uncommitted change
+        // by an earlier leader. The dissertation originally omitted this rule.
         let knows = self.volatile.commit > leader.begins;
         if !knows && !self.config.0.broken.change_uncommitted {
             return;
@@ -209,10 +209,18 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// These are the members from now on. Whether they stay it depends on the log, as ever.
+    /// Appends and replicates a configuration. It takes effect immediately, but can be overwritten
+    /// until it is committed.
     fn change_to(&mut self, members: Members) {
-        debug_assert!(!members.voters.is_empty(), "somebody has to vote");
-        debug_assert_ne!(members, *self.durable.log.members(), "it is a change");
+        debug_assert!(
+            !members.voters.is_empty(),
+            "a cluster needs at least one voter"
+        );
+        debug_assert_ne!(
+            members,
+            *self.durable.log.members(),
+            "the configuration must change"
+        );
         self.append(members.decree(), Some(Box::new(members)));
         self.spread();
         self.commit_what_a_quorum_has();

@@ -1,30 +1,43 @@
-//! Raft: a leader, its log, and copies of it (Ongaro and Ousterhout, "In Search of an
-//! Understandable Consensus Algorithm", 2014; Ongaro's dissertation of the same year, here "the
-//! dissertation", for what the paper leaves short).
+//! Raft (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014).
+//! Section numbers refer to the paper, unless they cite Ongaro's dissertation, "Consensus: Bridging
+//! Theory and Practice" (2014).
 //!
-//! - *Election* (section 5.2). Time is cut into terms. A node that hears of no leader for a while
-//!   begins the next term and asks for votes. A node votes once a term, on disk, and only for a
-//!   candidate whose log is at least as up to date as its own (5.4.1): a later last term, or the
-//!   same and no shorter. A majority makes a leader, so a term has at most one.
-//! - *Replication* (5.3). Only the leader adds to the log. It sends each node what follows the
-//!   place up to which their logs agree; a node that does not agree says so, the leader goes back,
-//!   and what contradicts the leader is overwritten. Two logs that agree in the term of a slot
-//!   agree in everything before it.
-//! - *Commitment* (5.4.2). What a majority has on disk is committed, if it is of the leader's own
-//!   term; what is older is committed with it, and never by counting its copies (figure 8). So a
-//!   new leader begins with an entry that does nothing.
+//! # Algorithm
 //!
-//! Assumed: messages may be lost, doubled, late and out of order, nodes stop and come back with
-//! their disks, nobody lies, and any two quorums of one set of members share a node.
+//! - **Leader election** (§5.2). A follower whose election timer fires starts a new term and sends
+//!   `AskVote`. Each node casts one durable vote per term, and only for a candidate whose log is at
+//!   least as up to date as its own (§5.4.1).
+//! - **Log replication** (§5.3). The leader sends each follower the entries after their common
+//!   prefix, backing up until the consistency check passes. Conflicting entries are overwritten.
+//! - **Commitment** (§5.4.2). An entry of the leader's current term is committed once a quorum
+//!   stores it. Entries of earlier terms are only committed indirectly (Figure 8), so a new leader
+//!   starts by appending a no-op.
 //!
-//! Options: a trial before the vote (9.6), a leader that steps down when it no longer hears from a
-//! quorum (6.2), loyalty to a leader that was heard just now (4.2.3), the hand-over of the lead
-//! (3.10), reads through the log, by read index, by lease (6.4) or from whoever is asked, folding
-//! the log with installing snapshots (5), learners, and a change of members one at a time (4.1) or
-//! through a joint configuration (4.3).
+//! [`Config`] selects these extensions from the dissertation: PreVote (§9.6), CheckQuorum (§6.2),
+//! leader stickiness (§4.2.3), ReadIndex and lease reads (§6.4), and single-server (§4.1) or joint
+//! consensus (§4.3) membership changes. Leadership transfer (§3.10), snapshots (chapter 5) and
+//! learners are always available. [`Broken`] disables individual safety rules.
 //!
-//! Left out: the transfer of a snapshot in pieces, batching of requests, and telling a removed
-//! node that it is out.
+//! # Quorum rule
+//!
+//! Elections and commitment need a majority of the voters. In a joint configuration, they need a
+//! majority of both the old and the new voters.
+//!
+//! # Assumptions
+//!
+//! Messages may be lost, delayed, reordered or duplicated. Nodes may crash and restart with their
+//! durable state intact, but are not Byzantine. Only lease reads depend on bounded clock drift.
+//!
+//! # Simplifications
+//!
+//! Snapshots are sent in one message, client requests are not batched, and removed nodes are not
+//! notified.
+//!
+//! # Indexing
+//!
+//! A [`Slot`] is zero-based, whereas the paper's log indices start at 1. Fields named after the
+//! paper's "last index" values (commit, match, previous and last log index) have the same numeric
+//! value as in the paper, which makes them exclusive bounds on slots.
 
 pub mod commit;
 pub mod config;
@@ -46,24 +59,27 @@ use log::{Entry, Log, Snapshot};
 use membership::Members;
 pub use state::{Ballot, Durable, Leader, Peer, Role, Volatile, WaitingRead};
 
-/// A cluster that runs Raft.
+/// The Raft protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Raft(pub Config);
 
-/// Why a vote is asked for.
+/// The reason for a vote request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Why {
-    /// Only to know whether there is a chance.
+    /// A PreVote, which checks whether the node could win without starting a term.
     Trial,
-    /// No leader was heard.
+    /// A regular election after an election timeout.
     Silence,
-    /// The leader wants it so.
+    /// An election requested by the leader through `TimeoutNow`. It overrides leader stickiness.
     HandedOver,
 }
 
+/// The Raft RPCs and their responses.
+///
+/// The `round` fields carry the leader's heartbeat round. Followers echo it, which confirms
+/// leadership for ReadIndex and lease reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// RequestVote: my log ends there.
     AskVote {
         term: u32,
         end: Slot,
@@ -72,12 +88,12 @@ pub enum Message {
     },
     Vote {
         term: u32,
-        /// The term that was asked about.
+        /// The term of the request. For a PreVote, this is the term that the candidate would start.
         of: u32,
         trial: bool,
         granted: bool,
     },
-    /// AppendEntries: these follow slot `prev`, before which the logs agree if the last term does.
+    /// Replicates `entries` starting at slot `prev`. Without entries, it is a heartbeat.
     Append {
         term: u32,
         prev: Slot,
@@ -86,13 +102,14 @@ pub enum Message {
         commit: Slot,
         round: u32,
     },
-    /// My log is the same as yours below `matched`.
+    /// The follower's log matches the leader's in all slots below `matched`.
     Appended {
         term: u32,
         matched: Slot,
         round: u32,
     },
-    /// The logs do not agree at `prev`: try `hint`.
+    /// The consistency check at `prev` failed, or the leader's term is stale. `hint` is the slot
+    /// from which the leader should retry.
     Rejected {
         term: u32,
         prev: Slot,
@@ -104,22 +121,19 @@ pub enum Message {
         snapshot: Box<Snapshot>,
         round: u32,
     },
-    TimeoutNow {
-        term: u32,
-    },
+    /// Tells the target of a leadership transfer to start an election immediately.
+    TimeoutNow { term: u32 },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// No leader was heard of for too long.
     Election,
-    /// Time to show that the leader is there.
     Heartbeat,
-    /// Time to see who was heard.
+    /// The leader checks that a quorum has been active recently.
     Quorum,
-    /// The leader was heard so long ago that it may be gone.
+    /// The minimum election timeout has passed since the last message from the leader.
     Loyalty,
-    /// The lead should have been taken over by now.
+    /// The leader aborts a leadership transfer that has not completed.
     HandOver,
 }
 
@@ -159,7 +173,8 @@ impl Protocol for Raft {
         if again && self.0.broken.forget_vote {
             durable.voted_for = None;
         }
-        // It may have heard a leader right before it fell, and the leader counts on that.
+        // The node may have acknowledged the leader just before crashing, and the leader's lease
+        // depends on that.
         let loyal = again && self.0.loyal_voters();
         if loyal {
             out.set_timer(Timer::Loyalty, self.0.after(ELECTION_MIN));
@@ -190,7 +205,7 @@ impl Protocol for Raft {
         }
         debug_assert!(
             turn.volatile.commit <= turn.durable.log.end(),
-            "what is committed is in the log"
+            "the commit index is within the log"
         );
     }
 
@@ -286,7 +301,7 @@ impl Turn<'_, Raft> {
             return self.out.answer(id, response);
         }
         if self.volatile.latest.is_past(id) {
-            return; // its client has gone on, and so has the log
+            return; // the client has moved on to a later request
         }
         match (command, self.config.0.reads) {
             _ if !self.leads() => self.send_elsewhere(id),

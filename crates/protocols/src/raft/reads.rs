@@ -1,10 +1,12 @@
-//! Reads that do not go through the log (6.4 of the dissertation).
+//! Reads that bypass the log (dissertation §6.4).
 //!
-//! Whoever answers a read must know everything that was committed before the read was asked. A
-//! leader that has committed an entry of its own term does, if it still is the leader. Read index:
-//! it asks everybody once more, and a quorum's answers prove that nobody had replaced it when they
-//! were sent. Lease: voters refuse to elect anybody for a while after they heard their leader, so
-//! an answer of a quorum proves it for a while. Stale: whoever is asked says what it knows.
+//! A linearizable read must reflect every entry committed before the read began. A leader that has
+//! committed an entry in its own term has all of them, provided that it has not been deposed.
+//!
+//! - **ReadIndex** rules that out with a round of heartbeats acknowledged by a quorum.
+//! - **Lease reads** rely on voters rejecting candidates for a while after hearing from the leader,
+//!   so that an acknowledged round stays valid for the duration of the lease.
+//! - **Stale reads** skip the check and are not linearizable.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Decree, Key, RequestId, Response};
@@ -12,21 +14,24 @@ use quorate_core::op::{Decree, Key, RequestId, Response};
 use super::replication::Send;
 use super::{Leader, Raft, Reads, Role, Turn, WaitingRead};
 
-/// So many rounds can be under way. A lease that would rest on an older one is none.
+/// The number of rounds whose send times are kept. Older rounds cannot establish a lease.
 const ROUNDS_MAX: usize = 16;
 
 impl Leader {
-    /// Asks everybody, with the next messages, whether it still leads.
+    /// Starts a heartbeat round. Responses to subsequent messages confirm leadership as of `clock`.
     pub(super) fn begin_round(&mut self, clock: Micros) {
         self.round += 1;
         self.rounds.push_back((self.round, clock));
         if self.rounds.len() > ROUNDS_MAX {
             self.rounds.pop_front();
         }
-        debug_assert!(self.rounds.len() <= ROUNDS_MAX, "rounds are bounded");
+        debug_assert!(
+            self.rounds.len() <= ROUNDS_MAX,
+            "the number of tracked rounds is bounded"
+        );
     }
 
-    /// Who has answered this round or a later one.
+    /// Returns the nodes that have acknowledged `round` or a later one, including the leader.
     fn answered(&self, round: u32, me: NodeId) -> NodeSet {
         let peers = self.peers.iter().enumerate();
         let answered = peers.filter(|(_, peer)| peer.round >= round);
@@ -36,25 +41,25 @@ impl Leader {
 }
 
 impl Turn<'_, Raft> {
-    /// A read that this leader answers itself.
+    /// Serves a read under the lease if possible, and otherwise through ReadIndex.
     pub(super) fn read(&mut self, id: RequestId, key: Key) {
         if self.may_answer_alone() {
             return self.answer_read(id, key);
         }
         let Role::Leader(leader) = &mut self.volatile.role else {
-            unreachable!("only a leader is asked")
+            unreachable!("only a leader serves linearizable reads")
         };
         if leader.reads.iter().any(|read| read.id == id) {
-            return; // asked for before, and waiting
+            return; // a retry of a pending read
         }
-        // A client waits for one thing at a time.
+        // A client has one outstanding request, so this one supersedes any earlier one.
         leader.reads.retain(|read| read.id.client != id.client);
         let begins = leader.begins;
         leader.begin_round(self.clock);
         let round = leader.round;
         leader.reads.push(WaitingRead { id, key, round });
         if begins == self.durable.log.end() {
-            self.append(Decree::GAP, None); // no entry of its own yet, since a rule is broken
+            self.append(Decree::GAP, None); // the initial no-op was skipped because a rule is disabled
         }
         for to in self
             .durable
@@ -69,7 +74,7 @@ impl Turn<'_, Raft> {
         self.answer_reads();
     }
 
-    /// Answers the reads whose round is confirmed.
+    /// Answers the pending reads whose round a quorum has acknowledged.
     pub(super) fn answer_reads(&mut self) {
         let members = *self.durable.log.members();
         let knows = self.knows_all_committed();
@@ -77,7 +82,7 @@ impl Turn<'_, Raft> {
             return;
         };
         let confirmed = |round| members.quorum(leader.answered(round, self.me));
-        // Rounds before the latest confirmed one are of no more use.
+        // Rounds before the latest confirmed one can no longer extend the lease.
         if let Some(latest) = leader
             .rounds
             .iter()
@@ -103,7 +108,8 @@ impl Turn<'_, Raft> {
         self.out.answer(id, Response::Done { value });
     }
 
-    /// Whether everything that anybody has ever committed is committed here, while it leads.
+    /// Returns whether this node is a leader that has committed an entry in its term, and therefore
+    /// knows of all earlier commits.
     fn knows_all_committed(&self) -> bool {
         match &self.volatile.role {
             Role::Leader(leader) => self.volatile.commit > leader.begins,
@@ -111,7 +117,7 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// Whether nobody else can have been elected yet, by this node's own clock.
+    /// Returns whether, by this node's clock, no other leader can have been elected yet.
     fn may_answer_alone(&self) -> bool {
         let Role::Leader(leader) = &self.volatile.role else {
             return false;
@@ -126,7 +132,7 @@ impl Turn<'_, Raft> {
         since.is_some_and(|(_, sent)| self.clock.minus(*sent) < self.config.0.lease())
     }
 
-    /// What a node says that does not lead.
+    /// Redirects a client to the leader, or responds with `Busy` if the leader is unknown.
     pub(super) fn send_elsewhere(&mut self, id: RequestId) {
         let leader = self.volatile.leader.filter(|leader| *leader != self.me);
         self.out

@@ -1,4 +1,4 @@
-//! The leader's log and its copies.
+//! Log replication (§5.3): sending and handling `Append` messages and their responses.
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Decree, RequestId, Response};
@@ -8,22 +8,22 @@ use super::membership::Members;
 use super::{HEARTBEAT, Message, Raft, Reads, Role, Timer, Turn};
 use crate::{Note, Slot};
 
-/// So many entries fit into one message.
+/// The maximum number of entries per message.
 const BATCH: usize = 64;
 
-/// A leader takes on no more when so much is not committed yet.
+/// The leader rejects requests while this many entries are uncommitted.
 const OPEN_MAX: Slot = 192;
 
-/// Why a leader sends a node what it has.
+/// The reason for sending to a follower.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Send {
-    /// There is something new.
+    /// There are entries to send, or a read round to confirm.
     News,
     Heartbeat,
 }
 
 impl Turn<'_, Raft> {
-    /// A request for the log.
+    /// Appends a client request to the leader's log and replicates it.
     pub(super) fn propose(&mut self, id: RequestId, command: Command) {
         let Role::Leader(leader) = &self.volatile.role else {
             unreachable!("only a leader proposes")
@@ -32,7 +32,7 @@ impl Turn<'_, Raft> {
         if leader.hands_to.is_some() || open >= OPEN_MAX {
             return self.out.answer(id, Response::Busy);
         }
-        // Asked for before and still open: it is answered when it is committed.
+        // A retry of a pending request is answered when the original is committed.
         if self.durable.log.slot_of(id).is_none() {
             let request = Some(id);
             self.append(Decree { request, command }, None);
@@ -41,9 +41,9 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// A leader adds an entry of its term to its own log.
+    /// Appends an entry of the current term to the leader's log and persists it.
     pub(super) fn append(&mut self, decree: Decree, members: Option<Box<Members>>) {
-        debug_assert!(self.leads(), "only a leader adds to the log");
+        debug_assert!(self.leads(), "only a leader creates entries");
         let term = self.durable.term;
         let entry = Entry {
             term,
@@ -54,18 +54,18 @@ impl Turn<'_, Raft> {
         self.out.persist();
     }
 
-    /// Writes an entry to the end of the log on disk.
+    /// Adds an entry to the log. The caller must persist it.
     fn write(&mut self, entry: Entry) {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         debug_assert!(
             entry.term <= self.durable.term,
-            "nothing is from the future"
+            "an entry's term never exceeds the current term"
         );
         self.durable.log.push(entry);
         self.out.note(Note::Holds { slot, decree });
     }
 
-    /// Sends everybody what is new, if it is known where to go on.
+    /// Sends new entries to all followers that are not being probed.
     pub(super) fn spread(&mut self) {
         for to in self
             .durable
@@ -84,7 +84,7 @@ impl Turn<'_, Raft> {
         }
     }
 
-    /// Shows everybody that the leader is there, and sends again what was not confirmed.
+    /// Sends heartbeats, which also retransmit unacknowledged entries.
     pub(super) fn on_heartbeat_due(&mut self) {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
@@ -106,7 +106,7 @@ impl Turn<'_, Raft> {
         self.out.set_timer(Timer::Heartbeat, wait);
     }
 
-    /// AppendEntries to one node, from where it should go on.
+    /// Sends a follower the entries from its next index on, or a snapshot if they are compacted.
     pub(super) fn send_append(&mut self, to: NodeId, what: Send) {
         let (term, commit) = (self.durable.term, self.volatile.commit);
         let log = &self.durable.log;
@@ -118,13 +118,16 @@ impl Turn<'_, Raft> {
         let on_its_way = peer.next;
         let mut at_most = BATCH;
         if what == Send::Heartbeat && peer.sure && peer.matched < peer.next {
-            // What was sent just now may well arrive yet. Only the next heartbeat repeats it.
+            // The entries may still be in flight, so retransmit only from the second heartbeat on.
             if !std::mem::replace(&mut peer.late, true) {
                 at_most = 0;
             }
             peer.next = peer.matched;
         }
-        debug_assert!(peer.next <= log.end(), "nobody is ahead of the leader");
+        debug_assert!(
+            peer.next <= log.end(),
+            "the next index is within the leader's log"
+        );
         let message = if let Some(prev_term) = log.term_before(peer.next) {
             let entries: Vec<Entry> = log.from(peer.next).take(at_most).cloned().collect();
             let prev = peer.next;
@@ -153,7 +156,7 @@ impl Turn<'_, Raft> {
         self.out.send(to, message);
     }
 
-    /// AppendEntries from the leader that this node follows (figure 2, receiver's part).
+    /// The receiver side of AppendEntries (Figure 2). The caller has already checked the term.
     pub(super) fn on_append(
         &mut self,
         leader: NodeId,
@@ -167,7 +170,7 @@ impl Turn<'_, Raft> {
         let base = log.base().end;
         let agrees = prev < base || log.term_before(prev) == Some(prev_term);
         if !agrees {
-            // Back to the end, or past all of a term that the leader does not have there.
+            // Let the leader skip the whole conflicting term, or back up to the end of this log.
             let hint = match log.term_before(prev) {
                 Some(_) => log.term_begins(prev),
                 None => log.end(),
@@ -199,7 +202,7 @@ impl Turn<'_, Raft> {
         }
         self.commit_up_to(commit.min(at));
         if self.durable.log.members_end() != members_before || !self.may_lead() {
-            self.await_leader(); // it may have a vote now, or none any more
+            self.await_leader(); // this node may have gained or lost its vote
         }
         let matched = Message::Appended {
             term,
@@ -209,7 +212,10 @@ impl Turn<'_, Raft> {
         self.out.send(leader, matched);
     }
 
-    /// Takes away what contradicts the leader.
+    /// Removes entries that conflict with the leader's log.
+    ///
+    /// With a safety rule disabled, these can include committed entries. The state machine is then
+    /// rebuilt from the remaining log.
     fn cut_off(&mut self, from: Slot) {
         let unbroken = from >= self.volatile.commit;
         self.durable.log.truncate(from, self.out);
@@ -262,7 +268,7 @@ impl Turn<'_, Raft> {
         };
         let peer = &mut leader.peers[from.index()];
         if hint == 0 {
-            peer.matched = 0; // whatever it had is gone with its disk
+            peer.matched = 0; // the follower may have lost its disk
         }
         let next = hint.min(prev.saturating_sub(1)).max(peer.matched);
         if next < peer.next {
@@ -272,7 +278,8 @@ impl Turn<'_, Raft> {
         self.answer_reads();
     }
 
-    /// Any answer to a leader: of a later term, it ends the lead; of this one, it confirms it.
+    /// Handles the part common to all responses: steps down on a later term, and otherwise records
+    /// the follower as active. Returns whether this node leads the response's term.
     fn hear_back(&mut self, from: NodeId, term: u32, round: u32) -> bool {
         if term > self.durable.term {
             self.enter_term(term);

@@ -1,4 +1,4 @@
-//! What a node keeps: on disk, in memory, and while it leads.
+//! The persistent and volatile state of a Raft node (Figure 2).
 
 use std::collections::VecDeque;
 
@@ -10,87 +10,89 @@ use super::membership::Members;
 use crate::Slot;
 use crate::common::state_machine::Store;
 
-/// What survives a restart (figure 2: persistent state).
+/// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The latest term this node knows of. It only grows.
+    /// The latest term that this node has seen. It never decreases.
     pub term: u32,
-    /// Whom it voted for in that term; once set, it stays until the term ends.
+    /// The candidate that received this node's vote in the current term.
     pub voted_for: Option<NodeId>,
     pub log: Log,
 }
 
-/// What does not.
+/// The state that is lost on a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Volatile {
     pub role: Role,
-    /// Who leads this term, as far as this node knows.
+    /// The leader of the current term, if known.
     pub leader: Option<NodeId>,
-    /// All slots below are committed. Never beyond the end of the log.
+    /// All slots below this one are committed and applied. It never exceeds the end of the log.
     pub commit: Slot,
-    /// What the committed slots add up to.
     pub latest: Store,
-    /// A leader was heard, by this node's timers, less than the shortest election time-out ago.
+    /// The node heard from a leader within the minimum election timeout.
     pub loyal: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Role {
-    /// Follows, learns, or stands aside: what the members' list says.
+    /// Also covers learners and non-members, which differ only in the configuration.
     Follower,
-    /// Asks whether it would be elected, without beginning a term.
+    /// Collecting PreVotes, without having started a new term.
     Trial(Ballot),
     Candidate(Ballot),
     Leader(Box<Leader>),
 }
 
-/// The votes for one candidate.
+/// The votes that a candidate has received.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Ballot {
     pub yes: NodeSet,
-    /// Decides nothing: it tells whoever looks on why an election gets nowhere.
+    /// For display only: it shows why an election is failing.
     pub no: NodeSet,
 }
 
-/// What a leader keeps track of.
+/// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Leader {
-    /// One for each node of the cluster, its own unused.
+    /// Indexed by node id. The leader's own element is unused.
     pub peers: Vec<Peer>,
-    /// The first slot of its term. Something of this term is committed once the commit is past it.
+    /// The first slot of this leader's term.
     pub begins: Slot,
-    /// Counts the times it asked everybody whether it still leads.
+    /// The current heartbeat round, used to confirm leadership for reads.
     pub round: u32,
-    /// When the latest rounds were sent, by its own clock, from the latest confirmed one on.
+    /// Recent rounds and their send times on the leader's clock, starting with the latest confirmed
+    /// round.
     pub rounds: VecDeque<(u32, Micros)>,
-    /// Reads that wait for a round to be confirmed.
+    /// Reads that are waiting for their round to be confirmed.
     pub reads: Vec<WaitingRead>,
-    /// Who is to lead next.
+    /// The target of the leadership transfer in progress.
     pub hands_to: Option<NodeId>,
-    /// Somebody was told to take over in this term, and may do so at any time: no more leases.
+    /// `TimeoutNow` was sent in this term. Its recipient may take over at any time, so leases are
+    /// no longer safe.
     pub lease_void: bool,
-    /// The members that it works towards.
+    /// The configuration that an ongoing membership change is heading for.
     pub goal: Option<Box<Members>>,
 }
 
-/// What a leader knows about one node.
+/// The leader's replication state for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Peer {
-    /// All slots below are the same in its log. Only grows.
+    /// The follower's log is known to match the leader's in all slots below this one.
     pub matched: Slot,
     /// The next slot to send.
     pub next: Slot,
-    /// Whether their logs are known to agree up to `next`, or that is still being found out.
+    /// The follower has accepted an append, so entries are pipelined. Until then, the leader probes
+    /// for the end of the common prefix.
     pub sure: bool,
-    /// A heartbeat ago something was on its way that is not confirmed yet.
+    /// Entries sent before the last heartbeat are still unacknowledged.
     pub late: bool,
-    /// The latest round it answered.
+    /// The latest heartbeat round that the follower has acknowledged.
     pub round: u32,
-    /// It was heard since the quorum was checked last.
+    /// The follower has responded since the last CheckQuorum timeout.
     pub heard: bool,
 }
 
-/// A read that is answered when its round is confirmed.
+/// A ReadIndex read, which is answered once a quorum acknowledges `round`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct WaitingRead {
     pub id: RequestId,

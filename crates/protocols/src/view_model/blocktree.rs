@@ -1,33 +1,33 @@
-//! Blocks that nodes build on each other, for people. Two on the same one make a fork.
+//! Display data for a blockchain. Two blocks with the same parent form a fork.
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, RequestId};
 
 use crate::Slot;
 
-/// Tells a block from all others.
+/// Uniquely identifies a block.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct BlockName(pub u64);
 
+/// The display data of a block.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct BlockFace {
     pub name: BlockName,
-    /// What it is built on; `None` for the first.
+    /// `None` for the first block of the chain.
     pub before: Option<BlockName>,
     pub height: Slot,
     pub miner: NodeId,
     pub payment: Option<(RequestId, Command)>,
-    /// The last block before it that has enough votes, where nodes vote.
+    /// The height of the last justified checkpoint, if the chain uses finality voting.
     pub justified: Slot,
-    /// With it, payments are done up to here.
+    /// The height up to which this block confirms payments.
     pub done: Slot,
 }
 
-/// Where a node builds.
+/// The block that a node is extending.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Site {
-    /// The next block will be on this one.
     pub end: BlockName,
-    /// Nobody else knows of it.
+    /// The miner is withholding the block from all other nodes.
     pub is_secret: bool,
 }

@@ -1,4 +1,4 @@
-//! The cluster at one moment, as whoever shows it sees it.
+//! A borrowed snapshot of the cluster, from which the view models are built.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer};
 use quorate_core::op::{Command, Decree, RequestId, Response};
@@ -6,45 +6,45 @@ use quorate_core::op::{Command, Decree, RequestId, Response};
 use super::Condition;
 use crate::{Protocol, Slot};
 
-/// States, what can talk to what, and what is on its way.
+/// The node states, connectivity and in-flight messages at one point in time.
 pub struct Cluster<'a, P: Protocol> {
     pub nodes: Vec<NodeView<'a, P>>,
-    /// `reach[i]`: the nodes that a message of node i gets through to, itself included, whether
-    /// or not they are up.
+    /// `reach[i]` contains the nodes that node `i` has a working link to, including itself,
+    /// regardless of whether they are up.
     pub reach: Vec<NodeSet>,
-    /// Sorted by receiver: each count of votes looks at what comes to one node.
+    /// Sorted by receiver, so that the votes in flight to one node can be found by binary search.
     pub flights: Vec<Flight<'a, P>>,
-    /// Requests that clients wait for, the oldest first.
+    /// The outstanding client requests, oldest first.
     pub waiting: Vec<(RequestId, Command)>,
-    /// What was decided last.
     pub last: Option<Last>,
-    /// Nobody has asked for anything since then.
+    /// No request has been made since the last decision.
     pub is_news: bool,
 }
 
-/// A decision, and whose disks hold it.
+/// The most recent decision and the nodes that store it durably.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Last {
-    /// `None` where decisions have no order.
+    /// `None` if the protocol does not order its decisions.
     pub slot: Option<Slot>,
     pub decree: Decree,
     pub holders: NodeSet,
 }
 
+/// The borrowed state of one node.
 pub struct NodeView<'a, P: Protocol> {
     pub condition: Condition,
     pub durable: &'a P::Durable,
     pub volatile: &'a P::Volatile,
 }
 
-/// A message under way that will get through if nothing happens to it.
+/// An in-flight message that will be delivered unless a new fault intervenes.
 pub struct Flight<'a, P: Protocol> {
     pub from: Peer,
     pub to: Peer,
     pub carries: Carried<'a, P>,
 }
 
-/// What such a message carries.
+/// The content of an in-flight message.
 pub enum Carried<'a, P: Protocol> {
     Between(&'a P::Message),
     Request,
@@ -52,14 +52,14 @@ pub enum Carried<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Cluster<'a, P> {
-    /// What is on its way to somebody.
+    /// Returns the messages in flight to `to`.
     pub fn flights_to(&self, to: Peer) -> &[Flight<'a, P>] {
         let start = self.flights.partition_point(|flight| flight.to < to);
         let end = self.flights.partition_point(|flight| flight.to <= to);
         &self.flights[start..end]
     }
 
-    /// Whether an answer is on its way to a client.
+    /// Returns whether a final response is in flight to any client.
     pub fn answers(&self) -> bool {
         let is_answer = |carries: &Carried<'_, P>| {
             matches!(
@@ -72,7 +72,7 @@ impl<'a, P: Protocol> Cluster<'a, P> {
         self.flights.iter().any(|flight| is_answer(&flight.carries))
     }
 
-    /// Whether a client's request is on its way, or the word whom to ask instead.
+    /// Returns whether a request from `client`, or a redirect to it, is in flight.
     pub fn is_asking(&self, client: ClientId) -> bool {
         let client = Peer::Client(client);
         self.flights.iter().any(|flight| match flight.carries {
@@ -82,12 +82,12 @@ impl<'a, P: Protocol> Cluster<'a, P> {
         })
     }
 
-    /// Whether a client waits for the answer to this request.
+    /// Returns whether a client is waiting for the response to `id`.
     pub fn is_awaited(&self, id: RequestId) -> bool {
         self.waiting.iter().any(|(waiting, _)| *waiting == id)
     }
 
-    /// The nodes that are up.
+    /// Returns the nodes that are up.
     pub fn up(&self) -> NodeSet {
         (0..self.nodes.len() as u8)
             .map(NodeId)
@@ -95,7 +95,7 @@ impl<'a, P: Protocol> Cluster<'a, P> {
             .collect()
     }
 
-    /// The nodes that are up and that can both hear `node` and be heard by it.
+    /// Returns the nodes that are up and connected to `node` in both directions.
     pub fn in_touch_with(&self, node: NodeId) -> NodeSet {
         self.up()
             .iter()
@@ -103,18 +103,17 @@ impl<'a, P: Protocol> Cluster<'a, P> {
             .collect()
     }
 
-    /// The nodes that are up and in touch with enough others.
+    /// Returns the nodes that are up and whose set of connected nodes satisfies `enough`.
     pub fn in_touch_with_enough(&self, enough: impl Fn(NodeSet) -> bool) -> NodeSet {
         let able = |node: &NodeId| enough(self.in_touch_with(*node));
         self.up().iter().filter(able).collect()
     }
 
-    /// Whether messages get through both ways.
+    /// Returns whether the link between `a` and `b` works in both directions.
     pub fn linked(&self, a: NodeId, b: NodeId) -> bool {
         self.gets_through(a, b) && self.gets_through(b, a)
     }
 
-    /// Whether a message does.
     pub fn gets_through(&self, from: NodeId, to: NodeId) -> bool {
         self.reach[from.index()].contains(to)
     }

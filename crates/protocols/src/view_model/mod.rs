@@ -1,5 +1,5 @@
-//! What a node, a message and the whole cluster look like right now, and what a protocol is: data that any
-//! page can draw. The page has no branch per protocol because all it needs is here.
+//! Protocol-independent display data for nodes, messages, the cluster and protocol metadata. The UI
+//! renders these types without any protocol-specific code.
 
 pub mod blocktree;
 pub mod input;
@@ -21,7 +21,7 @@ use crate::{PropertyId, PropertyKind, Slot};
 use phases::Progress;
 pub use tally::Tally;
 
-/// What a colour means. The page gives each a colour and a second sign (shape, text, pattern).
+/// The meaning of a color. The UI also conveys it through shape, text or pattern.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum Tone {
     Plain,
@@ -33,7 +33,7 @@ pub enum Tone {
     Client,
 }
 
-/// Whether a node can act at all.
+/// Whether a node is running.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum Condition {
     Up,
@@ -41,65 +41,65 @@ pub enum Condition {
     Down,
 }
 
-/// One line of an inspector: a name and a value.
+/// A row in the inspector panel.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Field {
     pub name: Say,
     pub value: Say,
 }
 
-/// A node as the stage and the inspector show it.
+/// The display data of a node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeFace {
     pub role: Say,
     pub tone: Tone,
-    /// A few words under the node; `None` for nothing worth saying.
+    /// A short text below the node.
     pub caption: Option<Say>,
-    /// Worn as arcs by a node that is collecting votes.
+    /// The votes that the node is collecting, drawn as arcs around it.
     pub tally: Option<Tally>,
     pub fields: Vec<Field>,
-    /// Where it keeps requests in order.
     pub log: Option<LogFace>,
 }
 
-/// The end of a log, as the stage shows it.
+/// The displayed tail of a log.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LogFace {
-    /// The slot of the first entry here.
+    /// The slot of the first element of `entries`.
     pub first: Slot,
     pub entries: Vec<LogEntry>,
-    /// All slots below are committed, as far as this node knows.
+    /// The node knows that all slots below this one are committed.
     pub commit: Slot,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct LogEntry {
-    /// The number of the attempt (a term, a ballot, an epoch) in which it was written, and its name.
+    /// The term (or ballot or epoch) in which the entry was written, or 0 for a gap.
     pub attempt: u32,
+    /// The term formatted for display.
     pub name: Say,
     pub command: Command,
 }
 
 impl LogFace {
-    /// What stands in a slot. Attempts count from 1: where there was none, nothing has reached this node.
+    /// Returns the entry in `slot`, or `None` for a gap or a slot outside the displayed range.
     pub fn get(&self, slot: Slot) -> Option<&LogEntry> {
         let entry = self.entries.get(slot.checked_sub(self.first)? as usize);
         entry.filter(|entry| entry.attempt > 0)
     }
 
-    /// The slot after the last entry.
+    /// Returns the slot after the last entry.
     pub fn end(&self) -> Slot {
         self.first + self.entries.len() as Slot
     }
 }
 
-/// A message as the stage and the inspector show it.
+/// The display data of a message.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MessageFace {
     pub label: Say,
     pub tone: Tone,
     pub fields: Vec<Field>,
-    /// Sent again and again while nothing happens: may be hidden or folded.
+    /// The message is periodic, like a heartbeat, and may be hidden or collapsed.
     pub background: bool,
 }
 
@@ -115,56 +115,56 @@ pub enum VerdictKind {
     Broken,
 }
 
-/// One plain sentence on what is happening, and why.
+/// A short explanation of what the cluster is doing and why.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Verdict {
     pub kind: VerdictKind,
     pub head: Say,
     pub body: Say,
+    /// An optional additional sentence.
     pub more: Option<Say>,
 }
 
-/// What is going on in the cluster as a whole.
+/// The display data of the cluster as a whole.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scene {
-    /// How far what is under way has come in the chart of [`Spec::phases`].
+    /// The current position in [`Spec::phases`].
     pub progress: Progress,
     pub verdict: Verdict,
-    /// The quorum being collected (or the last one collected), for the hemicycle.
+    /// The current or most recent vote, for the quorum gauge.
     pub tally: Option<Tally>,
-    /// Who collects it: drawn as coordinator in the chart layout.
+    /// The node that collects those votes. The chart layout draws it as the coordinator.
     pub coordinator: Option<NodeId>,
 }
 
-/// One box of a phase chart.
+/// One box in a protocol's phase chart.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Phase {
-    /// Key of its name.
     pub name: TextKey,
-    /// Key of a sentence on what happens there.
+    /// Text key of a sentence that explains the phase.
     pub hint: TextKey,
 }
 
 impl Phase {
-    /// A client's request is on its way.
+    /// The client's request is in flight.
     pub const REQUEST: Phase = Phase {
         name: key!("phase.request"),
         hint: key!("phase.request.hint"),
     };
-    /// The client is being told.
+    /// The response to the client is in flight.
     pub const ANSWER: Phase = Phase {
         name: key!("phase.answer"),
         hint: key!("phase.answer.hint"),
     };
 }
 
-/// One rule that can be broken on purpose.
+/// A safety rule that can be disabled to demonstrate the resulting failure.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Rule {
-    /// Its name in scenario files.
+    /// The name used in scenario files.
     pub id: &'static str,
-    /// Key of its label; `hint` says which promise it breaks and where the documents have it.
     pub name: TextKey,
+    /// Text key of a sentence on what disabling the rule violates and where the rule comes from.
     pub hint: TextKey,
     /// The properties that disabling the rule can violate.
     pub breaks: &'static [PropertyId],
@@ -179,9 +179,8 @@ pub struct Promise {
     /// Whether the protocol guarantees the property with its current parameters. If not, a violation
     /// is shown but does not count as a failure.
     pub guaranteed: bool,
-    /// Key of its name.
     pub name: TextKey,
-    /// Key of a sentence that explains it.
+    /// Text key of a sentence that explains the property.
     pub hint: TextKey,
 }
 
@@ -197,43 +196,42 @@ impl Promise {
     }
 }
 
-/// What a protocol is, for menus, forms and essays. Everything named here is a text key.
+/// The metadata of a configured protocol, for menus, forms and explanatory text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Spec {
-    /// Its name in scenario files.
+    /// The name used in scenario files.
     pub id: &'static str,
     pub name: TextKey,
+    /// Text key of the long description.
     pub essay: TextKey,
-    /// What the simulation leaves out.
+    /// Text keys of the simplifications that this implementation makes.
     pub simplified: &'static [TextKey],
     pub params: Vec<ParamSpec>,
-    /// The rules that can be broken with these parameters.
+    /// The rules that can be disabled with the current parameters.
     pub rules: Vec<Rule>,
-    /// The phase chart with these parameters.
+    /// The phase chart for the current parameters.
     pub phases: Vec<Phase>,
     pub promises: Vec<Promise>,
-    /// Whether clients can read, too.
     pub reads: bool,
-    /// Whether clients can compare and set.
+    /// Whether clients can compare-and-swap.
     pub swaps: bool,
-    /// Whether clients can append.
     pub appends: bool,
-    /// Which kinds of quorum are to share a node.
+    /// The quorum intersections that the protocol relies on.
     pub overlaps: Vec<Overlap>,
-    /// How long after the last fault every request should be answered.
+    /// The time after the last fault within which every request should be answered.
     pub answer_within: Micros,
-    /// Whether a node must lead before anything is decided.
+    /// Whether decisions require a leader.
     pub led: bool,
-    /// What such a node is called.
+    /// Text key of the protocol's word for its leader.
     pub leader: TextKey,
-    /// So many nodes must hold a decision to keep it.
+    /// The number of nodes that must store a decision for it to be durable.
     pub keeps: u8,
-    /// Where something is on disk need not be plain to see.
+    /// A decision may be stored in a form that cannot be inspected, as in a user's program.
     pub hides: bool,
 }
 
 impl Spec {
-    /// Whether a node that leads may confirm what the others never hear of.
+    /// Returns whether a leader may acknowledge a write that other nodes never receive.
     pub fn leads_alone(&self) -> bool {
         self.led && self.may_lose_commits()
     }
@@ -244,13 +242,13 @@ impl Spec {
         promises.any(|promise| promise.id == PropertyId::Survival && !promise.guaranteed)
     }
 
-    /// What is to lead, as a word.
+    /// Returns the protocol's word for its leader.
     pub fn leader(&self) -> Say {
         self.leader.into()
     }
 
-    /// Lets go of what is kept for parameters not on show: it could refuse a change where nobody sees
-    /// why.
+    /// Removes hidden parameters from `params`. Otherwise, their values could make a change invalid
+    /// for a reason that the user cannot see.
     pub fn forget_hidden(&self, params: &mut Params) {
         for hidden in self.params.iter().filter(|param| param.hidden) {
             params.remove(hidden.id);

@@ -1,5 +1,5 @@
-//! Nodes and messages of any protocol as they are on show, made from what it says of itself. What is going
-//! on in the cluster as a whole is made by [`super::summary`].
+//! Builds the view models of nodes and messages from a protocol's [`Teach`] reports. See
+//! [`super::summary`] for the cluster as a whole.
 
 use quorate_core::ids::{NodeId, Peer};
 use quorate_core::localized::Say;
@@ -12,14 +12,14 @@ use super::{Condition, Field, LogEntry, LogFace, MessageFace, NodeFace, Tone};
 use crate::inspect::{Count, ShownLog, Teach, number};
 use crate::{Body, Slot};
 
-/// The inspector lists no more counts of one node.
+/// The maximum number of vote counts that the inspector lists per node.
 const COUNTS_MAX: usize = 3;
-/// Nor more entries of its log.
+/// The maximum number of log entries that the inspector lists.
 const ENTRIES_MAX: usize = 4;
-/// As many slots as the widest stage has room for.
+/// The number of log slots that fit in the widest layout.
 const SLOTS_MAX: usize = 32;
 
-/// A node as the stage and the inspector show it.
+/// Builds the view model of a node.
 pub fn node<P: Teach>(protocol: &P, node: NodeId, cluster: &Cluster<'_, P>) -> NodeFace {
     let view = &cluster.nodes[node.index()];
     let stored = || {
@@ -80,7 +80,7 @@ pub fn node<P: Teach>(protocol: &P, node: NodeId, cluster: &Cluster<'_, P>) -> N
     }
 }
 
-/// What an administrator can sensibly tell this node now.
+/// Returns the admin commands to offer for a node.
 pub fn orders<P: Teach>(protocol: &P, node: NodeId, cluster: &Cluster<'_, P>) -> Vec<Order> {
     let view = &cluster.nodes[node.index()];
     match view.condition {
@@ -89,8 +89,7 @@ pub fn orders<P: Teach>(protocol: &P, node: NodeId, cluster: &Cluster<'_, P>) ->
     }
 }
 
-/// A message as the stage and the inspector show it. `asked` is what an answer is the answer to, if that is
-/// known.
+/// Builds the view model of a message. For a response, `asked` is the original command, if known.
 pub fn message<P: Teach>(protocol: &P, body: &Body<P>, asked: Option<Command>) -> MessageFace {
     let (label, tone, background, fields) = match body {
         Body::Between(message) => {
@@ -116,7 +115,6 @@ pub fn message<P: Teach>(protocol: &P, body: &Body<P>, asked: Option<Command>) -
     }
 }
 
-/// What a client is told, in a word.
 fn told(response: Response, asked: Option<Command>) -> (Say, Tone) {
     match response {
         Response::Done { value: None } if matches!(asked, Some(Command::Read { .. })) => {
@@ -147,14 +145,14 @@ fn log_face(log: &ShownLog) -> LogFace {
     }
 }
 
-/// What a node has written last and does not know to be committed.
+/// Returns a caption for the last log entry, unless it is committed or a no-op.
 fn open_entry(log: &ShownLog) -> Option<Say> {
     let end = log.first + log.entries.len() as Slot;
     let (_, command) = log.entries.last().filter(|_| end > log.commit)?;
     (*command != Command::Nothing).then(|| say!("caption.open", what = *command))
 }
 
-/// How long a log is, and what stands at its end.
+/// Returns the inspector rows for the log's length and its last entries.
 fn log_fields(log: &ShownLog) -> Vec<Field> {
     let entries = (log.first..).zip(&log.entries);
     let end = log.first + log.entries.len() as Slot;
@@ -176,7 +174,8 @@ fn log_fields(log: &ShownLog) -> Vec<Field> {
     fields
 }
 
-/// A count with those who can still answer: whoever is in touch, or has said yes already.
+/// Extends a vote count with the nodes that can still vote yes: those that are connected to `node`,
+/// and those whose vote is already in flight.
 pub(crate) fn tally<P: Teach>(
     protocol: &P,
     node: NodeId,
@@ -197,7 +196,7 @@ pub(crate) fn tally<P: Teach>(
         None => possible,
     };
     let possible = possible.difference(count.yes.union(count.no));
-    // Where one of several groups is needed, that which can still be had and lacks the fewest.
+    // With explicit quorums, show the reachable one that lacks the fewest votes.
     let nearest = protocol
         .groups(&count.question)
         .into_iter()

@@ -1,4 +1,4 @@
-//! Where a run is in the phase chart of its protocol.
+//! The position of a run in its protocol's phase chart.
 
 use quorate_core::op::Response;
 
@@ -6,8 +6,8 @@ use super::input::{Carried, Cluster};
 use super::{Phase, Tone};
 use crate::inspect::Teach;
 
-/// Which boxes of a phase chart are lit and which lie behind. A decision is told and its request
-/// answered at the same time, so more than one can be lit.
+/// The active and completed phases, as bit sets. Several phases can be active at once, for example
+/// while a decision is broadcast and the client is answered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Progress {
     lit: u16,
@@ -15,15 +15,15 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Nothing is under way.
+    /// No phase is active or completed.
     pub const NONE: Progress = Progress { lit: 0, behind: 0 };
-    /// All is behind.
+    /// All phases are completed.
     pub const END: Progress = Progress {
         lit: 0,
         behind: u16::MAX,
     };
 
-    /// In one box, with all before it behind.
+    /// Returns the state in which `phase` is active and all earlier phases are completed.
     pub const fn at(phase: usize) -> Progress {
         Progress {
             lit: 1 << phase,
@@ -31,7 +31,7 @@ impl Progress {
         }
     }
 
-    /// In one more box at the same time. What lies behind ends before the first.
+    /// Also marks `phase` as active. Only phases before the first active one stay completed.
     #[must_use]
     pub const fn and(mut self, phase: usize) -> Progress {
         self.lit |= 1 << phase;
@@ -39,21 +39,22 @@ impl Progress {
         self
     }
 
-    /// In all of these at the same time.
+    /// Returns the state in which all of `phases` are active.
     pub fn among(mut phases: impl Iterator<Item = usize>) -> Progress {
         let first = phases.next().map(Progress::at);
         first.map_or(Progress::NONE, |first| phases.fold(first, Progress::and))
     }
 
-    /// What was asked for is done, though some of it is still being told.
+    /// Marks all inactive phases as completed. Used when a request is decided but announcements are
+    /// still in flight.
     #[must_use]
     pub const fn done(mut self) -> Progress {
         self.behind = !self.lit;
         self
     }
 
-    /// When nothing is counted: what is being told, or else what is being asked for. Votes that still
-    /// come are none of it.
+    /// Derives the state from in-flight messages, for use when no node is collecting votes. Late
+    /// votes are ignored. If no message has a phase, a pending request activates the request phase.
     pub fn told<P: Teach>(protocol: &P, phases: &[Phase], cluster: &Cluster<'_, P>) -> Progress {
         let flights = cluster.flights.iter();
         let told = flights.filter_map(|flight| match flight.carries {

@@ -1,5 +1,5 @@
-//! What is going on in the cluster as a whole: the count that matters most, how far it has come in the
-//! chart of phases, and one sentence on it.
+//! Builds the cluster summary: the most relevant vote, the position in the phase chart, and the
+//! status line.
 
 use quorate_core::ids::{NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
@@ -13,7 +13,7 @@ use super::{Phase, Scene, Spec, Tone, Verdict, VerdictKind};
 use crate::Slot;
 use crate::inspect::{Count, Face, Teach};
 
-/// What is going on in the cluster as a whole.
+/// Summarizes what the cluster is doing.
 pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
     if cluster.up().is_empty() {
         return all_down();
@@ -24,7 +24,7 @@ pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
         (node, protocol.node(node, view.durable, view.volatile))
     });
     let faces: Vec<(NodeId, Face<P::Question>)> = faces.collect();
-    // Where nobody leads, this colour says only that a node asks for something.
+    // In a leaderless protocol, the accent color marks a coordinator rather than a leader.
     let leaders = faces
         .iter()
         .filter(|(_, face)| spec.led && face.tone == Tone::Accent);
@@ -36,7 +36,7 @@ pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
         let at_rest = at_rest(protocol, &spec, leader, cluster);
         return with_requests(protocol, &spec.phases, at_rest, cluster);
     };
-    // Where everybody counts, some still receive what others have confirmed already.
+    // When every node counts votes, nodes can be in different phases at the same time.
     let flights = cluster.flights.iter();
     let answers = flights.filter_map(|flight| match flight.carries {
         Carried::Between(message) => {
@@ -57,7 +57,7 @@ pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
         ..tally.clone()
     };
     let in_vain = protocol.in_vain(&count.question).filter(|_| !all.can());
-    // What was decided outranks what cannot be, until somebody asks for the next thing.
+    // Until the next request, a recent decision takes precedence over a vote that cannot succeed.
     if cluster.is_news && !tally.can() {
         let mut decided = at_rest(protocol, &spec, leader, cluster);
         if decided.verdict.kind == VerdictKind::Committed {
@@ -81,7 +81,6 @@ pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
     }
 }
 
-/// There is nobody to tell of.
 fn all_down() -> Scene {
     Scene {
         progress: Progress::NONE,
@@ -96,8 +95,8 @@ fn all_down() -> Scene {
     }
 }
 
-/// The count that says most about the cluster: one that can still be enough, of the latest term, of
-/// whoever asked, and the nearest to its goal.
+/// Selects the vote count to display. In order of priority, it prefers a count that can still
+/// succeed, has the latest term, belongs to a leader or coordinator, and has the most votes.
 fn foremost<'a, P: Teach>(
     protocol: &P,
     faces: &'a [(NodeId, Face<P::Question>)],
@@ -113,8 +112,8 @@ fn foremost<'a, P: Teach>(
     let led = leader.and_then(|leader| protocol.term(cluster.nodes[leader.index()].durable));
     let able = cluster.in_touch_with_enough(|group| protocol.can_serve(group));
     let matters = counts.filter(|(asks, node, count, tally)| {
-        // Who tries in vain disturbs nobody who has another leader, or could have one. Nor does who asks for votes
-        // in a term that has its leader.
+        // Ignore a hopeless candidate while the other nodes have a leader or could elect one, and
+        // ignore elections for a term that already has a leader.
         let is_late = !asks && count.request.is_none() && led.is_some_and(|term| count.age <= term);
         let concerns_all = match leader {
             Some(leader) if is_late => leader == *node,
@@ -132,9 +131,9 @@ fn foremost<'a, P: Teach>(
     foremost.map(|(_, node, count, tally)| (node, count, tally))
 }
 
-/// Something is being counted, by a node in touch with these.
+/// Returns the status of a vote in progress, whose collector is connected to `in_touch`.
 fn counting(head: Say, tally: &Tally, in_touch: NodeSet) -> Verdict {
-    // Who said no may say yes the next time.
+    // A node that rejected this attempt may accept the next one.
     let next_time = Tally {
         yes: NodeSet::EMPTY,
         no: NodeSet::EMPTY,
@@ -156,13 +155,14 @@ fn counting(head: Say, tally: &Tally, in_touch: NodeSet) -> Verdict {
     }
 }
 
-/// "Votes for x = 7: 2 of the 3 needed."
+/// Formats a tally, such as "Votes for x = 7: 2 of the 3 needed."
 fn counted(tally: &Tally) -> Say {
     let (what, have) = (tally.title.clone(), tally.have());
     say!("present.count", what = what, have = have, need = tally.need)
 }
 
-/// Nothing is being counted: what was decided last, or who is to begin.
+/// Summarizes a cluster in which no relevant vote is in progress: it lacks a leader, shows its last
+/// decision, or is waiting for its first request.
 fn at_rest<P: Teach>(
     protocol: &P,
     spec: &Spec,
@@ -209,7 +209,8 @@ fn at_rest<P: Teach>(
             let body = match last.holders {
                 NodeSet::EMPTY if spec.hides => say!("present.told", what = what),
                 NodeSet::EMPTY => say!("present.nowhere", what = what),
-                // Where that is not promised, one should know it before it is too late.
+                // The configuration allows committed values to be lost, so warn while this one is
+                // at risk.
                 holders if not_promised && protocol.could_go_on_without(holders).is_some() => {
                     say!("present.at_risk", what = what, holders = holders)
                 }
@@ -218,7 +219,7 @@ fn at_rest<P: Teach>(
                     say!("present.committed", what = what, holders = holders)
                 }
             };
-            // Where a log is kept on disks, what none of them has is gone.
+            // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = spec.led && last.holders.is_empty();
             let verdict = match is_lost {
                 true => verdict(VerdictKind::Blocked, say!("verdict.lost"), body),
@@ -254,7 +255,8 @@ fn at_rest<P: Teach>(
     }
 }
 
-/// A chain counts on: what is done is less and less likely to be taken back.
+/// Returns the status and confirmation count of a blockchain decision. The decision is never final,
+/// but becomes less likely to be reverted with each block.
 fn in_a_chain<P: Teach>(
     protocol: &P,
     last: &Last,
@@ -286,8 +288,8 @@ fn in_a_chain<P: Teach>(
     Some((verdict, tally))
 }
 
-/// Whose vote for a decision is still on its way to the node that answers the client. Votes are shown as
-/// they come in, one by one, though all may be on disk.
+/// Returns the nodes whose vote for the last decision is still in flight to the node that responded
+/// to the client. This lets the gauge show votes as they arrive, even if all are already durable.
 fn late<P: Teach>(protocol: &P, last: &Last, keeps: u8, cluster: &Cluster<'_, P>) -> NodeSet {
     let Some(question) = protocol.question_of(last) else {
         return NodeSet::EMPTY;
@@ -302,15 +304,16 @@ fn late<P: Teach>(protocol: &P, last: &Last, keeps: u8, cluster: &Cluster<'_, P>
         _ => false,
     });
     let late: NodeSet = late.filter_map(|flight| flight.from.node()).collect();
-    // Who is asked twice votes twice: then nobody can tell.
+    // Retransmission duplicates votes. If too few would remain, some of these must have been
+    // counted already, so treat none as late.
     match last.holders.difference(late).len() >= keeps {
         true => late.intersection(last.holders),
         false => NodeSet::EMPTY,
     }
 }
 
-/// The same while requests wait that nobody counts anything for yet: they are what is going on, however
-/// long they take to get anywhere. Without any, the chart stands at its end from the commit on.
+/// Adjusts an idle summary to show pending requests for which no vote has started. If there are
+/// none, marks the phase chart as completed after a commit.
 fn with_requests<P: Teach>(
     protocol: &P,
     phases: &[Phase],
@@ -321,11 +324,11 @@ fn with_requests<P: Teach>(
         scene.verdict.kind,
         VerdictKind::Committed | VerdictKind::Idle
     );
-    // What is decided only waits until the node that was asked hears of it.
+    // A decided request is pending only until the node that received it learns the decision.
     let decided = cluster.last.and_then(|last| last.decree.request);
     let waiting = cluster.waiting.iter();
     let mut waiting = waiting.filter(|(id, _)| Some(*id) != decided);
-    // Nodes may pass a request on.
+    // A request may be in flight between nodes, because they can forward it.
     let passed_on = cluster.flights.iter().any(|flight| match flight.carries {
         Carried::Between(message) => {
             let phase = protocol.message(message).phase;
@@ -353,7 +356,7 @@ fn with_requests<P: Teach>(
                     (say!("verdict.waiting"), body)
                 }
             };
-            // Nobody has it yet: the seats are those of the one before, and empty.
+            // No node stores the new value yet, so show the previous gauge with empty seats.
             scene.tally = scene.tally.map(|before| Tally {
                 title: say!("tally.kept", what = *what),
                 yes: NodeSet::EMPTY,

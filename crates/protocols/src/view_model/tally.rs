@@ -1,39 +1,38 @@
-//! Votes as they are counted: who has a seat, who has said what, and who still can.
+//! The display data of a vote, shown as a quorum gauge with one seat per vote.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
 
-/// Progress towards one quorum: drawn as the hemicycle and as arcs around the coordinator.
+/// Progress toward one quorum, drawn as the quorum gauge and as arcs around the coordinator.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tally {
     pub title: Say,
-    /// All who have a seat.
+    /// The nodes that are eligible to vote.
     pub members: NodeSet,
-    /// Have said yes.
     pub yes: NodeSet,
-    /// Have said no.
     pub no: NodeSet,
-    /// Have not answered and still can.
+    /// The nodes that have not voted yet but still can.
     pub possible: NodeSet,
-    /// So many seats must say yes.
+    /// The number of yes votes that form a quorum.
     pub need: u8,
-    /// A node with more than one seat, and how many.
+    /// A node with several votes, and its weight.
     pub heavy: Option<(NodeId, u8)>,
-    /// A seat is a block on a chain and no node, and there can always be one more.
+    /// The seats represent confirming blocks instead of nodes, so their number can grow.
     pub blocks: bool,
 }
 
-/// As many seats are drawn at most.
+/// The maximum number of confirming blocks that are drawn.
 const BLOCKS_MAX: u8 = 30;
 
-/// The seats of blocks: those that are there, and all with the next one.
+/// Returns the filled seats and all seats for `have` confirmations, including a free seat for the
+/// next block.
 pub fn blocks(have: u32, need: u8) -> (NodeSet, NodeSet) {
     let have = have.min(BLOCKS_MAX.into()) as u8;
     (NodeSet::all(have), NodeSet::all(have.max(need) + 1))
 }
 
 impl Tally {
-    /// How many seats these nodes have.
+    /// Returns the total weight of the members among `nodes`.
     pub fn seats_of(&self, nodes: NodeSet) -> u8 {
         let nodes = nodes.intersection(self.members);
         let more = match self.heavy {
@@ -43,17 +42,17 @@ impl Tally {
         nodes.len().saturating_add(more)
     }
 
-    /// How many seats have said yes.
+    /// Returns the total weight of the yes votes.
     pub fn have(&self) -> u8 {
         self.seats_of(self.yes)
     }
 
-    /// Whether the quorum is there.
+    /// Returns whether the quorum has been reached.
     pub fn met(&self) -> bool {
         self.have() >= self.need
     }
 
-    /// Whether the quorum is there or can still come about.
+    /// Returns whether the quorum has been or can still be reached.
     pub fn can(&self) -> bool {
         let open = self.possible.difference(self.no).union(self.yes);
         self.met() || self.seats_of(open) >= self.need

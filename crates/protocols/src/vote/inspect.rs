@@ -1,4 +1,4 @@
-//! The vote for people: its settings, its charts, and what its three modes have in common.
+//! Parameters, phase charts and introspection shared by the three voting modes.
 
 use quorate_core::ids::{NODES_MAX, NodeSet};
 use quorate_core::localized::Say;
@@ -19,9 +19,10 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, param, phase, rule, spec, words};
 
+/// The properties at risk when quorums need not intersect or votes are lost.
 const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
-/// Builds a cluster from a scenario's settings.
+/// Constructs the selected voting mode from the parameters of a scenario.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let modes = words!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::Peer,
         leaderless = Mode::Leaderless);
@@ -48,7 +49,7 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     })
 }
 
-/// How many votes are needed. Some rules have a number of their own.
+/// Reads the threshold rule and, where it has one, its numeric argument.
 fn threshold(form: &mut Form<'_>, nodes: u8) -> Result<Threshold, BadParam> {
     let rules = words!(vote, threshold: majority = Threshold::Majority,
         ceil_half_plus_one = Threshold::CeilHalfPlusOne, all = Threshold::All, one = Threshold::One,
@@ -76,7 +77,7 @@ fn threshold(form: &mut Form<'_>, nodes: u8) -> Result<Threshold, BadParam> {
     })
 }
 
-/// Where one node counts for all.
+/// The phase chart of the coordinator and leaderless modes.
 const PHASES: [Phase; 4] = [
     Phase::REQUEST,
     phase!(vote, collect),
@@ -86,7 +87,7 @@ const PHASES: [Phase; 4] = [
 pub(super) const COLLECT: usize = 1;
 pub(super) const COMMIT: usize = 2;
 
-/// The six steps of document 2.
+/// The phase chart of peer mode: the six steps in the article on quorums in practice.
 const PEER_PHASES: [Phase; 6] = [
     phase!(vote, join),
     phase!(vote, send),
@@ -103,7 +104,7 @@ pub(super) const EXECUTE: usize = 5;
 
 pub(super) fn spec(config: &Config) -> Spec {
     let led = config.mode == Mode::Coordinator;
-    // Where only replies count, the coordinator's own vote can be all.
+    // If only replies are counted, the coordinator's own vote can suffice.
     let keeps = config.need_when_late(1);
     let essay = match config.mode {
         Mode::Coordinator => key!("vote.essay.coordinator"),
@@ -142,7 +143,7 @@ pub(super) fn spec(config: &Config) -> Spec {
     }
 }
 
-/// A node that votes, with its last vote until it knows what was decided.
+/// Describes a voter. `open` is its latest vote, if that slot is not known to be decided.
 pub(super) fn voter<Q>(role: Say, open: Option<Decree>) -> Face<Q> {
     Face {
         role,
@@ -156,7 +157,7 @@ pub(super) fn voter<Q>(role: Say, open: Option<Decree>) -> Face<Q> {
     }
 }
 
-/// The votes of all nodes on a value.
+/// Builds the vote count for `decree` among all nodes.
 pub(super) fn votes<Q>(
     config: &Config,
     question: Q,

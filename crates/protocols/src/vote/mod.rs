@@ -1,18 +1,31 @@
-//! The majority vote of documents 1, 2, 3 and 5: a value counts once enough nodes have voted for
-//! it. Three ways to organise the same vote:
+//! The simple majority vote described in this project's source articles: a value is committed once
+//! enough nodes have voted for it.
 //!
-//! - **Coordinator** (document 1): one node, the primary, numbers all requests, asks everybody,
-//!   counts the votes and says when one is committed. When it dies, a majority votes a new primary
-//!   in, for a new term, and the new primary first asks that majority what it has voted for.
-//!   See [`primary`].
-//! - **Peers** (document 2): whoever has something to say tells everybody; everybody confirms to
-//!   everybody; each counts for itself.
-//! - **Leaderless** (documents 3 and 5): each client's node coordinates that client's requests.
-//!   See [`ballotless`] for both.
+//! # Modes
 //!
-//! The safety of all three rests on one fact, any two majorities share a node, and on two rules:
-//! a node writes its vote to disk before it speaks of it, and it does not vote for two values of
-//! one slot (in one term). [`Broken`] switches these rules off one by one.
+//! - **Coordinator** ([`coordinator`]), from "Quorum机制在集群中的应用" (Quorums in Clusters). A primary
+//!   orders all requests, collects the votes and announces commits. If it fails, a majority elects
+//!   a new primary, which first recovers that majority's votes.
+//! - **Peer** ([`ballotless`]), from the untitled article on quorums in practice. A proposer
+//!   broadcasts its value, every node broadcasts its vote, and each node counts the votes itself.
+//! - **Leaderless** ([`ballotless`]), from the untitled article on leaderless clusters and
+//!   "Quorum机制在实际系统中的应用" (Quorums in Real Systems). The node that receives a request coordinates
+//!   it.
+//!
+//! # Quorum rule
+//!
+//! The [`Threshold`] is configurable and defaults to a majority. Safety requires that any two
+//! quorums intersect, that a node persists its vote before sending it, and that it votes for at
+//! most one value per slot (and term). [`Broken`] disables individual safety rules.
+//!
+//! # Assumptions
+//!
+//! Messages may be lost, delayed, reordered or duplicated. Nodes may crash and restart with their
+//! durable state intact, but are not Byzantine.
+//!
+//! # Simplifications
+//!
+//! Membership is fixed, and clients can only write.
 
 pub mod ballotless;
 pub mod coordinator;
@@ -24,7 +37,7 @@ use crate::Wait;
 use crate::common::quorum::Threshold;
 pub use inspect::build;
 
-/// How the vote is organised.
+/// Determines which nodes propose values and count votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Mode {
     Coordinator,
@@ -32,38 +45,41 @@ pub enum Mode {
     Leaderless,
 }
 
-/// Rules of the vote that can be switched off, each as some document has it.
+/// Safety rules that are disabled to reproduce mistakes, mostly from the source articles.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// Document 3: `majority_response` divides by the replies that came back.
+    /// After a timeout, a majority of the replies received suffices, as in `majority_response` in
+    /// the article on leaderless clusters.
     pub count_replies_only: bool,
-    /// Document 1: `elect_leader` takes those who say that they lead.
+    /// A node follows any self-proclaimed primary instead of holding an election, as in
+    /// `elect_leader` in "Quorums in Clusters".
     pub believe_leaders: bool,
-    /// What a node voted for is not on its disk.
+    /// A node loses its durable state, including its votes, on restart.
     pub forget_on_restart: bool,
 }
 
-/// With what parameters a vote runs.
+/// The parameters shared by all modes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Config {
     pub mode: Mode,
     pub nodes: u8,
     pub threshold: Threshold,
     pub broken: Broken,
-    /// How long a coordinator waits for votes before it asks again.
+    /// The retransmission timeout. All other timeouts are multiples of it.
     pub patience: Micros,
 }
 
-/// The longest that a leader may be silent, in hundredths of the patience.
+/// The maximum election timeout, as a percentage of the base timeout.
 const SILENCE_MAX: u64 = 800;
 
 impl Config {
-    /// How many votes commit a value.
+    /// Returns the number of votes that commit a value.
     pub fn need(&self) -> u8 {
         self.threshold.need(self.nodes)
     }
 
-    /// How many votes are enough when the time is up: as many as ever, unless the rule is broken.
+    /// Returns the number of votes that suffice after a timeout. It differs from [`Config::need`]
+    /// only if `count_replies_only` is set.
     fn need_when_late(&self, replies: u8) -> u8 {
         if self.broken.count_replies_only {
             replies / 2 + 1
@@ -72,12 +88,12 @@ impl Config {
         }
     }
 
-    /// So many hundredths of the patience.
+    /// Returns a timer duration of `percent` percent of the base timeout.
     fn after(&self, percent: u64) -> Wait {
         Wait::Exactly(self.part(percent))
     }
 
-    /// Some time between two such.
+    /// Returns a random timer duration between two percentages of the base timeout.
     fn between(&self, from: u64, to: u64) -> Wait {
         Wait::Between(self.part(from), self.part(to))
     }

@@ -1,4 +1,4 @@
-//! Multi-Paxos for people.
+//! Introspection of Multi-Paxos for the UI.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -61,7 +61,7 @@ impl Teach for MultiPaxos {
             Volatile::Leader {
                 ballot, proposals, ..
             } => {
-                // The oldest holds up all others.
+                // Show only the oldest proposal, since later slots cannot be applied before it.
                 counts.extend(proposals.first_key_value().map(|(&slot, proposal)| {
                     let question = Question(ACCEPT, *ballot, slot);
                     let answers = (proposal.yes, NodeSet::EMPTY);

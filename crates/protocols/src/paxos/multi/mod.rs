@@ -1,16 +1,20 @@
-//! Multi-Paxos: a log of slots, each decided by Paxos, with phase 1 done once for all of them.
+//! Multi-Paxos (Lamport, "Paxos Made Simple", section 3): a log in which each slot is a Paxos
+//! instance, and phase 1 runs once for all slots.
 //!
-//! - *Taking the lead.* A node that hears nothing from a leader takes a higher ballot and asks for
-//!   promises. A promise covers every slot of the log, and tells what was accepted in each. With a
-//!   quorum Q1 behind it, the node proposes again, in its own ballot, what it was told of the
-//!   highest ballot in each open slot, and fills gaps with nothing. Then it leads.
-//! - *Leading.* A request goes into the next slot and is sent out for acceptance at once: phase 2
-//!   alone, one round trip. Reads go through the log like everything else.
-//! - *Staying.* Heartbeats show that the leader is there and how far it has applied. Whoever misses
-//!   something asks it. Whoever has promised a higher ballot says so, and the leader steps down.
+//! - **Election.** A node that has not heard from a leader sends `Prepare` with a higher ballot.
+//!   Each `Promise` covers the whole log and reports the accepted entries. With a quorum Q1, the
+//!   node becomes leader, proposes the highest-ballot value in each undecided slot again, and fills
+//!   gaps with no-ops.
+//! - **Normal operation.** The leader assigns each request to the next slot and runs only phase 2,
+//!   which takes one round trip to a quorum Q2.
+//! - **Heartbeats** carry the leader's applied prefix, and a lagging follower requests the missing
+//!   slots. A leader steps down when an acceptor reports a higher ballot.
 //!
-//! Every node applies the log to a [`Store`](crate::common::state_machine::Store), which also remembers
-//! each client's last answer: a request that ends up in two slots takes effect once.
+//! Every node applies the log to a [`Store`](crate::common::state_machine::Store), whose client
+//! sessions ensure that a request decided in two slots takes effect once.
+//!
+//! The assumptions, quorum rule and simplifications are those of the [parent module](super). In
+//! addition, reads always go through the log.
 
 pub mod inspect;
 pub mod phase1;
@@ -25,79 +29,79 @@ use super::{Accepted, Ballot, Config};
 use crate::common::slots::{Entry, Slots, Snapshot};
 use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
 
-/// Paxos with a log and a leader.
+/// The Multi-Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct MultiPaxos(pub Config);
 
-/// What survives a restart.
+/// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The highest round this node has heard of: its next ballot lies above it.
+    /// The highest round seen. The node's next ballot uses a higher one.
     pub round: u32,
-    /// It takes part in no ballot below this one, in any slot.
+    /// The node rejects lower ballots in every slot.
     pub promised: Ballot,
-    /// What it has accepted, never in a ballot above `promised`, and what it knows to be decided.
+    /// Accepted and decided values. No value is accepted in a ballot above `promised`.
     pub log: Slots<Ballot>,
 }
 
-/// What does not.
+/// The node's role, which is lost on a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Volatile {
     Follower {
         leader: Option<NodeId>,
     },
-    /// Collects promises.
+    /// The node is running phase 1.
     Candidate {
         ballot: Ballot,
         yes: NodeSet,
         no: NodeSet,
-        /// Of what it was told was accepted in each open slot, that of the highest ballot.
+        /// For each unapplied slot, the reported value with the highest ballot.
         told: BTreeMap<Slot, Accepted>,
     },
     Leader {
         ballot: Ballot,
-        /// Where the next request goes.
+        /// The slot for the next request.
         next: Slot,
-        /// What it collects acceptances for.
+        /// The slots that are in phase 2.
         proposals: BTreeMap<Slot, Proposal>,
     },
 }
 
-/// What the leader proposes for a slot.
+/// A value that the leader has proposed for a slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub decree: Decree,
-    /// Who has accepted it.
     pub yes: NodeSet,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// 1a, for all slots: promise to take part in no lower ballot. I have applied all below `from`.
+    /// Phase 1a, for all slots. The sender has applied all slots below `from`.
     Prepare { ballot: Ballot, from: Slot },
-    /// 1b: promised; this is what I have accepted from there on.
+    /// Phase 1b, with the sender's entries from the requested slot on, and a snapshot if some of
+    /// them are compacted.
     Promise {
         ballot: Ballot,
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<Ballot>)>,
     },
-    /// 2a: accept this.
+    /// Phase 2a.
     Accept {
         ballot: Ballot,
         slot: Slot,
         decree: Decree,
     },
-    /// 2b: accepted.
+    /// Phase 2b.
     Accepted { ballot: Ballot, slot: Slot },
-    /// To 1a or anything from a leader: I have promised a higher ballot.
+    /// The sender rejects `ballot` because it has promised a higher one.
     Rejected { ballot: Ballot, promised: Ballot },
-    /// What was accepted in this slot in this ballot is chosen.
+    /// The value accepted in this slot and ballot is chosen.
     Chosen { ballot: Ballot, slot: Slot },
-    /// The leader is there, and has applied all slots below this one.
+    /// The leader is alive and has applied all slots below `applied`.
     Heartbeat { ballot: Ballot, applied: Slot },
-    /// I have applied all slots below this one: what came after?
+    /// Requests the decided slots starting at `from`.
     CatchUp { from: Slot },
-    /// Decided slots, for one who asked.
+    /// The reply to `CatchUp`.
     Decided {
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<Ballot>)>,
@@ -106,11 +110,10 @@ pub enum Message {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// No leader was heard of for too long.
+    /// Starts phase 1 if no leader has been heard from.
     Silence,
-    /// Time to show that the leader is there.
     Heartbeat,
-    /// Acceptances are late.
+    /// Resends unanswered `Accept` messages.
     Again,
 }
 
@@ -132,7 +135,8 @@ impl Protocol for MultiPaxos {
         }
     }
 
-    /// Node 1 takes the lead at once; the others wait to see whether somebody does.
+    /// On its first start, `NodeId(0)` begins phase 1 immediately. All other starts wait for the
+    /// election timeout.
     fn start(
         &self,
         me: NodeId,
@@ -167,7 +171,7 @@ impl Protocol for MultiPaxos {
             Input::Timeout(Timer::Heartbeat) => turn.on_heartbeat_due(),
             Input::Timeout(Timer::Again) => turn.on_acceptances_late(),
             Input::Message { from, message } => turn.on_message(from, message),
-            Input::Order(_) => {} // membership is fixed, and the lead is not handed over
+            Input::Order(_) => {} // no membership changes or leadership transfer
         }
     }
 

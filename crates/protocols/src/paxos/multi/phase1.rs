@@ -1,4 +1,4 @@
-//! Phase 1 for the whole log: taking the lead, promising it to others, losing it.
+//! Phase 1 of Multi-Paxos, which also serves as leader election.
 
 use std::collections::BTreeMap;
 
@@ -11,21 +11,20 @@ use crate::paxos::{Ballot, SILENCE_MAX, later};
 use crate::{Note, Slot, Wait};
 
 impl Turn<'_, MultiPaxos> {
-    /// Nobody leads, as far as this node can tell.
     pub(super) fn on_silence(&mut self) {
         if !matches!(self.volatile, Volatile::Leader { .. }) {
             self.prepare();
         }
     }
 
-    /// Asks for promises, in a ballot above all that this node has heard of.
+    /// Phase 1a: becomes a candidate with a ballot above all ballots seen so far.
     pub(super) fn prepare(&mut self) {
         let ballot = Ballot {
             round: self.durable.round + 1,
             node: self.me,
         };
         let promised = self.promise(ballot);
-        assert!(promised, "no higher ballot was heard of");
+        assert!(promised, "a new ballot exceeds every promised ballot");
         let from = self.durable.log.applied();
         let known = self.durable.log.from(from);
         let told = known.map(|(slot, entry)| (slot, (entry.ballot, entry.decree)));
@@ -43,7 +42,7 @@ impl Turn<'_, MultiPaxos> {
         self.lead_if_promised();
     }
 
-    /// 1a. Promises unless it has promised a higher ballot.
+    /// Phase 1b: replies with a promise, unless a higher ballot has been promised.
     pub(super) fn on_prepare(&mut self, from: NodeId, ballot: Ballot, slot: Slot) {
         let known = self.durable.promised;
         if !self.promise(ballot) {
@@ -51,7 +50,7 @@ impl Turn<'_, MultiPaxos> {
         }
         let had_plans = !matches!(self.volatile, Volatile::Follower { .. });
         if ballot > known {
-            // Whoever led in a lower ballot leads no more.
+            // The new promise deposes any leader with a lower ballot.
             self.follow_nobody();
         }
         let log = &self.durable.log;
@@ -66,7 +65,7 @@ impl Turn<'_, MultiPaxos> {
         }
     }
 
-    /// 1b.
+    /// Merges an acceptor's entries, keeping the value with the highest ballot in each slot.
     pub(super) fn on_promise(
         &mut self,
         from: NodeId,
@@ -116,22 +115,22 @@ impl Turn<'_, MultiPaxos> {
         let term = ballot.round;
         self.out.note(Note::Leads { term });
         self.on_heartbeat_due();
-        // Whatever may have been chosen is proposed again, and what lies between is filled.
+        // Propose again every value that may have been chosen, and fill gaps with no-ops.
         let end = told.keys().next_back().map_or(applied, |last| last + 1);
         for slot in applied..end {
             let log = &self.durable.log;
             assert!(
                 log.is_open(slot) || log.is_decided(slot),
-                "nobody accepts further ahead than those can who hear all it has decided"
+                "reported entries lie within the window once their senders' decisions are learned"
             );
             let decree = told.get(&slot).map_or(Decree::GAP, |&(_, decree)| decree);
             self.propose(slot, decree);
         }
     }
 
-    /// Writes a promise to disk, if it may be given.
+    /// Promises `ballot` durably. Returns `false` if a higher ballot has been promised.
     pub(super) fn promise(&mut self, ballot: Ballot) -> bool {
-        debug_assert!(ballot > Ballot::NONE, "every real ballot has a round");
+        debug_assert!(ballot > Ballot::NONE, "ballot rounds start at 1");
         self.durable.round = self.durable.round.max(ballot.round);
         if ballot < self.durable.promised {
             return false;
@@ -146,11 +145,12 @@ impl Turn<'_, MultiPaxos> {
 
     pub(super) fn reject(&mut self, to: NodeId, ballot: Ballot) {
         let promised = self.durable.promised;
-        debug_assert!(promised > ballot, "only a higher promise forbids it");
+        debug_assert!(promised > ballot, "a rejection requires a higher promise");
         self.out.send(to, Message::Rejected { ballot, promised });
     }
 
-    /// Somebody has promised a higher ballot than that of this candidate or leader.
+    /// Handles a rejection. A leader abandons its ballot immediately, and a candidate does so once
+    /// it can no longer reach a quorum.
     pub(super) fn on_rejected(&mut self, from: NodeId, in_ballot: Ballot, promised: Ballot) {
         self.durable.round = self.durable.round.max(promised.round);
         let lost = match &mut *self.volatile {
@@ -172,14 +172,14 @@ impl Turn<'_, MultiPaxos> {
         }
     }
 
-    /// A leader with this ballot has spoken. False when this node has promised a higher one, and
-    /// then the leader is told so.
+    /// Follows the sender of a leader's message. If a higher ballot has been promised, sends a
+    /// rejection instead and returns `false`.
     pub(super) fn follow(&mut self, leader: NodeId, ballot: Ballot) -> bool {
         if !self.promise(ballot) {
             self.reject(leader, ballot);
             return false;
         }
-        debug_assert_ne!(leader, self.me, "nobody follows itself");
+        debug_assert_ne!(leader, self.me, "a node does not follow itself");
         let leader = Some(leader);
         if *self.volatile != (Volatile::Follower { leader }) {
             self.follow_nobody();
@@ -197,8 +197,8 @@ impl Turn<'_, MultiPaxos> {
         self.wait_for_leader();
     }
 
-    /// How long nobody may be heard. Chance keeps nodes from taking the lead all at once; without
-    /// backing off they all wait equally long.
+    /// Restarts the election timer. With backoff, the timeout is randomized to avoid simultaneous
+    /// candidates.
     pub(super) fn wait_for_leader(&mut self) {
         let config = &self.config.0;
         let shortest = config.percent(250);

@@ -1,4 +1,4 @@
-//! Phase 2 under a leader: requests, acceptances, what is chosen, catching up.
+//! Phase 2 of Multi-Paxos: proposing and accepting values, learning decisions and catching up.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, RequestId, Response};
@@ -15,14 +15,14 @@ impl Turn<'_, MultiPaxos> {
             return self.out.answer(id, response);
         }
         if store.is_past(id) {
-            return; // nobody waits for it any more
+            return; // the client has moved on to a later request
         }
         match self.volatile {
             Volatile::Leader {
                 next, proposals, ..
             } => {
                 let request = Some(id);
-                // Asked for before and still open: it will be answered when it is applied.
+                // A retry of a pending request is answered when the original is applied.
                 if proposals
                     .values()
                     .all(|open| open.decree.request != request)
@@ -38,7 +38,7 @@ impl Turn<'_, MultiPaxos> {
         }
     }
 
-    /// 2a, for a slot of which this leader knows that it may propose anything, or just this.
+    /// Phase 2a. The caller must ensure that phase 1 permits `decree` in this slot.
     pub(super) fn propose(&mut self, slot: Slot, decree: Decree) {
         let Volatile::Leader {
             ballot,
@@ -54,11 +54,11 @@ impl Turn<'_, MultiPaxos> {
             return;
         }
         if !log.is_open(slot) {
-            return; // too much is open already; the client will ask again
+            return; // the window is full; the client will retry
         }
         let yes = NodeSet::EMPTY;
         let before = proposals.insert(slot, Proposal { decree, yes });
-        debug_assert_eq!(before, None, "one proposal a slot and ballot");
+        debug_assert_eq!(before, None, "at most one proposal per slot and ballot");
         *next = slot + 1;
         while log.is_decided(*next) {
             *next += 1;
@@ -75,9 +75,12 @@ impl Turn<'_, MultiPaxos> {
         self.on_accepted(self.me, ballot, slot);
     }
 
-    /// Writes an acceptance to disk. Nothing is said of it before.
+    /// Persists an accepted value. This must precede any message that reports it.
     fn accept(&mut self, ballot: Ballot, slot: Slot, decree: Decree) {
-        assert_eq!(ballot, self.durable.promised, "to accept is to promise");
+        assert_eq!(
+            ballot, self.durable.promised,
+            "the accepted ballot must be promised first"
+        );
         let entry = Entry {
             ballot,
             decree,
@@ -88,7 +91,7 @@ impl Turn<'_, MultiPaxos> {
         self.out.note(Note::Holds { slot, decree });
     }
 
-    /// 2a. Accepts unless it has promised a higher ballot.
+    /// Phase 2b: accepts the value, unless a higher ballot has been promised.
     pub(super) fn on_accept(&mut self, from: NodeId, ballot: Ballot, slot: Slot, decree: Decree) {
         if !self.follow(from, ballot) {
             return;
@@ -97,14 +100,14 @@ impl Turn<'_, MultiPaxos> {
         if log.is_open(slot) {
             self.accept(ballot, slot, decree);
         } else if !log.is_decided(slot) {
-            // Too far behind to accept: what lies between has to be learnt first.
+            // The slot is beyond this node's window, so it must catch up first.
             let from_slot = log.applied();
             return self.out.send(from, Message::CatchUp { from: from_slot });
         }
         self.out.send(from, Message::Accepted { ballot, slot });
     }
 
-    /// 2b.
+    /// Counts an acceptance, and announces the value as chosen once there is a quorum.
     pub(super) fn on_accepted(&mut self, from: NodeId, in_ballot: Ballot, slot: Slot) {
         let Volatile::Leader {
             ballot, proposals, ..
@@ -137,12 +140,12 @@ impl Turn<'_, MultiPaxos> {
         self.durable.log.decide(slot);
         self.out.persist();
         let entry = self.durable.log.get(slot);
-        let decree = entry.expect("it was decided just now").decree;
+        let decree = entry.expect("a decided slot has an entry").decree;
         self.out.note(Note::Decided { slot, decree });
         debug_assert!(self.durable.log.is_decided(slot));
     }
 
-    /// Decided slots take effect in order; the leader answers those who asked.
+    /// Applies decided slots in order. Only the leader responds to clients.
     fn apply(&mut self) {
         let answers = matches!(self.volatile, Volatile::Leader { .. });
         let out = &mut *self.out;
@@ -160,7 +163,7 @@ impl Turn<'_, MultiPaxos> {
         else {
             return;
         };
-        // What was learnt to be decided needs no more acceptances.
+        // Drop proposals for slots that were decided by catching up.
         proposals.retain(|slot, _| !self.durable.log.is_decided(*slot));
         if proposals.is_empty() {
             return;
@@ -192,8 +195,8 @@ impl Turn<'_, MultiPaxos> {
         }
     }
 
-    /// The leader of `ballot` says that these slots are decided. What was accepted in its ballot
-    /// is the very value; anything else has to be fetched.
+    /// Handles the leader's announcement that slots `from..to` are decided. An entry accepted in
+    /// the leader's ballot is the chosen value; any other slot has to be fetched.
     fn know_decided(&mut self, leader: NodeId, ballot: Ballot, from: Slot, to: Slot) {
         let mut missing = to > self.durable.log.end();
         for slot in from..to.min(self.durable.log.end()) {
@@ -230,7 +233,7 @@ impl Turn<'_, MultiPaxos> {
         }
     }
 
-    /// Takes over what somebody knows to be decided. That is true in any ballot.
+    /// Stores decisions reported by another node. Decisions are valid regardless of the ballot.
     pub(super) fn learn(&mut self, snapshot: Option<&Snapshot>, entries: &[(Slot, Entry<Ballot>)]) {
         if snapshot.is_some_and(|snapshot| self.durable.log.adopt(snapshot)) {
             self.out.persist();

@@ -1,4 +1,4 @@
-//! Single-decree Paxos for people.
+//! Introspection of single-decree Paxos for the UI.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -54,7 +54,7 @@ impl Teach for SinglePaxos {
             Some(self.0.count(question, decree, request, answers))
         });
         let counts: Vec<_> = counts.collect();
-        // What is chosen is stored, and shown without a word here.
+        // Decided keys need no caption, because the default caption shows the stored value.
         let open = durable.instances.iter().filter(|one| one.chosen.is_none());
         let latest = open
             .max_by_key(|one| one.promised)

@@ -1,11 +1,15 @@
-//! Single-decree Paxos: each key is an instance of its own, decided once and for good. A write
-//! proposes a value; if another value is chosen, the write has failed and always will have. A read
-//! is phase 1 alone when no acceptor of a quorum has accepted anything (then nothing was chosen
-//! when it was asked); otherwise it finishes what it found, and answers with what is chosen.
+//! Single-decree Paxos, the Synod protocol of "The Part-Time Parliament". Each key is an
+//! independent instance and therefore a write-once register.
 //!
-//! Any node that a client asks proposes. Two that propose at the same time can reject each other
-//! again and again ("duel"): nothing wrong is ever chosen, but nothing need ever be chosen either.
-//! Waiting a random, growing while after a rejection makes that unlikely.
+//! A write proposes its value and fails if a different value is chosen. A read runs phase 1. If no
+//! acceptor in the quorum has accepted a value, the key was unset when the read began. Otherwise
+//! the reader completes phase 2 with the value it found and returns the chosen value.
+//!
+//! Any node that receives a request acts as a proposer. Dueling proposers can preempt each other
+//! indefinitely, which violates liveness but not safety. Randomized exponential backoff makes this
+//! livelock unlikely.
+//!
+//! The assumptions, quorum rule and simplifications are those of the [parent module](super).
 
 pub mod inspect;
 pub mod phase1;
@@ -19,101 +23,98 @@ use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 use super::{Accepted, Ballot, Config};
 use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn, Wait};
 
-/// Paxos that decides each key once.
+/// The single-decree Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SinglePaxos(pub Config);
 
-/// What survives a restart.
+/// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// By key.
+    /// Indexed by key.
     pub instances: [Instance; Key::COUNT as usize],
 }
 
-/// What a node has on its disk about one key.
+/// The acceptor and learner state for one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Instance {
-    /// The highest round this node has heard of: its next ballot lies above it.
+    /// The highest round seen. The node's next ballot uses a higher one.
     pub round: u32,
-    /// It takes part in no ballot below this one.
+    /// The node rejects lower ballots.
     pub promised: Ballot,
-    /// What it accepted last; never in a ballot above `promised`.
+    /// The most recently accepted value. Its ballot is at most `promised`.
     pub accepted: Option<Accepted>,
-    /// What it knows to be chosen.
     pub chosen: Option<Decree>,
 }
 
-/// What does not survive.
+/// The proposer state, which is lost on a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// What this node proposes, at most one thing a key.
     pub proposals: BTreeMap<Key, Proposal>,
 }
 
-/// A proposer at work on a key.
+/// The proposer state for one key.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub ballot: Ballot,
     pub stage: Stage,
-    /// Who promised, or accepted, in this ballot and stage.
+    /// The acceptors that promised or accepted in the current ballot and phase.
     pub yes: NodeSet,
-    /// Who did not, having promised a higher ballot.
+    /// The acceptors that have promised a higher ballot.
     pub no: NodeSet,
-    /// How many ballots it has taken so far.
+    /// The number of ballots tried so far, which determines the backoff.
     pub tries: u8,
     pub waiting: Vec<Waiting>,
 }
 
-/// How far a proposer is.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Stage {
-    /// Phase 1: it collects promises, and keeps the acceptance of the highest ballot it is told of.
+    /// Phase 1. `best` is the reported value with the highest ballot so far.
     Prepare { best: Option<Accepted> },
-    /// Phase 2: it collects acceptances.
+    /// Phase 2.
     Accept { decree: Decree },
-    /// It was rejected, and waits.
+    /// The proposer was preempted and is waiting before it retries.
     BackOff,
 }
 
-/// A client's request that waits for the key to be decided.
+/// A client request that is waiting for its key to be decided.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Waiting {
     pub id: RequestId,
     pub command: Command,
-    /// The running ballot began after the request came. Only then can the promises in it tell that
-    /// nothing was chosen when the client asked.
+    /// The request arrived before the current ballot began. Only then can the ballot's promises
+    /// prove that no value was chosen when the request was made.
     pub before_ballot: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// 1a: promise to take part in no lower ballot.
+    /// Phase 1a.
     Prepare { key: Key, ballot: Ballot },
-    /// 1b: promised; this is what I have accepted last.
+    /// Phase 1b, with the sender's most recently accepted value.
     Promise {
         key: Key,
         ballot: Ballot,
         accepted: Option<Accepted>,
     },
-    /// 2a: accept this.
+    /// Phase 2a.
     Accept {
         key: Key,
         ballot: Ballot,
         decree: Decree,
     },
-    /// 2b: accepted.
+    /// Phase 2b.
     Accepted { key: Key, ballot: Ballot },
-    /// To 1a or 2a: I have promised a higher ballot.
+    /// The sender rejects a `Prepare` or `Accept` because it has promised a higher ballot.
     Rejected {
         key: Key,
         ballot: Ballot,
         promised: Ballot,
     },
-    /// This is chosen, for good.
+    /// Announces the chosen value to learners.
     Chosen { key: Key, decree: Decree },
 }
 
-/// A proposer's time is up: answers are late, or it has backed off for long enough.
+/// The retransmission or backoff timer of the proposal for a key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Timer(pub Key);
 
@@ -161,16 +162,16 @@ impl Protocol for SinglePaxos {
             Input::Request { id, command } => turn.on_request(id, command),
             Input::Timeout(Timer(key)) => turn.on_time_up(key),
             Input::Message { from, message } => turn.on_message(from, message),
-            Input::Order(_) => {} // membership is fixed, and nobody leads
+            Input::Order(_) => {} // no membership changes and no leader
         }
     }
 
-    /// Every client has a node of its own, so that several clients make several proposers.
+    /// Spreads clients over the nodes, so that concurrent clients produce competing proposers.
     fn first_contact(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.0.nodes())
     }
 
-    /// Its slots are the keys.
+    /// Uses the key as the slot.
     fn held(&self, durable: &Durable, slot: Slot) -> Held {
         let instance = durable.instances.get(slot as usize);
         let accepted = instance.and_then(|instance| instance.accepted);
@@ -228,7 +229,7 @@ impl Turn<'_, SinglePaxos> {
             return self.answer(id, command, chosen);
         }
         if let Command::Swap { .. } | Command::Append { .. } = command {
-            // What is decided once is never changed.
+            // A write-once register cannot be modified.
             return self.out.answer(id, Response::Failed);
         }
         let waiting = Waiting {
@@ -239,7 +240,7 @@ impl Turn<'_, SinglePaxos> {
         if let Some(proposal) = self.volatile.proposals.get_mut(&key) {
             let queue = &mut proposal.waiting;
             if queue.iter().all(|known| known.id != id) {
-                // A client has one request under way: its earlier one is settled.
+                // A client has one outstanding request, so this one supersedes any earlier one.
                 queue.retain(|known| known.id.client != id.client);
                 queue.push(waiting);
             }
@@ -257,7 +258,8 @@ impl Turn<'_, SinglePaxos> {
         self.prepare(key);
     }
 
-    /// Puts the question of its phase to all who have not said yes, now and when the time is up.
+    /// Sends the current phase's message to all acceptors that have not yet agreed, and starts the
+    /// retransmission timer.
     fn ask(&mut self, key: Key) {
         let proposal = &self.volatile.proposals[&key];
         let ballot = proposal.ballot;
@@ -284,7 +286,7 @@ impl Turn<'_, SinglePaxos> {
         };
         match proposal.stage {
             Stage::BackOff => self.prepare(key),
-            // Without those who said no it might work, but they do not answer.
+            // Some acceptors rejected the ballot, and the others have not formed a quorum in time.
             _ if !proposal.no.is_empty() => self.start_over(key),
             _ => self.ask(key),
         }
@@ -294,7 +296,7 @@ impl Turn<'_, SinglePaxos> {
         &mut self.durable.instances[index(key)]
     }
 
-    /// The proposal that an answer belongs to, if it is still in that ballot.
+    /// Returns the proposal for `key` if it is still using `ballot`.
     fn proposal(&mut self, key: Key, ballot: Ballot) -> Option<&mut Proposal> {
         let proposal = self.volatile.proposals.get_mut(&key);
         proposal.filter(|proposal| proposal.ballot == ballot)

@@ -1,4 +1,4 @@
-//! Phase 1: a proposer takes a new ballot and collects promises.
+//! Phase 1 of single-decree Paxos: `Prepare` and `Promise`.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, Key, Response};
@@ -7,17 +7,17 @@ use super::{Message, SinglePaxos, Stage, Timer, Turn};
 use crate::paxos::{Accepted, Ballot, later};
 
 impl Turn<'_, SinglePaxos> {
-    /// 1a, with a ballot above all that this node has heard of.
+    /// Phase 1a: starts a ballot above all ballots seen so far.
     pub(super) fn prepare(&mut self, key: Key) {
         let ballot = Ballot {
             round: self.instance(key).round + 1,
             node: self.me,
         };
         let promised = self.promise(key, ballot);
-        assert!(promised, "no higher ballot was heard of");
+        assert!(promised, "a new ballot exceeds every promised ballot");
         let best = self.instance(key).accepted;
         let proposal = self.volatile.proposals.get_mut(&key);
-        let proposal = proposal.expect("there is something to propose");
+        let proposal = proposal.expect("the key has an active proposal");
         proposal.ballot = ballot;
         proposal.stage = Stage::Prepare { best };
         proposal.yes = NodeSet::EMPTY.with(self.me);
@@ -30,7 +30,7 @@ impl Turn<'_, SinglePaxos> {
         self.propose_if_promised(key);
     }
 
-    /// 1b. Promises unless it has promised a higher ballot.
+    /// Phase 1b: replies with a promise, unless a higher ballot has been promised.
     pub(super) fn on_prepare(&mut self, from: NodeId, key: Key, ballot: Ballot) {
         if self.tell_if_chosen(from, key) {
             return;
@@ -45,17 +45,17 @@ impl Turn<'_, SinglePaxos> {
             accepted,
         };
         self.out.send(from, promise);
-        // A proposer that backs off goes on while its own ballot can still succeed; one that does
-        // not takes a higher one than its rival at once.
+        // With backoff, a proposer continues as long as its own ballot can succeed. Without
+        // backoff, it immediately preempts its rival.
         let own = self.volatile.proposals.get(&key);
         if !self.config.0.back_off && own.is_some_and(|own| own.ballot < ballot) {
             self.prepare(key);
         }
     }
 
-    /// Writes a promise to disk, if it may be given.
+    /// Promises `ballot` durably. Returns `false` if a higher ballot has been promised.
     pub(super) fn promise(&mut self, key: Key, ballot: Ballot) -> bool {
-        debug_assert!(ballot > Ballot::NONE, "every real ballot has a round");
+        debug_assert!(ballot > Ballot::NONE, "ballot rounds start at 1");
         let instance = self.instance(key);
         instance.round = instance.round.max(ballot.round);
         if ballot < instance.promised {
@@ -66,7 +66,7 @@ impl Turn<'_, SinglePaxos> {
             instance
                 .accepted
                 .is_none_or(|(earlier, _)| earlier <= ballot),
-            "what was accepted was promised before"
+            "the accepted ballot never exceeds the promised ballot"
         );
         self.out.persist();
         true
@@ -90,7 +90,8 @@ impl Turn<'_, SinglePaxos> {
         self.propose_if_promised(key);
     }
 
-    /// With a quorum of promises, the value of the highest ballot is proposed, or one's own.
+    /// Once a quorum has promised, proposes the reported value with the highest ballot, or else the
+    /// value of a pending write.
     fn propose_if_promised(&mut self, key: Key) {
         let proposal = &self.volatile.proposals[&key];
         let Stage::Prepare { best } = proposal.stage else {
@@ -117,11 +118,11 @@ impl Turn<'_, SinglePaxos> {
         }
     }
 
-    /// No acceptor of a quorum had accepted anything, and none will in a lower ballot: nothing
-    /// was chosen when they were asked.
+    /// Answers pending reads with "no value". No acceptor in the quorum has accepted a value, and
+    /// none will accept a lower ballot, so nothing was chosen when this ballot began.
     fn say_that_nothing_is_chosen(&mut self, key: Key) {
         let proposal = self.volatile.proposals.get_mut(&key);
-        let waiting = &mut proposal.expect("it has its promises").waiting;
+        let waiting = &mut proposal.expect("the key has an active proposal").waiting;
         waiting.retain(|waiting| {
             if waiting.before_ballot {
                 self.out.answer(waiting.id, Response::Done { value: None });
@@ -132,7 +133,7 @@ impl Turn<'_, SinglePaxos> {
             self.volatile.proposals.remove(&key);
             self.out.cancel_timer(Timer(key));
         } else {
-            self.prepare(key); // for those who came after the promises
+            self.prepare(key); // reads that arrived during this ballot need a new one
         }
     }
 }

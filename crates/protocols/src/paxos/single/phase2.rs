@@ -1,4 +1,5 @@
-//! Phase 2: a value is proposed, accepted and chosen. And what follows when it is not.
+//! Phase 2 of single-decree Paxos: `Accept` and `Accepted`, learning the chosen value, and retrying
+//! after a rejection.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, Key, RequestId, Response};
@@ -8,15 +9,15 @@ use crate::paxos::Ballot;
 use crate::{Note, Wait};
 
 impl Turn<'_, SinglePaxos> {
-    /// 2a.
+    /// Phase 2a.
     pub(super) fn propose(&mut self, key: Key, decree: Decree) {
         let proposal = self.volatile.proposals.get_mut(&key);
-        let proposal = proposal.expect("it has its promises");
+        let proposal = proposal.expect("the key has an active proposal");
         let ballot = proposal.ballot;
         proposal.stage = Stage::Accept { decree };
         (proposal.yes, proposal.no) = (NodeSet::EMPTY, NodeSet::EMPTY);
         self.ask(key);
-        // It is an acceptor like the others, and may have promised somebody else meanwhile.
+        // The proposer is also an acceptor, and may have promised a higher ballot since phase 1.
         if self.accept(key, ballot, decree) {
             self.on_accepted(self.me, key, ballot);
         } else {
@@ -25,7 +26,7 @@ impl Turn<'_, SinglePaxos> {
         }
     }
 
-    /// 2b. Accepts unless it has promised a higher ballot.
+    /// Phase 2b: accepts the value, unless a higher ballot has been promised.
     pub(super) fn on_accept(&mut self, from: NodeId, key: Key, ballot: Ballot, decree: Decree) {
         if self.tell_if_chosen(from, key) {
             return;
@@ -36,7 +37,8 @@ impl Turn<'_, SinglePaxos> {
         self.out.send(from, Message::Accepted { key, ballot });
     }
 
-    /// Writes an acceptance to disk, if it may be given. To accept is to promise, too.
+    /// Accepts a value durably, which also promises its ballot. Returns `false` if a higher ballot
+    /// has been promised.
     fn accept(&mut self, key: Key, ballot: Ballot, decree: Decree) -> bool {
         if !self.promise(key, ballot) {
             return false;
@@ -63,7 +65,7 @@ impl Turn<'_, SinglePaxos> {
         }
     }
 
-    /// A value is chosen: nothing can undo that.
+    /// Records the chosen value and answers all pending requests for the key.
     pub(super) fn choose(&mut self, key: Key, decree: Decree) {
         if self.instance(key).chosen.is_some() {
             return;
@@ -81,7 +83,7 @@ impl Turn<'_, SinglePaxos> {
         }
     }
 
-    /// What a client is told once its key is decided.
+    /// Responds to a request for a decided key. A write succeeds only if it is the chosen one.
     pub(super) fn answer(&mut self, id: RequestId, command: Command, chosen: Decree) {
         let response = match (command, chosen.command) {
             (Command::Read { .. }, Command::Write { value, .. }) => {
@@ -93,7 +95,7 @@ impl Turn<'_, SinglePaxos> {
         self.out.answer(id, response);
     }
 
-    /// Whoever still asks about a key that is decided is told so.
+    /// Sends the chosen value to `from` if the key is decided. Returns whether it is.
     pub(super) fn tell_if_chosen(&mut self, from: NodeId, key: Key) -> bool {
         let Some(decree) = self.instance(key).chosen else {
             return false;
@@ -104,7 +106,7 @@ impl Turn<'_, SinglePaxos> {
 
     pub(super) fn reject(&mut self, to: NodeId, key: Key, ballot: Ballot) {
         let promised = self.instance(key).promised;
-        debug_assert!(promised > ballot, "only a higher promise forbids it");
+        debug_assert!(promised > ballot, "a rejection requires a higher promise");
         let rejected = Message::Rejected {
             key,
             ballot,
@@ -113,8 +115,8 @@ impl Turn<'_, SinglePaxos> {
         self.out.send(to, rejected);
     }
 
-    /// Somebody has promised a higher ballot. Unless a quorum can still be had without them, this
-    /// one is lost.
+    /// Handles a rejection, and abandons the ballot if the remaining acceptors cannot form a
+    /// quorum.
     pub(super) fn on_rejected(&mut self, from: NodeId, key: Key, ballot: Ballot, promised: Ballot) {
         let instance = self.instance(key);
         instance.round = instance.round.max(promised.round);
@@ -134,13 +136,14 @@ impl Turn<'_, SinglePaxos> {
         }
     }
 
-    /// Takes a higher ballot: at once, or after a while, so that its rival can finish.
+    /// Retries with a higher ballot, either immediately or after a randomized exponential backoff
+    /// that lets a rival finish.
     pub(super) fn start_over(&mut self, key: Key) {
         if !self.config.0.back_off {
             return self.prepare(key);
         }
         let proposal = self.volatile.proposals.get_mut(&key);
-        let proposal = proposal.expect("it was rejected just now");
+        let proposal = proposal.expect("the key has an active proposal");
         proposal.stage = Stage::BackOff;
         let longest = self.config.0.percent(100 << proposal.tries.min(5));
         let wait = Wait::Between(self.config.0.percent(50), longest);

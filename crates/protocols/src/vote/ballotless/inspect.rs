@@ -1,4 +1,4 @@
-//! Peer and leaderless mode for people.
+//! Introspection of peer and leaderless voting for the UI.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -15,7 +15,7 @@ use crate::vote::inspect::{
 };
 
 impl Teach for BallotlessVote {
-    /// Who votes for this in this slot?
+    /// A slot and the value proposed for it.
     type Question = (Slot, Decree);
 
     fn spec(&self) -> Spec {
@@ -39,13 +39,13 @@ impl Teach for BallotlessVote {
                 true => BUILD,
                 false => COLLECT,
             };
-            let count = votes(&self.0, (slot, decree), decree, phase, answers);
-            face.counts.push(count);
+            face.counts
+                .push(votes(&self.0, (slot, decree), decree, phase, answers));
         };
         for own in &volatile.proposals {
             count(own.slot, own.decree, (own.yes, own.no));
         }
-        // Among peers each counts for the proposals of others, too.
+        // In peer mode, a node also counts votes for other nodes' proposals.
         let is_own = |decree| volatile.proposals.iter().any(|own| own.decree == decree);
         for heard in volatile.heard.iter().rev() {
             if !is_own(heard.decree) {
@@ -93,7 +93,7 @@ impl Teach for BallotlessVote {
 
     fn answer(&self, message: &Message, question: &(Slot, Decree)) -> Option<bool> {
         match message {
-            // Whoever proposes something votes for it.
+            // A proposal implies the proposer's own vote.
             Message::Propose { slot, decree } | Message::Confirm { slot, decree } => {
                 (*slot == question.0).then_some(*decree == question.1)
             }

@@ -1,9 +1,9 @@
-//! What a node's disk holds where slots have no order among themselves: its votes, which of them are
-//! decided, and, folded together, the effect of everything long settled. A split slot is never decided,
-//! and nothing waits for it; that is what tells this from the log of [`crate::common::slots`].
+//! The durable state of ballotless voting: a node's votes, the decided slots, and a summary of the
+//! compacted ones.
 //!
-//! Nodes hear of decisions in different orders, so what these add up to must not depend on the order:
-//! see [`Effect`].
+//! Unlike in [`crate::common::slots`], a slot can stay undecided forever, so decisions are applied
+//! as soon as they are learned. Nodes learn them in different orders, so the resulting state must
+//! not depend on the order. See `Effect`.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -13,29 +13,31 @@ use quorate_core::op::{Command, Decree, Key, RequestId};
 
 use crate::{Held, Slot};
 
-/// So many slots are kept one by one, for nodes that need to catch up.
+/// The number of slots that stay uncompacted, so that lagging nodes can catch up.
 const KEPT: Slot = 64;
 
-/// A slot further ahead than this is not voted on: whoever is so far behind catches up first.
+/// The size of the window of slots, starting at the first uncompacted one, that a node votes on.
 const AHEAD_MAX: Slot = 192;
 
-/// A vote for a slot.
+/// A node's vote for a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
     pub decree: Decree,
     pub decided: bool,
 }
 
-/// What decided slots add up to, in whatever order one hears of them. Of a client's writes to a key its last
-/// one counts, in the first slot that it was decided in; of several clients' the one in the latest slot.
+/// The result of a set of decisions, independent of the order in which they are applied.
+///
+/// For each client and key, the write with the highest request number counts, at the earliest slot
+/// in which it was decided. Among clients, the write in the latest slot wins.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Effect {
     writes: BTreeMap<(Key, ClientId), Write>,
-    /// The latest request of each client that was decided.
+    /// The highest decided request number of each client.
     served: BTreeMap<ClientId, u32>,
 }
 
-/// Of two writes of a client to a key the greater one counts.
+/// A client's write to a key. The field order makes the winning write compare as the greatest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 struct Write {
     number: u32,
@@ -43,32 +45,33 @@ struct Write {
     value: u32,
 }
 
-/// What a node knows to be decided: the effect of what is folded, and the slots since.
+/// All decisions that a node knows, as exchanged by anti-entropy.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Known {
+    /// The sender's first uncompacted slot.
     below: Slot,
     folded: Effect,
     pub decided: Vec<(Slot, Decree)>,
 }
 
-/// One node's slots.
+/// One node's votes and decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Ledger {
-    /// The slot of the first of `entries`. What lies before is settled and folded.
+    /// The slot of the first element of `entries`. Earlier slots are compacted into `folded`.
     base: Slot,
     folded: Effect,
     entries: VecDeque<Option<Entry>>,
-    /// The effect of everything decided so far.
+    /// The result of all known decisions, compacted or not.
     latest: Effect,
 }
 
 impl Ledger {
-    /// The first slot that is kept on its own.
+    /// Returns the first uncompacted slot.
     pub fn base(&self) -> Slot {
         self.base
     }
 
-    /// The slot after the last one of which anything is known.
+    /// Returns the slot after the last known one.
     pub fn end(&self) -> Slot {
         self.base + self.entries.len() as Slot
     }
@@ -90,14 +93,14 @@ impl Ledger {
         }
     }
 
-    /// Whether this slot may be voted on: neither settled nor out of sight.
+    /// Returns whether `slot` is undecided and within the voting window.
     pub fn is_open(&self, slot: Slot) -> bool {
         slot < self.base + AHEAD_MAX && !self.is_decided(slot)
     }
 
-    /// Writes a vote down.
+    /// Stores a vote.
     pub fn put(&mut self, slot: Slot, decree: Decree) {
-        assert!(slot >= self.base, "settled slots are never written again");
+        assert!(slot >= self.base, "cannot write to a compacted slot");
         let index = (slot - self.base) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
@@ -106,12 +109,12 @@ impl Ledger {
         self.entries[index] = Some(Entry { decree, decided });
     }
 
-    /// The vote that a slot holds is decided and takes effect, whatever lies before it. What is far back
-    /// is folded.
+    /// Marks the value in `slot` as decided and applies it regardless of earlier gaps, then
+    /// compacts old slots.
     pub fn decide(&mut self, slot: Slot) {
         let index = (slot - self.base) as usize;
         let entry = self.entries[index].as_mut();
-        let entry = entry.expect("only a vote that is held can be decided");
+        let entry = entry.expect("a decided slot has a value");
         entry.decided = true;
         self.latest.take_in(slot, entry.decree);
         self.fold_below(self.end().saturating_sub(KEPT));
@@ -126,7 +129,7 @@ impl Ledger {
         }
     }
 
-    /// The entries from a slot on, in order.
+    /// Returns the entries at or after `slot`, in order.
     pub fn from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry)> {
         let base = self.base;
         let skip = slot.saturating_sub(base) as usize;
@@ -143,7 +146,8 @@ impl Ledger {
         }
     }
 
-    /// Takes over what is folded here or there; false when it says nothing new.
+    /// Merges another node's compacted state, along with its decisions in slots that are compacted
+    /// here. Returns whether anything changed.
     pub fn adopt(&mut self, known: &Known) -> bool {
         let before = (self.base, self.folded.clone());
         self.fold_below(known.below);
@@ -155,13 +159,13 @@ impl Ledger {
         before != (self.base, self.folded.clone())
     }
 
-    /// Whether this request, or a later one of the same client, was decided.
+    /// Returns whether this request, or a later one from the same client, has been decided.
     pub fn has_served(&self, id: RequestId) -> bool {
         let latest = self.latest.served.get(&id.client);
         latest.is_some_and(|number| *number >= id.number)
     }
 
-    /// The value of a key after everything decided so far.
+    /// Returns the value of `key` after all known decisions.
     pub fn value(&self, key: Key) -> Option<u32> {
         let clients = (key, ClientId(0))..=(key, ClientId(u8::MAX));
         let writes = self.latest.writes.range(clients).map(|(_, write)| write);
@@ -227,7 +231,8 @@ mod tests {
         ledger
     }
 
-    /// A's first request is decided twice, before and after B's; A's third is decided before its second.
+    /// Covers a request that is decided both before and after another client's, and a client whose
+    /// requests are decided out of order.
     #[test]
     fn slots_add_up_to_the_same_in_any_order() {
         let all = [
@@ -247,7 +252,11 @@ mod tests {
             assert_eq!(ledger.value(Key(0)), Some(90), "{order:?}");
         }
         let late = [(5, write(0, 2, 20)), (4, write(0, 3, 30))];
-        assert_eq!(after(late).value(Key(0)), Some(30), "A asked for it last");
+        assert_eq!(
+            after(late).value(Key(0)),
+            Some(30),
+            "the client's later request wins"
+        );
     }
 
     #[test]
@@ -262,7 +271,7 @@ mod tests {
         let mut behind = decided(10);
         let known = ledger.known();
         assert!(behind.adopt(&known));
-        assert!(!behind.adopt(&known), "nothing new the second time");
+        assert!(!behind.adopt(&known), "a second merge has no effect");
         for &(slot, decree) in &known.decided {
             behind.put(slot, decree);
             behind.decide(slot);
@@ -270,7 +279,6 @@ mod tests {
         assert_eq!(behind, ledger);
     }
 
-    /// A decision of which a node hears when it has folded the slot still counts.
     #[test]
     fn a_slot_that_was_folded_undecided_can_be_made_up_for() {
         let first = (0, write(1, 1, 90));

@@ -1,20 +1,23 @@
-//! Peer and leaderless mode: one vote a node and slot, and no second round.
+//! Peer and leaderless voting: each node votes once per slot, with no ballots or second round. See
+//! the [parent module](super) for the sources, assumptions and quorum rule.
 //!
-//! Whoever was asked by a client takes the next free slot, votes for its own proposal and asks the
-//! others. A node votes for the first proposal it hears of for a slot, writes that down, and says
-//! what it voted for, for ever the same. Two proposals for one slot split the votes: at most one
-//! of them can have a majority, and a proposer that can no longer win moves on to a later slot.
-//! A split slot stays undecided; nothing waits for it.
+//! The node that receives a request takes the next free slot, votes for its own proposal and
+//! broadcasts it. Every node durably votes for the first proposal it receives for a slot and never
+//! changes that vote. Competing proposals split the vote. At most one can win a majority, and a
+//! proposer that can no longer win retries in a later slot. A slot without a winner stays undecided
+//! and blocks nothing.
 //!
-//! - **Peers** (document 2: join, send, receive, confirm, build the quorum set, execute): every
-//!   confirmation goes to everybody, and each node counts for itself. N² messages a decision.
-//! - **Leaderless** (documents 3 and 5: request, collect, decide, answer): votes go to the
-//!   proposer alone, which then tells everybody what was decided. 3N messages.
+//! - In **peer** mode, every vote is broadcast and each node counts for itself. A decision takes
+//!   about N² messages.
+//! - In **leaderless** mode, votes go to the proposer, which broadcasts the decision. A decision
+//!   takes about 3N messages.
 //!
-//! Whoever missed a decision is told it by its neighbour: each node compares what it knows with the next.
+//! Missed decisions spread by anti-entropy: each node synchronizes with its successor in a ring.
 //!
-//! Left out: agreement on one order for competing proposals (that takes ballots, as in Paxos), and
-//! reads. A request that was tried at two nodes may be decided in two slots; it takes effect once.
+//! # Simplifications
+//!
+//! There are no reads, and competing proposals are not ordered, which would need ballots as in
+//! Paxos. A request sent to two nodes may be decided in two slots, but takes effect once.
 
 pub mod inspect;
 pub mod ledger;
@@ -27,38 +30,39 @@ use super::{Config, Mode};
 use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
 use ledger::{Known, Ledger};
 
-/// A vote without a primary.
+/// The peer and leaderless voting protocols.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BallotlessVote(pub Config);
 
-/// What survives a restart: the votes cast, and what is decided.
+/// The state that survives a restart: the node's votes and the decisions it knows.
 pub type Durable = Ledger;
 
-/// What does not.
+/// The state that is lost on a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Volatile {
-    /// What this node proposes and has no quorum for yet.
+    /// This node's undecided proposals.
     pub proposals: Vec<Proposal>,
-    /// Who confirmed what, for slots that are still open (peer mode).
+    /// The votes received for undecided slots. Used in peer mode only.
     pub heard: Vec<Heard>,
-    /// The next node knows all that this one knows to be decided.
+    /// The successor has all decisions that this node has.
     pub same_as_next: bool,
-    /// Whom it asked last what is decided, since it last learnt something.
+    /// The last node in the anti-entropy rotation. It is reset when a new synchronization starts.
     pub compared_with: NodeId,
 }
 
-/// A slot that this node collects votes for.
+/// A value for which this node is collecting votes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub slot: Slot,
     pub decree: Decree,
     pub yes: NodeSet,
-    /// Voted for something else in this slot.
+    /// The nodes that voted for another value or have compacted the slot.
     pub no: NodeSet,
+    /// The number of retransmissions so far.
     pub tries: u8,
 }
 
-/// The confirmations of one value for one slot.
+/// The nodes that voted for one value in one slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Heard {
     pub slot: Slot,
@@ -68,43 +72,44 @@ pub struct Heard {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Peer mode: a node is there (again).
+    /// Announces that the sender has started. Used in peer mode only.
     Join,
     Propose {
         slot: Slot,
         decree: Decree,
     },
-    /// The sender's vote for the slot is this one. In peer mode everybody hears it.
+    /// The sender's vote for the slot. It is broadcast in peer mode.
     Confirm {
         slot: Slot,
         decree: Decree,
     },
-    /// Too late: the sender has settled the slot long ago.
+    /// The sender has compacted the slot and can no longer vote on it.
     Closed {
         slot: Slot,
     },
-    /// Leaderless mode: the proposer has its quorum.
+    /// The proposer has reached a quorum. Used in leaderless mode only.
     Decided {
         slot: Slot,
         decree: Decree,
     },
-    /// This is what I know to be decided. And you?
+    /// An anti-entropy request with the sender's decisions.
     Compare(Box<Known>),
+    /// The anti-entropy response with the receiver's decisions.
     Known(Box<Known>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Votes are late.
+    /// Resends proposals to nodes that have not voted.
     Votes,
-    /// Time to propose again, in another slot, what lost its slot.
+    /// Moves proposals that lost their slot to a new one.
     Again,
-    /// Time to compare with another node what is decided.
+    /// Starts a round of anti-entropy.
     Compare,
 }
 
 impl BallotlessVote {
-    /// Whether confirmations go to everybody.
+    /// Returns whether votes are broadcast rather than sent to the proposer.
     pub(super) fn among_peers(&self) -> bool {
         self.0.mode == Mode::Peer
     }
@@ -156,7 +161,7 @@ impl Protocol for BallotlessVote {
             Input::Timeout(Timer::Votes) => turn.on_votes_late(),
             Input::Timeout(Timer::Again) => turn.on_again(),
             Input::Timeout(Timer::Compare) => turn.on_compare_due(),
-            Input::Order(_) => {} // membership is fixed, and nobody leads
+            Input::Order(_) => {} // no membership changes and no leader
         }
     }
 
@@ -185,7 +190,7 @@ impl Protocol for BallotlessVote {
 impl Turn<'_, BallotlessVote> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Join => {} // who takes part is known from the start
+            Message::Join => {} // membership is static
             Message::Propose { slot, decree } => self.on_propose(from, slot, decree),
             Message::Confirm { slot, decree } => self.on_confirm(from, slot, decree),
             Message::Closed { slot } => self.on_closed(from, slot),

@@ -1,4 +1,4 @@
-//! The handlers of peer and leaderless mode.
+//! The message and timer handlers of peer and leaderless voting.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, RequestId, Response};
@@ -7,14 +7,14 @@ use super::ledger::{Entry, Known};
 use super::{BallotlessVote, Heard, Message, Proposal, Timer};
 use crate::{Note, Slot, Turn};
 
-/// After so many tries a contested proposal is made again in a later slot as well.
+/// The number of retransmissions after which a proposal with opposing votes moves to a later slot.
 const TRIES_CONTESTED: u8 = 3;
 
-/// Waits double with each try, up to this many times.
+/// The maximum number of times that the retransmission timeout doubles.
 const DOUBLINGS_MAX: u8 = 3;
 
 impl Proposal {
-    /// Others have voted for something else, and the rest have had time.
+    /// Returns whether the proposal has opposing votes and has waited long enough for the rest.
     fn is_contested(&self) -> bool {
         self.tries >= TRIES_CONTESTED && !self.no.is_empty()
     }
@@ -26,14 +26,18 @@ impl Turn<'_, BallotlessVote> {
             return self.out.answer(id, Response::Done { value: None });
         }
         let request = Some(id);
-        let mut mine = self.volatile.proposals.iter();
-        if mine.any(|mine| mine.decree.request == request) {
-            return; // under way; it will be answered when it is decided
+        if self
+            .volatile
+            .proposals
+            .iter()
+            .any(|mine| mine.decree.request == request)
+        {
+            return; // a retry of a pending request
         }
         self.propose(Decree { request, command });
     }
 
-    /// Takes the next free slot, votes for itself and asks the others.
+    /// Votes for `decree` in the next free slot and broadcasts the proposal.
     fn propose(&mut self, decree: Decree) {
         let slot = self.durable.end();
         if !self.durable.is_open(slot) {
@@ -54,11 +58,11 @@ impl Turn<'_, BallotlessVote> {
         self.decide_mine(slot, self.config.0.need());
     }
 
-    /// Writes a vote to disk. Nothing is said of it before.
+    /// Persists a vote. This must precede any message that reports it.
     fn vote(&mut self, slot: Slot, decree: Decree) {
         debug_assert!(
             self.durable.get(slot).is_none(),
-            "one vote a slot, for good"
+            "a node votes at most once per slot"
         );
         self.write(slot, decree);
     }
@@ -74,11 +78,11 @@ impl Turn<'_, BallotlessVote> {
             return self.out.send(from, Message::Closed { slot });
         }
         if let Some(&Entry { decree, .. }) = self.durable.get(slot) {
-            // Whatever was voted for stays; saying it again covers a lost confirmation.
+            // Votes never change. Repeating this one covers a lost confirmation.
             return self.out.send(from, Message::Confirm { slot, decree });
         }
         if !self.durable.is_open(slot) {
-            return self.compare_with(from); // too far behind to vote
+            return self.compare_with(from); // the slot is beyond this node's window
         }
         self.vote(slot, decree);
         let confirm = Message::Confirm { slot, decree };
@@ -92,8 +96,12 @@ impl Turn<'_, BallotlessVote> {
     }
 
     pub(super) fn on_confirm(&mut self, from: NodeId, slot: Slot, decree: Decree) {
-        let mut mine = self.volatile.proposals.iter_mut();
-        match mine.find(|mine| mine.slot == slot) {
+        match self
+            .volatile
+            .proposals
+            .iter_mut()
+            .find(|mine| mine.slot == slot)
+        {
             Some(mine) if mine.decree == decree => {
                 mine.yes.insert(from);
             }
@@ -104,29 +112,32 @@ impl Turn<'_, BallotlessVote> {
         self.decide_mine(slot, self.config.0.need());
     }
 
-    /// Peer mode: every node keeps count of every slot, and executes what has a quorum.
+    /// In peer mode, counts a vote and decides the slot once the value has a quorum.
     fn count(&mut self, by: NodeId, slot: Slot, decree: Decree) {
         if !self.config.among_peers() || !self.durable.is_open(slot) {
             return;
         }
-        let heard = &mut self.volatile.heard;
+        let tallies = &mut self.volatile.heard;
         let known = |heard: &Heard| (heard.slot, heard.decree) == (slot, decree);
-        let at = heard.iter().position(known).unwrap_or_else(|| {
-            let by = NodeSet::EMPTY;
-            heard.push(Heard { slot, decree, by });
-            heard.len() - 1
+        let at = tallies.iter().position(known).unwrap_or_else(|| {
+            tallies.push(Heard {
+                slot,
+                decree,
+                by: NodeSet::EMPTY,
+            });
+            tallies.len() - 1
         });
-        heard[at].by.insert(by);
-        if heard[at].by.len() >= self.config.0.need() {
+        tallies[at].by.insert(by);
+        if tallies[at].by.len() >= self.config.0.need() {
             self.execute(slot, decree);
         }
     }
 
-    /// The proposer's own count: enough, and the slot is decided.
+    /// Decides this node's proposal for `slot` if it has at least `need` votes.
     fn decide_mine(&mut self, slot: Slot, need: u8) {
-        let mut mine = self.volatile.proposals.iter();
+        let mut proposals = self.volatile.proposals.iter();
         let enough = |mine: &&Proposal| mine.slot == slot && mine.yes.len() >= need;
-        let Some(&Proposal { decree, .. }) = mine.find(enough) else {
+        let Some(&Proposal { decree, .. }) = proposals.find(enough) else {
             return;
         };
         self.execute(slot, decree);
@@ -136,7 +147,7 @@ impl Turn<'_, BallotlessVote> {
         }
     }
 
-    /// A quorum stands behind this value: it takes effect here.
+    /// Records and applies a decision.
     pub(super) fn execute(&mut self, slot: Slot, decree: Decree) {
         if self.durable.is_decided(slot) {
             return;
@@ -149,17 +160,22 @@ impl Turn<'_, BallotlessVote> {
         self.out.persist();
         self.out.note(Note::Decided { slot, decree });
         let base = self.durable.base();
-        let heard = &mut self.volatile.heard;
-        heard.retain(|heard| heard.slot != slot && heard.slot >= base);
+        self.volatile
+            .heard
+            .retain(|heard| heard.slot != slot && heard.slot >= base);
         self.settle_mine(slot, decree);
         self.compare_later();
     }
 
-    /// A slot was decided that this node proposed something for: its client is answered, or the
-    /// proposal has to be made again.
+    /// Resolves this node's proposal for a decided slot: responds to the client if it won, and
+    /// otherwise schedules a new attempt.
     fn settle_mine(&mut self, slot: Slot, decree: Decree) {
-        let mut mine = self.volatile.proposals.iter();
-        let Some(at) = mine.position(|mine| mine.slot == slot) else {
+        let Some(at) = self
+            .volatile
+            .proposals
+            .iter()
+            .position(|mine| mine.slot == slot)
+        else {
             return;
         };
         if self.volatile.proposals[at].decree != decree {
@@ -178,18 +194,21 @@ impl Turn<'_, BallotlessVote> {
         }
     }
 
-    /// A node stands against this node's proposal. When a quorum has just gone out of reach, the
-    /// slot is left.
+    /// Counts a vote against this node's proposal, and abandons the slot when a quorum first
+    /// becomes impossible.
     fn against(&mut self, from: NodeId, slot: Slot) {
         let (n, need) = (self.config.0.nodes, self.config.0.need());
-        let mut mine = self.volatile.proposals.iter_mut();
-        let mine = mine.find(|mine| mine.slot == slot);
+        let mine = self
+            .volatile
+            .proposals
+            .iter_mut()
+            .find(|mine| mine.slot == slot);
         if mine.is_some_and(|mine| mine.no.insert(from) && n - mine.no.len() + 1 == need) {
             self.give_up(slot);
         }
     }
 
-    /// Leaves a slot; a little later, by chance, the request is proposed again.
+    /// Abandons a slot and schedules a new attempt after a random delay.
     fn give_up(&mut self, slot: Slot) {
         self.out.note(Note::GaveUp { slot });
         self.propose_again_soon();
@@ -200,7 +219,7 @@ impl Turn<'_, BallotlessVote> {
         self.out.set_timer(Timer::Again, wait);
     }
 
-    /// Proposes again, in new slots, what lost its slot or has been contested for too long.
+    /// Proposes in new slots the values that lost their slot or were contested for too long.
     pub(super) fn on_again(&mut self) {
         let (n, need) = (self.config.0.nodes, self.config.0.need());
         let lost = |mine: &Proposal| {
@@ -224,7 +243,7 @@ impl Turn<'_, BallotlessVote> {
         self.rest_if_done();
     }
 
-    /// Asks again whoever has said nothing yet.
+    /// Resends proposals to the nodes that have not voted, with exponential backoff.
     pub(super) fn on_votes_late(&mut self) {
         let all = NodeSet::all(self.config.0.nodes);
         for mine in &mut self.volatile.proposals {
@@ -248,15 +267,16 @@ impl Turn<'_, BallotlessVote> {
         }
     }
 
-    /// Somebody has settled this slot long ago: it is as if that node had voted for something
-    /// else, and this node has missed something.
+    /// Handles a reply that the slot is compacted. It counts as an opposing vote, and shows that
+    /// this node is lagging.
     pub(super) fn on_closed(&mut self, from: NodeId, slot: Slot) {
         self.against(from, slot);
         self.compare_with(from);
     }
 
-    /// This node knows something new. Each node sees to it that the next one knows it, too: so what one
-    /// knows goes round, whoever was down, cut off or missed a message.
+    /// Schedules anti-entropy after this node learns something new. Each node keeps its successor
+    /// up to date, so decisions travel around the ring despite crashes, partitions and lost
+    /// messages.
     pub(super) fn compare_later(&mut self) {
         if self.volatile.same_as_next && self.config.0.nodes > 1 {
             self.volatile.same_as_next = false;
@@ -275,7 +295,8 @@ impl Turn<'_, BallotlessVote> {
         self.out.send(other, Message::Compare(known));
     }
 
-    /// While the next node does not answer, the others are told in turn.
+    /// Synchronizes with the successor. Until that succeeds, each attempt also contacts one other
+    /// node in rotation.
     pub(super) fn on_compare_due(&mut self) {
         let next = self.after(self.me);
         self.compare_with(next);
@@ -314,8 +335,7 @@ impl Turn<'_, BallotlessVote> {
             self.out.persist();
             self.out.note(Note::Settled { below });
             self.volatile.heard.retain(|heard| heard.slot >= below);
-            let mut mine = self.volatile.proposals.iter();
-            if mine.any(|mine| mine.slot < below) {
+            if self.volatile.proposals.iter().any(|mine| mine.slot < below) {
                 self.propose_again_soon();
             }
             self.compare_later();

@@ -1,5 +1,4 @@
-//! Coordinator mode without a primary in sight: terms, candidates, support, and what a new
-//! primary does first.
+//! The view change of coordinator voting: electing a primary and recovering undecided slots.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Decree;
@@ -11,7 +10,8 @@ use crate::vote::SILENCE_MAX;
 use crate::{Note, Slot, Turn};
 
 impl Turn<'_, PrimaryVote> {
-    /// A primary of `term` has spoken. False when its term has passed, and then it is told so.
+    /// Follows the sender of a primary's message. If its term is stale, sends a rejection instead
+    /// and returns `false`.
     pub(super) fn follow(&mut self, primary: NodeId, term: u32) -> bool {
         if term < self.durable.term {
             self.refuse(primary);
@@ -47,23 +47,22 @@ impl Turn<'_, PrimaryVote> {
         self.wait_for_primary();
     }
 
-    /// A later term has begun: nobody is supported in it yet.
+    /// Moves to a later term as a backup that supports no candidate.
     fn enter_term(&mut self, term: u32) {
-        debug_assert!(term > self.durable.term, "terms only grow");
+        debug_assert!(term > self.durable.term, "the term must increase");
         self.durable.term = term;
         self.durable.supports = None;
         self.out.persist();
         self.become_backup(None);
     }
 
-    /// Begins a term of its own.
+    /// Starts the next term with this node supporting itself.
     fn begin_term(&mut self) {
         self.durable.term += 1;
         self.durable.supports = Some(self.me);
         self.out.persist();
     }
 
-    /// No primary for too long.
     pub(super) fn on_election_due(&mut self) {
         if self.config.0.broken.believe_leaders {
             return self.ask_around();
@@ -122,7 +121,7 @@ impl Turn<'_, PrimaryVote> {
         self.win_if_enough();
     }
 
-    /// Somebody does not follow this node, a candidate or a primary, and names the term it knows.
+    /// Handles a rejection, which carries the sender's term.
     pub(super) fn on_refuse(&mut self, from: NodeId, term: u32) {
         if term > self.durable.term {
             self.enter_term(term);
@@ -142,7 +141,7 @@ impl Turn<'_, PrimaryVote> {
         }
     }
 
-    /// Takes the lead, and first proposes again whatever may have been committed already.
+    /// Becomes primary and proposes again every value that may have been committed.
     fn lead(&mut self, told: &[(Slot, Entry<u32>)]) {
         let proposals = Vec::new();
         *self.volatile = Volatile::Primary { proposals };
@@ -162,7 +161,7 @@ impl Turn<'_, PrimaryVote> {
         }
     }
 
-    /// The broken rule: instead of an election, whoever says that it leads is believed.
+    /// Asks which nodes claim to be primary. This is the unsafe replacement for an election.
     fn ask_around(&mut self) {
         let claims = NodeSet::EMPTY;
         *self.volatile = Volatile::Polling { claims };
@@ -185,12 +184,12 @@ impl Turn<'_, PrimaryVote> {
         }
     }
 
-    /// Those who lead have had time to say so; if nobody did, this node believes in itself.
+    /// Follows a node that claimed to be primary, or else takes over without a vote.
     pub(super) fn on_poll_over(&mut self) {
         let Volatile::Polling { claims } = *self.volatile else {
             return;
         };
-        // As the article's `max` does: of those with the most votes, the first.
+        // Like `max` in the source article's code, break the tie in favor of the first node.
         if let Some(first) = claims.iter().next() {
             return self.become_backup(Some(first));
         }

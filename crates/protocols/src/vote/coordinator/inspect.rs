@@ -1,4 +1,4 @@
-//! Coordinator mode for people.
+//! Introspection of coordinator voting for the UI.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -14,11 +14,12 @@ use crate::view_model::{Field, Spec, Tone};
 use crate::vote::SILENCE_MAX;
 use crate::vote::inspect::{COLLECT, COMMIT, spec, voter, votes};
 
-/// What a node asks the others for.
+/// The subject of a vote.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Question {
+    /// The value proposed for this slot.
     Votes(Slot),
-    /// For itself, in this term.
+    /// The node's own election in this term.
     Support(u32),
 }
 
@@ -42,8 +43,8 @@ impl Teach for PrimaryVote {
             }
             Volatile::Primary { proposals } => {
                 (face.role, face.tone) = (say!("role.coordinator"), Tone::Accent);
-                for open in proposals {
-                    let (slot, yes) = (open.slot, open.yes);
+                for proposal in proposals {
+                    let (slot, yes) = (proposal.slot, proposal.yes);
                     let decree = log.get(slot).map_or(Decree::GAP, |entry| entry.decree);
                     let question = Question::Votes(slot);
                     let answers = (yes, NodeSet::EMPTY);

@@ -1,18 +1,21 @@
-//! Coordinator mode: a primary with a term numbers the requests, asks for votes and commits.
+//! Coordinator voting: a primary orders the requests, collects votes and announces commits.
 //!
-//! This is the normal case and the view change of the primary-copy protocols (Viewstamped
-//! Replication, Oki and Liskov 1988; Multi-Paxos, Lamport 1998), cut down to one page:
+//! This is a minimal form of the normal case and view change of Viewstamped Replication (Oki and
+//! Liskov, 1988) and Multi-Paxos (Lamport, 1998). See the [parent module](super) for the source
+//! article and assumptions.
 //!
-//! - *Normal case.* The primary puts a request into the next slot and asks all nodes. A node that
-//!   knows of no later term writes the vote to disk and says yes. Enough yes: committed.
-//! - *Change.* A backup that hears nothing from a primary for a while starts the next term and
-//!   asks for support. A node supports one candidate a term, and hands over its votes. With a
-//!   majority behind it the candidate is primary, and proposes again, in its own term, for every
-//!   open slot the value with the latest term that it was told of: if a value was committed, some
-//!   supporter voted for it, since two majorities meet.
-//! - *Catching up.* A node that misses something asks the primary for what is decided.
+//! - **Normal case.** The primary assigns a request to the next slot and broadcasts it. A backup
+//!   that knows of no later term persists its vote and replies. The slot is committed once it has
+//!   the configured number of votes.
+//! - **View change.** A backup that stops hearing from the primary starts a new term and requests
+//!   support. Each node supports one candidate per term and reports its votes. With a majority, the
+//!   candidate becomes primary and proposes again the value with the latest term in each undecided
+//!   slot. As long as commit quorums intersect majorities, this preserves every committed value.
+//! - **Catch-up.** A lagging backup requests the decided slots from the primary.
 //!
-//! Left out: membership changes, leases, batching, and a coordinator apart from the primary.
+//! # Simplifications
+//!
+//! The primary is always the coordinator. There are no membership changes, leases or batches.
 
 pub mod election;
 pub mod inspect;
@@ -26,21 +29,21 @@ use crate::common::quorum::majority;
 use crate::common::slots::{Entry, Slots, Snapshot};
 use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
 
-/// A vote with a primary.
+/// The coordinator voting protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PrimaryVote(pub Config);
 
-/// What survives a restart.
+/// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The latest term this node knows of.
+    /// The latest term that this node has seen.
     pub term: u32,
-    /// Whom it supports in that term.
+    /// The candidate that this node supports in the current term.
     pub supports: Option<NodeId>,
     pub log: Slots<u32>,
 }
 
-/// What does not.
+/// The node's role, which is lost on a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Volatile {
     Backup {
@@ -48,12 +51,13 @@ pub enum Volatile {
     },
     Candidate {
         supporters: NodeSet,
-        /// Decides nothing: it tells whoever looks on why an election gets nowhere.
+        /// For display only: it shows why an election is failing.
         refused: NodeSet,
-        /// What the supporters have voted for.
+        /// The log entries reported by the supporters.
         told: Vec<(Slot, Entry<u32>)>,
     },
-    /// Asks around who leads, when that is all it takes (a broken rule).
+    /// The node is asking which nodes claim to be primary. This replaces elections if
+    /// [`Broken::believe_leaders`](super::Broken::believe_leaders) is set.
     Polling {
         claims: NodeSet,
     },
@@ -62,7 +66,7 @@ pub enum Volatile {
     },
 }
 
-/// A slot that the primary collects votes for.
+/// A slot for which the primary is collecting votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub slot: Slot,
@@ -71,16 +75,18 @@ pub struct Proposal {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
+    /// The primary requests votes for a value.
     Ask {
         term: u32,
         slot: Slot,
         decree: Decree,
     },
+    /// A vote for the value proposed in this term and slot.
     Yes {
         term: u32,
         slot: Slot,
     },
-    /// To a primary or a candidate: the sender knows of this term, and does not follow.
+    /// The sender rejects a primary or candidate, and reports its own term.
     Refuse {
         term: u32,
     },
@@ -88,30 +94,34 @@ pub enum Message {
         term: u32,
         slot: Slot,
     },
-    /// The primary is there; all slots below `applied` are decided.
+    /// The primary is alive and has applied all slots below `applied`.
     Heartbeat {
         term: u32,
         applied: Slot,
     },
+    /// Requests the decided slots starting at `from`.
     CatchUp {
         from: Slot,
     },
-    /// Decided slots, from wherever the asker needed them.
+    /// The reply to `CatchUp`.
     Decided {
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<u32>)>,
     },
-    /// Support me in this term; I know everything below `from`.
+    /// A candidate requests support. It has applied all slots below `from`.
     Elect {
         term: u32,
         from: Slot,
     },
+    /// The sender supports the candidate, and reports its log from the requested slot on.
     Support {
         term: u32,
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<u32>)>,
     },
+    /// Asks which nodes claim to be primary. See [`Volatile::Polling`].
     WhoLeads,
+    /// The sender claims to be primary.
     ILead {
         term: u32,
     },
@@ -119,13 +129,11 @@ pub enum Message {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// No primary was heard of for too long.
     Election,
-    /// Time to show that the primary is there.
     Heartbeat,
-    /// Votes are late.
+    /// Resends proposals to nodes that have not voted.
     Votes,
-    /// Those who lead have had time to say so.
+    /// Ends the wait for leader claims.
     Poll,
 }
 
@@ -139,7 +147,7 @@ impl Protocol for PrimaryVote {
         self.0.nodes
     }
 
-    /// Every cluster starts out agreed that node 1 is primary of term 1.
+    /// A cluster starts with `NodeId(0)` as the primary of term 1, without an election.
     fn blank(&self) -> Durable {
         Durable {
             term: 1,
@@ -177,7 +185,7 @@ impl Protocol for PrimaryVote {
             Input::Timeout(Timer::Heartbeat) => turn.on_heartbeat_due(),
             Input::Timeout(Timer::Election) => turn.on_election_due(),
             Input::Timeout(Timer::Poll) => turn.on_poll_over(),
-            Input::Order(_) => {} // membership is fixed, and the lead is not handed over
+            Input::Order(_) => {} // no membership changes or leadership transfer
         }
     }
 
@@ -194,7 +202,7 @@ impl Protocol for PrimaryVote {
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        // A primary is voted in by a majority, however many votes a value takes.
+        // Electing a primary takes a majority, even if the commit threshold is lower.
         group.len() >= self.0.need().max(majority(self.0.nodes))
     }
 }

@@ -1,4 +1,4 @@
-//! Coordinator mode with a primary in place: requests, votes, commits, catching up.
+//! The normal case of coordinator voting: proposing, voting, committing and catching up.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, RequestId, Response};
@@ -15,7 +15,7 @@ impl Turn<'_, PrimaryVote> {
         }
         match self.volatile {
             Volatile::Primary { .. } => {
-                // Asked for before and still open: it will be answered when it is committed.
+                // A retry of a pending request is answered when the original is committed.
                 let request = Some(id);
                 let asked = |(_, entry): (Slot, Entry<u32>)| entry.decree.request == request;
                 if !self.durable.log.from(0).any(asked) {
@@ -29,13 +29,13 @@ impl Turn<'_, PrimaryVote> {
         }
     }
 
-    /// The primary votes for a value itself, and asks the others.
+    /// Casts the primary's own vote and broadcasts the proposal.
     pub(super) fn propose(&mut self, slot: Slot, decree: Decree) {
         let Volatile::Primary { proposals } = self.volatile else {
             unreachable!("only a primary proposes")
         };
         if !self.durable.log.is_open(slot) {
-            return; // too much is open already; the client will ask again
+            return; // the window is full; the client will retry
         }
         let yes = NodeSet::EMPTY.with(self.me);
         proposals.push(Proposal { slot, yes });
@@ -47,7 +47,7 @@ impl Turn<'_, PrimaryVote> {
         self.commit_if_enough(slot, self.config.0.need());
     }
 
-    /// Writes a vote to disk. Nothing is said of it before.
+    /// Persists a vote. This must precede any message that reports it.
     fn vote(&mut self, slot: Slot, decree: Decree) {
         let entry = Entry {
             ballot: self.durable.term,
@@ -66,7 +66,7 @@ impl Turn<'_, PrimaryVote> {
         if self.durable.log.is_open(slot) {
             self.vote(slot, decree);
         } else if !self.durable.log.is_decided(slot) {
-            return self.catch_up(from); // too far behind to vote
+            return self.catch_up(from); // the slot is beyond this node's window
         }
         self.out.send(from, Message::Yes { term, slot });
     }
@@ -109,11 +109,11 @@ impl Turn<'_, PrimaryVote> {
         self.durable.log.decide(slot);
         self.out.persist();
         let entry = self.durable.log.get(slot);
-        let decree = entry.expect("it was decided just now").decree;
+        let decree = entry.expect("a decided slot has an entry").decree;
         self.out.note(Note::Decided { slot, decree });
     }
 
-    /// Decided slots take effect in order; the primary answers those who asked.
+    /// Applies decided slots in order. Only the primary responds to clients.
     fn apply(&mut self) {
         let answers = matches!(self.volatile, Volatile::Primary { .. });
         let out = &mut *self.out;
@@ -124,12 +124,12 @@ impl Turn<'_, PrimaryVote> {
         });
     }
 
-    /// Asks again whoever has not voted yet.
+    /// Resends proposals to the nodes that have not voted.
     pub(super) fn on_votes_late(&mut self) {
         let Volatile::Primary { proposals } = self.volatile else {
             return;
         };
-        // What was learnt to be decided needs no more votes.
+        // Drop proposals for slots that were decided by catching up.
         proposals.retain(|open| self.durable.log.is_open(open.slot));
         if proposals.is_empty() {
             return;
@@ -137,7 +137,7 @@ impl Turn<'_, PrimaryVote> {
         let (late, term) = (proposals.clone(), self.durable.term);
         for &Proposal { slot, yes } in &late {
             let entry = self.durable.log.get(slot);
-            let decree = entry.expect("the primary voted first").decree;
+            let decree = entry.expect("the primary votes before it proposes").decree;
             let silent = NodeSet::all(self.config.0.nodes).difference(yes);
             for to in silent.iter() {
                 self.out.send(to, Message::Ask { term, slot, decree });
@@ -171,8 +171,8 @@ impl Turn<'_, PrimaryVote> {
         }
     }
 
-    /// The primary says that these slots are decided. A vote cast in its term is for the very value;
-    /// anything else has to be fetched.
+    /// Handles the primary's announcement that slots `from..to` are decided. A vote cast in the
+    /// current term is for the decided value; any other slot has to be fetched.
     fn know_decided(&mut self, primary: NodeId, from: Slot, to: Slot) {
         let mut missing = to > self.durable.log.end();
         for slot in from..to.min(self.durable.log.end()) {
@@ -202,7 +202,7 @@ impl Turn<'_, PrimaryVote> {
         }
     }
 
-    /// Takes over what somebody knows to be decided. That is true in any term.
+    /// Stores decisions reported by another node. Decisions are valid regardless of the term.
     pub(super) fn learn(&mut self, snapshot: Option<&Snapshot>, entries: &[(Slot, Entry<u32>)]) {
         if snapshot.is_some_and(|snapshot| self.durable.log.adopt(snapshot)) {
             self.out.persist();
