@@ -1,9 +1,9 @@
-//! One node by itself, for tests of what a protocol does with one input.
+//! A harness that runs one node in isolation, to test how it handles individual inputs.
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
-/// One node out of five, and what it said last.
+/// A node and the outputs of its most recent step.
 pub struct Node<P: Protocol> {
     pub protocol: P,
     pub me: NodeId,
@@ -45,6 +45,7 @@ impl<P: Protocol> Node<P> {
         })
     }
 
+    /// Returns whether the most recent step sent `message`.
     pub fn says(&self, message: &P::Message) -> bool {
         let mut said = self.said.iter();
         said.any(|o| matches!(o, Output::Send { message: m, .. } if m == message))

@@ -1,4 +1,4 @@
-//! Single steps of the vote with a primary: what one node does with one input.
+//! Single-step tests of coordinator voting.
 
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key, RequestId};
@@ -9,7 +9,7 @@ use quorate_protocols::{Input, Note, Output};
 
 use crate::single_node::Node;
 
-/// One node out of five.
+/// Creates one node of a five-node cluster.
 fn node(me: u8) -> Node<PrimaryVote> {
     let config = Config {
         mode: Mode::Coordinator,
@@ -40,7 +40,7 @@ impl Node<PrimaryVote> {
             .any(|output| matches!(output, Output::Note(Note::Decided { .. })))
     }
 
-    /// Every vote that leaves the node was written down in the same step, before it was said.
+    /// Returns whether the most recent step persisted its state before sending its first message.
     fn wrote_before_it_spoke(&self) -> bool {
         let wrote = self
             .said
@@ -74,7 +74,7 @@ fn three_votes_of_five_commit_and_each_counts_once() {
     assert!(!primary.hear(1, yes.clone()).has_decided());
     assert!(
         !primary.hear(1, yes.clone()).has_decided(),
-        "the same vote again"
+        "a duplicate vote does not count"
     );
     assert!(primary.hear(2, yes).has_decided());
 }
@@ -83,13 +83,13 @@ fn three_votes_of_five_commit_and_each_counts_once() {
 fn a_vote_of_an_earlier_term_does_not_count() {
     let mut node = node(0);
     node.request(1);
-    // Node 2 starts term 2; then node 1 is elected for term 3 and asks for the same slot again.
+    // Node 1 starts term 2. Node 0 then wins term 3 and proposes the same slot again.
     node.hear(1, Message::Elect { term: 2, from: 0 });
     assert!(!node.leads());
     node.input(Input::Timeout(Timer::Election));
     node.hear(1, support(3));
     assert!(node.hear(2, support(3)).leads());
-    // Votes from term 1 come in late: they were for another proposal.
+    // Delayed votes from term 1 belong to the earlier proposal.
     node.hear(3, Message::Yes { term: 1, slot: 0 });
     assert!(
         !node
@@ -116,7 +116,7 @@ fn one_candidate_a_term_is_supported() {
     );
     assert!(
         voter.hear(1, elect).says(&support(2)),
-        "said again, when it was lost"
+        "a repeated request is granted again"
     );
     assert!(
         voter
@@ -145,7 +145,7 @@ fn a_primary_of_a_past_term_is_told_so_and_gets_no_vote() {
 fn a_new_primary_proposes_the_latest_vote_it_was_told_of() {
     let mut old = node(0);
     old.request(1);
-    let early = *old.durable.log.get(0).expect("the primary voted");
+    let early = *old.durable.log.get(0).expect("the primary has voted");
     let mut late = early;
     late.ballot = 2;
     late.decree.command = Command::Write {

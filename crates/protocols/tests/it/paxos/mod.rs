@@ -1,4 +1,4 @@
-//! The rules of Paxos one by one: what one node does with one input.
+//! Single-step tests of the rules of Paxos, and their shared helpers.
 
 mod multi_decree;
 mod single_decree;
@@ -44,14 +44,14 @@ impl<P: Protocol> Node<P> {
         self
     }
 
-    /// The one message that it answered with.
+    /// Returns the only message sent in the most recent step.
     fn reply(&self) -> &P::Message {
         let mut sent = self.said.iter().filter_map(|output| match output {
             Output::Send { message, .. } => Some(message),
             _ => None,
         });
-        let first = sent.next().expect("it answers");
-        assert_eq!(sent.next(), None, "with one message");
+        let first = sent.next().expect("the node replies");
+        assert_eq!(sent.next(), None, "the node sends only one message");
         first
     }
 
@@ -63,6 +63,7 @@ impl<P: Protocol> Node<P> {
         answers.collect()
     }
 
+    /// Returns the slots decided in the most recent step.
     fn decided(&self) -> Vec<u32> {
         let notes = self.said.iter().filter_map(|output| match output {
             Output::Note(Note::Decided { slot, .. }) => Some(*slot),
@@ -72,6 +73,7 @@ impl<P: Protocol> Node<P> {
     }
 }
 
+/// Creates a ballot. `label` is the one-based node number, so `ballot(3, 2)` is displayed as 3.2.
 fn ballot(round: u32, label: u8) -> Ballot {
     Ballot {
         round,
@@ -90,7 +92,7 @@ fn write(value: u32) -> Command {
     Command::Write { key: X, value }
 }
 
-/// What a client of its own asked.
+/// Creates a write from a client that the tests do not otherwise use.
 fn decree(value: u32) -> Decree {
     Decree {
         request: Some(id(9, value)),

@@ -1,24 +1,24 @@
-//! Of a log: Multi-Paxos.
+//! Single-step tests of Multi-Paxos.
 
 use super::*;
 
-fn entry(at: Ballot, decree: Decree) -> Entry<Ballot> {
+fn entry(ballot: Ballot, decree: Decree) -> Entry<Ballot> {
     Entry {
-        ballot: at,
+        ballot,
         decree,
         decided: false,
     }
 }
 
-fn told(in_ballot: Ballot, entries: Vec<(u32, Entry<Ballot>)>) -> multi::Message {
+fn told(ballot: Ballot, entries: Vec<(u32, Entry<Ballot>)>) -> multi::Message {
     multi::Message::Promise {
-        ballot: in_ballot,
+        ballot,
         snapshot: None,
         entries,
     }
 }
 
-/// One phase 1 for the whole log: the highest ballot counts slot by slot, and gaps are filled.
+/// Phase 1 covers the whole log: the highest ballot wins in each slot, and gaps become no-ops.
 #[test]
 fn a_new_leader_finishes_what_was_begun() {
     let mut node = Node::new(0, MultiPaxos(config()));
@@ -27,8 +27,8 @@ fn a_new_leader_finishes_what_was_begun() {
         ballot: mine,
         from: 0,
     };
-    assert!(node.says(&ask), "node 1 takes the lead at once");
-    // An earlier leader's ballots: this node starts over above them.
+    assert!(node.says(&ask), "the first node starts phase 1 immediately");
+    // After seeing another proposer's ballot, the node retries with a higher one.
     let earlier = ballot(4, 3);
     node.hear(
         2,
@@ -59,14 +59,17 @@ fn a_new_leader_finishes_what_was_begun() {
         slot,
         decree,
     };
-    assert!(node.says(&propose(0, decree(20))), "of the higher ballot");
+    assert!(
+        node.says(&propose(0, decree(20))),
+        "the value with the higher ballot wins"
+    );
     assert!(node.says(&propose(1, decree(21))));
     assert!(
         node.says(&propose(2, Decree::GAP)),
-        "nobody knows of slot 3"
+        "the gap is filled with a no-op"
     );
     assert!(node.says(&propose(3, decree(13))));
-    // The next request comes after all that, and phase 2 alone decides it.
+    // A new request takes the next slot and needs only phase 2.
     node.ask(0, 1, write(1));
     let own = Decree {
         request: Some(id(0, 1)),
@@ -76,13 +79,16 @@ fn a_new_leader_finishes_what_was_begun() {
     let took = |slot| multi::Message::Accepted { ballot: mine, slot };
     node.hear(1, took(4)).hear(2, took(4));
     assert_eq!(node.decided(), [4]);
-    assert!(node.answers().is_empty(), "the slots before it are open");
+    assert!(
+        node.answers().is_empty(),
+        "earlier slots are still undecided"
+    );
     for slot in 0..4 {
         node.hear(1, took(slot)).hear(2, took(slot));
     }
     let done = Response::Done { value: None };
     assert_eq!(node.answers().last(), Some(&(id(0, 1), done)));
-    // Asked again, it is answered again and takes no second slot.
+    // A retry gets the cached response and does not take another slot.
     node.ask(0, 1, write(1));
     assert_eq!(node.answers(), [(id(0, 1), done)]);
     assert_eq!(node.durable.log.end(), 5);
@@ -102,7 +108,7 @@ fn a_leader_that_is_rejected_steps_down() {
     node.hear(3, late);
     assert!(
         matches!(node.volatile, multi::Volatile::Leader { .. }),
-        "an old no"
+        "a rejection of an earlier ballot is ignored"
     );
     let promised = ballot(2, 3);
     node.hear(

@@ -1,4 +1,4 @@
-//! Of one value: single-decree Paxos.
+//! Single-step tests of single-decree Paxos.
 
 use super::*;
 
@@ -38,8 +38,8 @@ fn single_node(me: u8) -> Node<SinglePaxos> {
     Node::new(me, SinglePaxos(config()))
 }
 
-/// "Paxos Made Simple", P1a and phase 1b and 2b: an acceptor that has promised 3.2 and accepted
-/// in 2.1.
+/// "Paxos Made Simple", P1a and phases 1b and 2b. The acceptor has promised ballot 3.2 and accepted
+/// a value in ballot 2.1.
 #[test]
 fn an_acceptor_takes_part_in_no_ballot_below_its_promise() {
     let (old, promised) = (ballot(2, 1), ballot(3, 2));
@@ -50,7 +50,12 @@ fn an_acceptor_takes_part_in_no_ballot_below_its_promise() {
         node
     };
     let tells = Some((old, decree(4)));
-    assert_eq!(*ready().reply(), promise(promised, tells), "it tells");
+    assert_eq!(
+        *ready().reply(),
+        promise(promised, tells),
+        "the promise reports the accepted value"
+    );
+    // Each row is a requested ballot, and the new promise unless the ballot is rejected.
     let table = [
         (ballot(3, 1), None),
         (ballot(2, 9), None),
@@ -87,13 +92,13 @@ fn an_acceptor_takes_part_in_no_ballot_below_its_promise() {
         );
         assert!(
             node.said.contains(&Output::Persisted) || instance.promised == promised,
-            "nothing is said before it is on disk"
+            "a new promise is persisted"
         );
     }
 }
 
-/// Phase 2a, rule B3 of the Part-Time Parliament: the value of the highest ballot told of, or
-/// one's own.
+/// Phase 2a, condition B3 in "The Part-Time Parliament": the proposer picks the reported value with
+/// the highest ballot, or its own value if none is reported.
 #[test]
 fn a_proposer_proposes_what_was_accepted_in_the_highest_ballot() {
     let at = |round, label, value| Some((ballot(round, label), decree(value)));
@@ -110,19 +115,28 @@ fn a_proposer_proposes_what_was_accepted_in_the_highest_ballot() {
     ];
     for (told, expected) in table {
         let mut node = single_node(0);
-        // A rival's ballot makes it start high enough for the table.
+        // A rival's ballot makes the proposer start above all ballots in the table.
         node.hear(1, prepare(ballot(2, 2)));
         node.ask(0, 1, write(1));
         let mine = ballot(3, 1);
-        assert!(node.says(&prepare(mine)), "above all that it has heard of");
+        assert!(
+            node.says(&prepare(mine)),
+            "the ballot exceeds all ballots seen"
+        );
         node.hear(1, promise(mine, told[0]));
-        assert!(!node.says(&accept(mine, expected)), "two of five");
+        assert!(
+            !node.says(&accept(mine, expected)),
+            "two promises of five are not a quorum"
+        );
         node.hear(1, promise(mine, told[0]));
-        assert!(!node.says(&accept(mine, expected)), "still two");
+        assert!(
+            !node.says(&accept(mine, expected)),
+            "a duplicate promise does not count"
+        );
         node.hear(2, promise(mine, told[1]));
         assert!(node.says(&accept(mine, expected)), "{told:?}");
 
-        // Broken: it does not listen.
+        // With the rule disabled, the proposer ignores the reported values.
         let mut deaf = single_node(0);
         deaf.protocol.0.broken.ignore_learnt = true;
         deaf.ask(0, 1, write(1));
@@ -142,12 +156,16 @@ fn a_value_is_chosen_once_a_quorum_has_accepted_it_in_one_ballot() {
         .hear(2, promise(mine, None));
     node.hear(3, accepted(ballot(1, 2)));
     node.hear(3, accepted(mine)).hear(3, accepted(mine));
-    assert_eq!(node.decided(), [0; 0], "itself and one other");
+    assert_eq!(
+        node.decided(),
+        [0; 0],
+        "two acceptances of five are not a quorum"
+    );
     node.hear(1, accepted(mine));
     assert_eq!(node.decided(), [0]);
     let done = Response::Done { value: None };
     assert_eq!(node.answers(), [(id(0, 1), done)]);
-    // Later writes have failed, reads are told, and rivals too.
+    // From now on, writes fail, and both reads and rival proposers receive the chosen value.
     node.ask(1, 1, write(2));
     assert_eq!(node.answers(), [(id(1, 1), Response::Failed)]);
     node.ask(1, 2, Command::Read { key: X });
@@ -161,8 +179,8 @@ fn a_value_is_chosen_once_a_quorum_has_accepted_it_in_one_ballot() {
     assert_eq!(*node.reply(), single::Message::Chosen { key: X, decree });
 }
 
-/// Between two ballots of one proposer the value may change, by what it is told. Acceptances of the
-/// first are none of the second's value.
+/// A proposer's value can change between ballots, so acceptances in one ballot do not count toward
+/// the next.
 #[test]
 fn acceptances_of_an_earlier_ballot_do_not_count() {
     let mut node = single_node(0);
@@ -179,15 +197,19 @@ fn acceptances_of_an_earlier_ballot_do_not_count() {
         .hear(4, promise(second, None));
     assert!(node.says(&accept(second, decree(5))));
     node.hear(1, accepted(first)).hear(2, accepted(first));
-    assert_eq!(node.decided(), [0; 0], "they hold 1, and not 5");
+    assert_eq!(
+        node.decided(),
+        [0; 0],
+        "these acceptances are for a different value"
+    );
     node.hear(3, accepted(second));
     assert_eq!(node.decided(), [0; 0]);
     node.hear(4, accepted(second));
     assert_eq!(node.decided(), [0]);
 }
 
-/// A quorum of promises that name nothing: nothing was chosen when they were asked for. Whoever
-/// asked later cannot tell from them.
+/// A quorum of empty promises proves that nothing was chosen when the ballot began. It proves
+/// nothing to a read that arrived later.
 #[test]
 fn a_read_of_nothing_needs_promises_asked_for_after_it() {
     let mut node = single_node(0);
@@ -196,18 +218,22 @@ fn a_read_of_nothing_needs_promises_asked_for_after_it() {
     node.ask(0, 1, read).hear(1, promise(mine, None));
     node.ask(1, 1, read).hear(2, promise(mine, None));
     let nothing = Response::Done { value: None };
-    assert_eq!(node.answers(), [(id(0, 1), nothing)], "not the second");
+    assert_eq!(
+        node.answers(),
+        [(id(0, 1), nothing)],
+        "only the first read is answered"
+    );
     let next = ballot(2, 1);
     assert!(
         node.says(&prepare(next)),
-        "the second has promises of its own"
+        "the second read starts a new ballot"
     );
     node.hear(1, promise(next, None))
         .hear(2, promise(next, None));
     assert_eq!(node.answers(), [(id(1, 1), nothing)]);
     assert!(node.volatile.proposals.is_empty());
 
-    // What was accepted by somebody may be chosen: a read finishes it.
+    // An accepted value may have been chosen, so a read completes phase 2 for it.
     node.ask(0, 2, read);
     let last = ballot(3, 1);
     node.hear(3, promise(last, Some((ballot(1, 4), decree(6)))));
@@ -227,13 +253,16 @@ fn a_proposer_goes_on_when_few_reject_it_and_starts_over_when_a_quorum_is_lost()
         let (mine, higher) = (ballot(1, 1), ballot(1, 3));
         node.hear(2, rejected(mine, higher))
             .hear(3, rejected(mine, higher));
-        assert!(node.said.is_empty(), "three of five are left");
+        assert!(
+            node.said.is_empty(),
+            "the remaining three nodes can form a quorum"
+        );
         node.hear(4, rejected(mine, higher));
         let next = prepare(ballot(2, 1));
         assert_eq!(node.says(&next), !back_off);
         if back_off {
             node.input(Input::Timeout(single::Timer(X)));
-            assert!(node.says(&next), "after a rest");
+            assert!(node.says(&next), "the proposer retries after the backoff");
         }
     }
 }
@@ -252,7 +281,7 @@ fn a_restarted_acceptor_keeps_its_word_unless_the_rule_is_broken() {
         assert_eq!(*node.reply(), expected);
         assert_eq!(
             node.durable.instances[0].round, 3,
-            "its own ballots only grow"
+            "the highest seen round survives a restart"
         );
     }
 }

@@ -1,4 +1,4 @@
-//! Who is elected, who votes, and who steps down.
+//! Leader election, PreVote, CheckQuorum and leadership transfer.
 
 use super::*;
 
@@ -15,11 +15,11 @@ fn an_election_takes_one_round() {
     assert_eq!((count(&is_ask), count(&is_vote)), (4, 4));
 }
 
-/// Section 5.4.1: whose log is at least as up to date gets the vote.
+/// Paper §5.4.1: the election restriction.
 #[test]
 fn votes_go_to_logs_that_are_up_to_date() {
     let mine: &[u32] = &[1, 1, 2];
-    // A candidate's log, and whether a node with the log above votes for it.
+    // Each row is the candidate's log and whether the vote is granted.
     let table: [(&[u32], bool); 8] = [
         (&[], false),
         (&[1, 1], false),
@@ -41,7 +41,7 @@ fn votes_go_to_logs_that_are_up_to_date() {
     }
 }
 
-/// Section 5.2: first come, first served, and the vote survives a restart.
+/// Paper §5.2: votes are first come, first served, and durable.
 #[test]
 fn a_node_votes_once_a_term_even_after_a_restart() {
     for forget_vote in [false, true] {
@@ -59,11 +59,15 @@ fn a_node_votes_once_a_term_even_after_a_restart() {
         pocket.restart(2);
         pocket.ring(1, Timer::Election);
         pocket.deliver(&[1, 2]);
-        assert_eq!(pocket.leads(1), forget_vote, "two leaders of term 1");
+        assert_eq!(
+            pocket.leads(1),
+            forget_vote,
+            "only a forgotten vote allows two leaders in term 1"
+        );
     }
 }
 
-/// Section 9.6 of the dissertation.
+/// Dissertation §9.6.
 #[test]
 fn a_trial_vote_raises_no_term() {
     let mut pocket = Pocket::new(Config {
@@ -77,11 +81,18 @@ fn a_trial_vote_raises_no_term() {
         pocket.ring(4, Timer::Election);
         pocket.deliver(&[4]);
     }
-    assert_eq!(pocket.term(4), 1, "cut off, it begins no terms");
+    assert_eq!(
+        pocket.term(4),
+        1,
+        "an isolated node does not increase its term"
+    );
     pocket.ring(4, Timer::Election);
     pocket.deliver(&ALL_5);
-    assert!(pocket.leads(0) && pocket.term(0) == 1, "and unseats nobody");
-    // Once the leader is gone for all, the same way leads to an election.
+    assert!(
+        pocket.leads(0) && pocket.term(0) == 1,
+        "a rejoining node does not depose the leader"
+    );
+    // Once no follower has heard from the leader recently, the PreVote succeeds.
     for node in 1..5 {
         pocket.ring(node, Timer::Loyalty);
     }
@@ -90,7 +101,7 @@ fn a_trial_vote_raises_no_term() {
     assert!(pocket.leads(4) && pocket.term(4) == 2);
 }
 
-/// Section 6.2 of the dissertation.
+/// Dissertation §6.2.
 #[test]
 fn a_leader_that_hears_no_quorum_steps_down() {
     let mut pocket = Pocket::new(Config {
@@ -99,14 +110,17 @@ fn a_leader_that_hears_no_quorum_steps_down() {
     });
     pocket.elect(0, &ALL_5);
     pocket.ring(0, Timer::Quorum);
-    assert!(pocket.leads(0), "it has heard them all");
+    assert!(pocket.leads(0), "all followers were active");
     pocket.ring(0, Timer::Heartbeat);
     pocket.deliver(&[0, 1]);
     pocket.ring(0, Timer::Quorum);
-    assert!(!pocket.leads(0), "two of five");
+    assert!(
+        !pocket.leads(0),
+        "two active nodes of five are not a quorum"
+    );
 }
 
-/// Section 3.10 of the dissertation: one election, and the old leader's entries are all there.
+/// Dissertation §3.10: a transfer takes one election, and the new leader has all entries.
 #[test]
 fn the_lead_is_handed_over_in_one_election() {
     let mut pocket = Pocket::new(Config {
@@ -118,7 +132,7 @@ fn the_lead_is_handed_over_in_one_election() {
     pocket.deliver(&[0, 1, 2]);
     pocket.input(0, Input::Order(Order::HandOver(NodeId(4))));
     pocket.deliver(&ALL_5);
-    // What was lost is sent again, and then the other stands at once, loyal voters or not.
+    // Heartbeats retransmit the lost entry. The target then campaigns despite leader stickiness.
     for _ in 0..2 {
         pocket.ring(0, Timer::Heartbeat);
         pocket.deliver(&ALL_5);
@@ -138,8 +152,8 @@ fn the_lead_is_handed_over_in_one_election() {
     assert_eq!(asks.count(), 4);
 }
 
-/// Section 4.2.3 and 6.4.1: a voter that restarts may have heard its leader right before, and the
-/// leader counts on that.
+/// Dissertation §4.2.3 and §6.4.1: a restarted voter may have acknowledged the leader just before
+/// crashing, and the leader relies on that.
 #[test]
 fn voters_stay_loyal_over_a_restart() {
     for (reads, check_quorum) in [(Reads::Lease, false), (Reads::Log, true)] {
@@ -157,12 +171,12 @@ fn voters_stay_loyal_over_a_restart() {
             pocket.ring(2, Timer::Loyalty);
             pocket.ring(2, Timer::Election);
             pocket.deliver(&[1, 2]);
-            assert_eq!(pocket.leads(2), elected, "{reads:?}, loyal: {loyal}");
+            assert_eq!(pocket.leads(2), elected, "{reads:?}, sticky: {loyal}");
         }
     }
 }
 
-/// Section 5.2: a vote is for one term, and one node has one.
+/// Paper §5.2: each node has one vote, which is valid for one term.
 #[test]
 fn votes_of_earlier_terms_and_doubled_votes_do_not_count() {
     let mut pocket = Pocket::new(Config::plain(5));
@@ -180,7 +194,7 @@ fn votes_of_earlier_terms_and_doubled_votes_do_not_count() {
         pocket.input(0, Input::Message { from, message });
         pocket.leads(0)
     };
-    assert!(!hear(1, 1) && !hear(2, 1), "those were for term 1");
-    assert!(!hear(1, 2) && !hear(1, 2), "one vote, told twice");
-    assert!(hear(2, 2), "three of five");
+    assert!(!hear(1, 1) && !hear(2, 1), "votes for term 1 are stale");
+    assert!(!hear(1, 2) && !hear(1, 2), "a duplicate vote counts once");
+    assert!(hear(2, 2), "three votes of five are a quorum");
 }

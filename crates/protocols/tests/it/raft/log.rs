@@ -1,8 +1,8 @@
-//! How logs become alike, and what is committed.
+//! Log replication, commitment and snapshots. Section and figure numbers refer to the Raft paper.
 
 use super::*;
 
-/// Figure 7: whatever the followers have, a new leader makes their logs its own.
+/// Figure 7: a new leader makes every follower's log match its own.
 #[test]
 fn figure_7_all_logs_become_the_leaders() {
     let logs: [&[u32]; 7] = [
@@ -22,7 +22,8 @@ fn figure_7_all_logs_become_the_leaders() {
     pocket.ring(0, Timer::Election);
     pocket.deliver(&[0, 1, 2, 3, 4, 5, 6]);
     assert!(pocket.leads(0) && pocket.term(0) == 8);
-    // Its voters: (a), (b), (e) and (f). (c) has a longer log, (d) a later term.
+    // Followers (a), (b), (e) and (f) grant their votes. (c) has a longer log, and (d) a later last
+    // term.
     let votes = pocket
         .delivered
         .iter()
@@ -41,7 +42,7 @@ fn figure_7_all_logs_become_the_leaders() {
     }
 }
 
-/// Section 5.3: the client is told once a majority has the entry on disk, and not before.
+/// §5.3: the client gets a response once a majority stores the entry, and not before.
 #[test]
 fn a_request_is_answered_when_a_majority_has_it() {
     let mut pocket = Pocket::new(Config::plain(5));
@@ -58,7 +59,7 @@ fn a_request_is_answered_when_a_majority_has_it() {
     assert_eq!(
         (pocket.answers.len(), pocket.commit(0)),
         (0, 1),
-        "two of five"
+        "two replicas of five are not a quorum"
     );
     for _ in 0..2 {
         pocket.ring(0, Timer::Heartbeat);
@@ -66,13 +67,13 @@ fn a_request_is_answered_when_a_majority_has_it() {
     pocket.deliver(&[0, 4]);
     let done = Response::Done { value: None };
     assert_eq!(pocket.answers, [(id, done)]);
-    // Asked again, it is answered again and takes effect once.
+    // A retry gets the cached response and does not append another entry.
     pocket.ask(0, 1, write(7));
     assert_eq!(pocket.answers.len(), 2);
     assert_eq!(pocket.nodes[0].0.log.end(), 2);
 }
 
-/// Figure 8, with three nodes: an entry of term 1 that a majority has in term 3.
+/// Figure 8 with three nodes: a majority stores an entry of term 1 during term 3.
 #[test]
 fn figure_8_an_old_entry_is_not_committed_by_its_copies() {
     for count_old_terms in [false, true] {
@@ -89,8 +90,8 @@ fn figure_8_an_old_entry_is_not_committed_by_its_copies() {
         pocket.nodes[0].0.term = 2;
         pocket.elect(0, &[0, 2]);
         let old_entry_reached = pocket.terms(2).first() == Some(&1);
-        // The leader's own entry is of term 3, so that node 1 cannot win any more; or there is
-        // none, and it can.
+        // The leader's no-op of term 3 prevents node 1 from winning. With the rule disabled there
+        // is no no-op, so node 1 can win and overwrite the committed entry.
         assert!(old_entry_reached);
         assert_eq!(
             pocket.terms(0),
@@ -103,12 +104,12 @@ fn figure_8_an_old_entry_is_not_committed_by_its_copies() {
         assert_eq!(
             pocket.leads(1),
             count_old_terms,
-            "what was committed can be lost"
+            "only the disabled rule lets a node without the committed entry win"
         );
     }
 }
 
-/// Section 5.4.2 by the letter: copies of an old entry alone commit nothing.
+/// §5.4.2: replicas of an entry from an earlier term do not commit it.
 #[test]
 fn only_entries_of_the_own_term_are_committed_by_counting() {
     let mut pocket = Pocket::new(Config::plain(3));
@@ -116,7 +117,7 @@ fn only_entries_of_the_own_term_are_committed_by_counting() {
     pocket.with_log(2, &[1]);
     pocket.nodes[0].0.term = 2;
     pocket.ring(0, Timer::Election);
-    // The vote comes back; the entry of term 3 does not get through.
+    // Deliver the vote, but drop the no-op of term 3.
     pocket.deliver_some(&[0, 2], no_copies);
     assert!(pocket.leads(0));
     let (term, round) = (3, 0);
@@ -133,7 +134,7 @@ fn only_entries_of_the_own_term_are_committed_by_counting() {
             message: message(1),
         },
     );
-    assert_eq!(pocket.commit(0), 0, "a majority has the old entry");
+    assert_eq!(pocket.commit(0), 0, "a majority stores only the old entry");
     pocket.input(
         0,
         Input::Message {
@@ -141,10 +142,14 @@ fn only_entries_of_the_own_term_are_committed_by_counting() {
             message: message(2),
         },
     );
-    assert_eq!(pocket.commit(0), 2, "and now the new one, too");
+    assert_eq!(
+        pocket.commit(0),
+        2,
+        "a majority stores the entry of the current term"
+    );
 }
 
-/// Section 7: a follower that needs what is folded gets the snapshot.
+/// §7: a follower that needs compacted entries receives a snapshot.
 #[test]
 fn a_snapshot_is_installed() {
     let mut pocket = Pocket::new(Config {
@@ -171,8 +176,8 @@ fn a_snapshot_is_installed() {
     assert_eq!(pocket.commit(2), pocket.nodes[2].0.log.base().end);
 }
 
-/// Figure 2, AppendEntries: what a leader has committed is committed here only as far as this
-/// message has shown that the logs agree.
+/// Figure 2, AppendEntries: a follower's commit index is limited to the prefix that the message
+/// proves to match.
 #[test]
 fn nothing_is_committed_beyond_what_a_message_has_checked() {
     let mut pocket = Pocket::new(Config::plain(3));
@@ -187,5 +192,9 @@ fn nothing_is_committed_beyond_what_a_message_has_checked() {
     };
     let from = NodeId(0);
     pocket.input(1, Input::Message { from, message });
-    assert_eq!(pocket.commit(1), 1, "the rest may be another leader's");
+    assert_eq!(
+        pocket.commit(1),
+        1,
+        "later entries may conflict with the leader's log"
+    );
 }

@@ -1,4 +1,4 @@
-//! How the members change.
+//! Membership changes.
 
 use super::*;
 
@@ -22,7 +22,7 @@ fn a_joint_decision_takes_both_majorities() {
     }
 }
 
-/// Section 4.3 of the dissertation: through a joint configuration from three nodes to three others.
+/// Dissertation §4.3: joint consensus changes the voters from {0, 1, 2} to {2, 3, 4}.
 #[test]
 fn members_change_through_a_joint_configuration() {
     let mut pocket = Pocket::new(Config {
@@ -33,7 +33,8 @@ fn members_change_through_a_joint_configuration() {
     pocket.elect(0, &ALL_5);
     let voters = set(&[2, 3, 4]);
     pocket.input(0, Input::Order(Order::Voters(voters)));
-    // Newcomers learn first; then both sets decide; then the new one does, and the leader goes.
+    // The new nodes join as learners, then the joint configuration applies, and finally the new one
+    // does, which removes the leader.
     pocket.deliver(&[0, 1, 2]);
     let members = |pocket: &Pocket, node: usize| *pocket.nodes[node].0.log.members();
     assert_eq!(members(&pocket, 0).learners, set(&[3, 4]));
@@ -44,7 +45,7 @@ fn members_change_through_a_joint_configuration() {
     assert_eq!(
         members(&pocket, 0).voters,
         set(&[0, 1, 2]),
-        "node 5 has not caught up"
+        "node 4 has not caught up"
     );
     for _ in 0..4 {
         pocket.ring(0, Timer::Heartbeat);
@@ -52,18 +53,18 @@ fn members_change_through_a_joint_configuration() {
     }
     assert!(
         members(&pocket, 0).is_joint(),
-        "nodes 4 and 5 are no majority of the old set"
+        "nodes 0, 3 and 4 are not a majority of the old voters"
     );
     for _ in 0..4 {
         pocket.ring(0, Timer::Heartbeat);
         pocket.deliver(&ALL_5);
     }
     assert_eq!(members(&pocket, 2).voters, voters);
-    assert!(!pocket.leads(0), "its last duty is done");
+    assert!(!pocket.leads(0), "the removed leader steps down");
     pocket.elect(2, &[2, 3, 4]);
 }
 
-/// Section 4.1 of the dissertation and the message of 2015 that mended it.
+/// Dissertation §4.1, with the correction that Ongaro posted to the raft-dev list in 2015.
 #[test]
 fn members_change_only_after_an_entry_of_the_term_is_committed() {
     for change_uncommitted in [false, true] {
@@ -78,7 +79,10 @@ fn members_change_only_after_an_entry_of_the_term_is_committed() {
         let all = [0, 1, 2, 3];
         pocket.ring(0, Timer::Election);
         while !pocket.leads(0) {
-            let (from, to, message) = pocket.mail.pop_front().expect("votes come");
+            let (from, to, message) = pocket
+                .mail
+                .pop_front()
+                .expect("messages remain until the election is won");
             pocket.input(to.0, Input::Message { from, message });
         }
         pocket.mail.clear();

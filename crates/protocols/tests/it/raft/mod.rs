@@ -1,5 +1,5 @@
-//! What the Raft paper and the dissertation say happens, as tables: one handful of nodes, without
-//! a world, with messages delivered by hand.
+//! Tests of the behavior specified in the Raft paper and Ongaro's dissertation. They run without
+//! the simulator: each test fires timers and delivers messages explicitly.
 
 mod election;
 mod log;
@@ -17,13 +17,14 @@ use quorate_protocols::raft::{
 };
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
-/// A handful of nodes and what is under way between them.
+/// A small cluster with a manually driven network.
 struct Pocket {
     raft: Raft,
     nodes: Vec<(Durable, Volatile)>,
+    /// Undelivered messages, as (sender, receiver, message).
     mail: VecDeque<(NodeId, NodeId, Message)>,
     answers: Vec<(RequestId, Response)>,
-    /// What was delivered.
+    /// All messages delivered so far, in the same form.
     delivered: Vec<(NodeId, NodeId, Message)>,
     clock: Micros,
 }
@@ -77,11 +78,12 @@ impl Pocket {
         id
     }
 
-    /// Delivers what is under way between these nodes, and what follows from it; loses the rest.
+    /// Delivers messages between the nodes in `among` until none remain. Drops all other messages.
     fn deliver(&mut self, among: &[u8]) {
         self.deliver_some(among, |_| true);
     }
 
+    /// Like `deliver`, but also drops the messages for which `is` returns `false`.
     fn deliver_some(&mut self, among: &[u8], is: fn(&Message) -> bool) {
         while let Some((from, to, message)) = self.mail.pop_front() {
             if among.contains(&from.0) && among.contains(&to.0) && is(&message) {
@@ -98,17 +100,18 @@ impl Pocket {
             .start(NodeId(node), durable, true, &mut Outbox::default());
     }
 
-    /// Makes a node lead with the votes of these.
+    /// Elects `node` with the votes of the nodes in `among`.
     fn elect(&mut self, node: u8, among: &[u8]) {
         self.ring(node, Timer::Election);
         self.deliver(among);
-        assert!(self.leads(node), "node {node} was to lead");
+        assert!(self.leads(node), "node {node} should win the election");
     }
 
     fn leads(&self, node: u8) -> bool {
         matches!(self.nodes[usize::from(node)].1.role, Role::Leader(_))
     }
 
+    /// Returns the term of each entry in a node's log.
     fn terms(&self, node: u8) -> Vec<u32> {
         let log = &self.nodes[usize::from(node)].0.log;
         log.from(0).map(|entry| entry.term).collect()
@@ -122,7 +125,8 @@ impl Pocket {
         self.nodes[usize::from(node)].0.term
     }
 
-    /// Gives a node a log with entries of these terms, all told apart by term and slot.
+    /// Appends entries with the given terms to a node's log. Each writes a value that is unique to
+    /// its term and slot.
     fn with_log(&mut self, node: u8, terms: &[u32]) {
         let (durable, _) = &mut self.nodes[usize::from(node)];
         for (slot, &term) in (0..).zip(terms) {

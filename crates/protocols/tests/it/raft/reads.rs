@@ -1,12 +1,12 @@
-//! When a read may be answered.
+//! When each read mode may answer. Section numbers refer to Ongaro's dissertation.
 
 use super::*;
 
-/// Section 6.4 of the dissertation: what a read waits for.
+/// §6.4.
 #[test]
 fn reads_wait_for_what_they_rest_on() {
-    // How reads are made, and whether one is answered: alone; by a leader whom a majority has
-    // just confirmed; when it asks a majority now.
+    // Each row is a read mode and whether it answers on a follower, on a leader that a majority has
+    // recently acknowledged, and after a new round trip to a majority.
     let table = [
         (Reads::Log, false, false, true),
         (Reads::Index, false, false, true),
@@ -23,14 +23,14 @@ fn reads_wait_for_what_they_rest_on() {
             let last = pocket.answers.last();
             last.is_some_and(|(_, response)| matches!(response, Response::Done { .. }))
         };
-        assert_eq!(done(&pocket), alone, "{reads:?}, by anybody");
+        assert_eq!(done(&pocket), alone, "{reads:?}, on a follower");
         pocket.answers.clear();
         pocket.elect(0, &[0, 1, 2]);
         pocket.ring(0, Timer::Heartbeat);
         pocket.deliver(&[0, 1, 2]);
         pocket.clock = Micros::from_millis(200);
         pocket.ask(0, 2, READ);
-        assert_eq!(done(&pocket), confirmed, "{reads:?}, while a lease lasts");
+        assert_eq!(done(&pocket), confirmed, "{reads:?}, during the lease");
         pocket.deliver(&[0, 1]);
         assert_eq!(done(&pocket), asking, "{reads:?}, with a majority");
         pocket.answers.clear();
@@ -44,15 +44,15 @@ fn reads_wait_for_what_they_rest_on() {
     }
 }
 
-/// The value that a read was answered with, if it was.
+/// Drains the recorded responses and returns whether any of them was successful.
 fn was_answered(pocket: &mut Pocket) -> bool {
     let answers = std::mem::take(&mut pocket.answers);
     let mut answers = answers.iter();
     answers.any(|(_, response)| matches!(response, Response::Done { .. }))
 }
 
-/// Section 6.4: a quorum may say that this leader still leads, and yet it must not answer before an
-/// entry of its own term is committed, since it cannot know what is.
+/// §6.4: even with its leadership confirmed, a leader does not know the commit index until it
+/// commits an entry in its own term.
 #[test]
 fn no_read_is_answered_before_an_entry_of_the_term_is_committed() {
     for reads in [Reads::Index, Reads::Lease] {
@@ -66,7 +66,7 @@ fn no_read_is_answered_before_an_entry_of_the_term_is_committed() {
         assert!(pocket.leads(0));
         pocket.ask(0, 1, READ);
         let Role::Leader(leader) = &pocket.nodes[0].1.role else {
-            unreachable!("it leads")
+            unreachable!("node 0 is the leader")
         };
         let (round, term) = (leader.round, pocket.term(0));
         pocket.mail.clear();
@@ -84,14 +84,20 @@ fn no_read_is_answered_before_an_entry_of_the_term_is_committed() {
             "{reads:?}: nothing is committed"
         );
         pocket.ask(0, 2, READ);
-        assert!(!was_answered(&mut pocket), "{reads:?}: nor is it now");
+        assert!(
+            !was_answered(&mut pocket),
+            "{reads:?}: still nothing is committed"
+        );
         pocket.deliver(&[0, 1, 2]);
-        assert!(was_answered(&mut pocket), "{reads:?}: now it is");
+        assert!(
+            was_answered(&mut pocket),
+            "{reads:?}: the no-op is committed"
+        );
     }
 }
 
-/// Section 6.4.1 and 3.10: whoever was told to take over may lead at any moment, so a leader that
-/// has told somebody answers no more reads alone, however the hand-over ends.
+/// §6.4.1 and §3.10: the target of a transfer may take over at any time, so the leader stops using
+/// leases even if the transfer is aborted.
 #[test]
 fn a_lease_ends_when_the_lead_is_handed_over() {
     let mut pocket = Pocket::new(Config {
@@ -102,11 +108,15 @@ fn a_lease_ends_when_the_lead_is_handed_over() {
     pocket.ring(0, Timer::Heartbeat);
     pocket.deliver(&[0, 1, 2]);
     pocket.ask(0, 1, READ);
-    assert!(was_answered(&mut pocket), "it holds a lease");
+    assert!(was_answered(&mut pocket), "the leader holds a lease");
     pocket.input(0, Input::Order(Order::HandOver(NodeId(1))));
     pocket.ask(0, 2, READ);
-    assert!(!was_answered(&mut pocket), "node 2 may lead by now");
-    // It does not hear of it, and the leader goes on, but node 2 may hear of it yet.
+    assert!(
+        !was_answered(&mut pocket),
+        "node 1 may already be the leader"
+    );
+    // `TimeoutNow` is dropped and the transfer is aborted, but the leader cannot tell that the
+    // message will never arrive.
     let no_hand_over = |message: &Message| !matches!(message, Message::TimeoutNow { .. });
     pocket.deliver_some(&[0, 1, 2], no_hand_over);
     pocket.ring(0, Timer::HandOver);
@@ -114,7 +124,7 @@ fn a_lease_ends_when_the_lead_is_handed_over() {
     pocket.deliver_some(&[0, 1, 2], no_hand_over);
     was_answered(&mut pocket);
     pocket.ask(0, 3, READ);
-    assert!(!was_answered(&mut pocket), "not even later");
+    assert!(!was_answered(&mut pocket), "the lease stays revoked");
     pocket.deliver_some(&[0, 1, 2], no_hand_over);
-    assert!(was_answered(&mut pocket), "a quorum has just confirmed it");
+    assert!(was_answered(&mut pocket), "a quorum has confirmed the read");
 }
