@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Writes down what CPython prints for each program here: python3 tests/script/python/record.py"""
+"""Records the output of CPython for each program in this directory.
+
+Usage: python3 crates/python/tests/cpython/record.py
+"""
 import contextlib
 import io
 import pathlib

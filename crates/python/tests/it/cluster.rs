@@ -1,4 +1,5 @@
-//! A few nodes that run a program, with a network that loses nothing: the next event is always the earliest.
+//! A minimal discrete-event simulator for tests, which runs a program on several nodes over a
+//! reliable network.
 
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_python::bytecode::Program;
@@ -6,7 +7,7 @@ use quorate_python::compiler::compile;
 use quorate_python::value::{Packet, Val, shown};
 use quorate_python::vm::{Disk, Effect, From, Machine, Memory, Timer};
 
-/// How long a message takes, in milliseconds.
+/// The message latency in milliseconds.
 const DELAY: i64 = 50;
 
 enum Input {
@@ -14,6 +15,7 @@ enum Input {
         method: &'static str,
         args: Vec<Val>,
     },
+    /// A request or reply, and its sender.
     Effect(Effect, u8),
     Ring(Timer),
 }
@@ -22,12 +24,12 @@ pub struct Cluster {
     pub program: Program,
     pub disks: Vec<Disk>,
     pub memories: Vec<Memory>,
-    /// Nodes that neither hear nor say anything.
+    /// The 0-based indices of nodes that ignore all input.
     pub down: Vec<u8>,
     pub now: i64,
-    /// What clients were told, and what nodes have printed, decided and led.
+    /// Client responses, printed lines, decisions and leadership claims, in order.
     pub heard: Vec<String>,
-    /// When it happens, to whom, and what.
+    /// The pending events, each with its time and target node.
     coming: Vec<(i64, u8, Input)>,
 }
 
@@ -56,7 +58,7 @@ impl Cluster {
         cluster
     }
 
-    /// A client calls a method of a node, counted from 1, and everything that follows happens.
+    /// Sends a client request to a node, numbered from 1, and simulates the next three seconds.
     pub fn call(&mut self, node: u8, method: &'static str, args: Vec<Val>) -> &mut Cluster {
         let call = Input::Call { method, args };
         self.coming.push((self.now, node - 1, call));
@@ -64,7 +66,7 @@ impl Cluster {
     }
 
     pub fn run_until(&mut self, end: i64) -> &mut Cluster {
-        while let Some(next) = (0..self.coming.len()).min_by_key(|at| self.coming[*at].0)
+        while let Some(next) = (0..self.coming.len()).min_by_key(|index| self.coming[*index].0)
             && self.coming[next].0 <= end
         {
             let (at, me, input) = self.coming.remove(next);
@@ -85,7 +87,10 @@ impl Cluster {
         let mut machine = Machine::resume(&self.program, me, nodes, disk, memory);
         match input {
             Input::Call { method, args } => {
-                let method = self.program.named(method).expect("the program has it");
+                let method = self
+                    .program
+                    .named(method)
+                    .expect("the program defines the method");
                 let with = Packet {
                     heap: Vec::new(),
                     vals: args,
@@ -97,7 +102,7 @@ impl Cluster {
                     call, method, with, ..
                 } => machine.call(method, with, From::Node(from, call)),
                 Effect::Answer { call, with, .. } => machine.answer(from, call, with),
-                _ => unreachable!("only messages travel"),
+                _ => unreachable!("only requests and replies are delivered"),
             },
             Input::Ring(timer) => machine.ring(timer),
         }
@@ -114,7 +119,7 @@ impl Cluster {
                     self.coming.push((self.now + DELAY, to, message));
                 }
                 Effect::Set(timer, least, most) => {
-                    // Where nodes draw, those with a low number draw low.
+                    // Instead of sampling randomly, give lower-numbered nodes shorter delays.
                     let drawn = least + (most - least) * i64::from(me) / self.disks.len() as i64;
                     self.coming.push((self.now + drawn, me, Input::Ring(timer)));
                 }
@@ -130,7 +135,7 @@ impl Cluster {
         }
     }
 
-    /// What went wrong first on a node, counted from 1: the line and the key of the text.
+    /// Returns the line and message key of the first error on a node, numbered from 1.
     pub fn fault(&self, node: usize) -> Option<(usize, TextKey)> {
         let fault = self.disks[node - 1].fault.as_ref()?;
         Some((self.program.place(fault.at.0).0, fault.why.key))

@@ -1,6 +1,7 @@
-//! Whatever is there as in Python does the same as there.
+//! Compares the interpreter's output with that of CPython.
 //!
-//! `tests/cpython/record.py` has written down what CPython prints for the programs beside it.
+//! The expected output of the programs in `tests/cpython` was recorded by
+//! `tests/cpython/record.py`.
 
 use super::Cluster;
 use std::fs;
@@ -12,7 +13,8 @@ fn programs_do_the_same_as_in_python() {
         let path = Path::new(env!("CARGO_MANIFEST_DIR"))
             .join("tests/cpython")
             .join(name);
-        let read = |ending| fs::read_to_string(path.with_extension(ending)).expect("it is there");
+        let read =
+            |ending| fs::read_to_string(path.with_extension(ending)).expect("the fixture exists");
         let program = format!("{}\nclass Node:\n    def start(self): pass\n", read("py"));
         let cluster = Cluster::start(&program, 1);
         let mut printed: String = cluster

@@ -1,4 +1,5 @@
-//! `docs/own-protocol.md` says what is so.
+//! Checks the example programs and error messages in `docs/own-protocol.md` against the
+//! interpreter.
 
 use quorate_core::i18n::{Lang, render};
 
@@ -13,7 +14,7 @@ fn its_programs_run() {
     let programs: Vec<&str> = blocks
         .filter_map(|block| block.strip_prefix("python\n"))
         .collect();
-    assert!(programs.len() > 1, "the programs were not found");
+    assert!(programs.len() > 1, "no example programs found");
     for program in programs {
         let mut cluster = Cluster::start(program, 3);
         cluster.run_until(5_000);
@@ -28,16 +29,17 @@ fn its_programs_run() {
 fn it_quotes_what_the_page_says() {
     let (_, table) = DOCS
         .split_once("| the page says |")
-        .expect("there is a table");
+        .expect("the document has a table of error messages");
     let rows = table
         .lines()
         .filter_map(|line| line.strip_prefix("| `")?.strip_suffix(" |"));
     let mut count = 0;
     for (code, says) in rows.filter_map(|row| row.split_once("` | ")) {
         let program = format!("class Node:\n    def start(self):\n        {code}\n");
-        let (_, why, _) = fault(&program).unwrap_or_else(|| panic!("nothing is wrong with {code}"));
+        let (_, why, _) =
+            fault(&program).unwrap_or_else(|| panic!("expected an error from {code}"));
         assert_eq!(render(&why, Lang::En), says);
         count += 1;
     }
-    assert!(count > 5, "the rows were not found");
+    assert!(count > 5, "too few table rows found");
 }

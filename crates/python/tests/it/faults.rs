@@ -1,4 +1,4 @@
-//! Every text that tells somebody what is wrong with their program, once each, and the line it names.
+//! Triggers every compile and runtime error message, and checks the line that it reports.
 
 use std::collections::BTreeSet;
 
@@ -10,9 +10,10 @@ use quorate_python::compiler::compile;
 
 use super::Cluster;
 
-/// A program, the line, and the key of the text. Without a class it is what a node does when it starts.
+/// A program, the expected line and the expected message key. A snippet without a class becomes the
+/// body of the `start` method.
 const FAULTS: &[(&str, usize, &str)] = &[
-    // The class
+    // Class structure
     ("x = 1", 1, "no_class"),
     ("class Node: pass", 1, "no_class"),
     (
@@ -33,7 +34,7 @@ const FAULTS: &[(&str, usize, &str)] = &[
     ),
     ("class Node:\n def a(self, x=[]): pass", 2, "usual"),
     ("class Node:\n def a(self, x=1, y): pass", 2, "usual_last"),
-    // Signs and lines
+    // Syntax
     ("if True:\n        a = 1\n    b = 1", 3, "indent.odd"),
     ("a = 1\n  b = 2", 2, "indent.none"),
     ("if True:\na = 1", 2, "indent.missing"),
@@ -85,7 +86,7 @@ const FAULTS: &[(&str, usize, &str)] = &[
         1,
         "deep",
     ),
-    // Names
+    // Name resolution
     ("if 2 > majorty: pass", 1, "did_you_mean"),
     ("a = something", 1, "unknown"),
     ("self.a = 1\na = a + self.a\na = b", 3, "unknown"),
@@ -126,7 +127,7 @@ const FAULTS: &[(&str, usize, &str)] = &[
         1,
         "cannot_wait",
     ),
-    // Values
+    // Values and types
     ("a = range('3')", 1, "whole"),
     ("a = float([])", 1, "no_float"),
     ("a = int('three')", 1, "no_number"),
@@ -149,7 +150,7 @@ const FAULTS: &[(&str, usize, &str)] = &[
     ("a = 1 / 0", 1, "divided_by_0"),
     ("a = range(1, 2, 0)", 1, "no_step"),
     ("a = f'{3:x}'", 1, "format"),
-    // Bounds
+    // Resource limits
     ("while True: pass", 1, "endless"),
     ("self.start()", 1, "recursion"),
     ("while True: ask(self).start()", 1, "many_tasks"),
@@ -161,12 +162,13 @@ const FAULTS: &[(&str, usize, &str)] = &[
     ),
     ("a = 'ab' * 9000", 1, "too_large"),
     ("a = tuple(range(2000))", 1, "large_tuple"),
-    // Guarantees
+    // Assertions
     ("a = 2\nassert a < 2, f'{a} is too much'", 2, "said"),
     ("a = 2\nassert a < 2  # or not", 2, "not_so"),
 ];
 
-/// What is wrong with a program: the line, the reason, and whether it is an `assert`.
+/// Compiles and starts a program. Returns the first error's line, its message, and whether it is a
+/// failed `assert`.
 pub fn fault(text: &str) -> Option<(usize, Say, bool)> {
     if let Err(wrong) = compile(text) {
         return Some((place(text, wrong.at.0).0, wrong.why, false));
@@ -203,7 +205,9 @@ fn each_fault_is_told_where_it_is() {
         };
         let key = format!("script.{key}");
         let Some((at, why, asserted)) = fault(&text) else {
-            wrong.push(format!("nothing is wrong with {program:?}: {key}"));
+            wrong.push(format!(
+                "{program:?}: expected {key}, but there was no error"
+            ));
             continue;
         };
         if at != line + before
@@ -222,7 +226,7 @@ fn each_fault_is_told_where_it_is() {
         .map(TextKey::name)
         .filter(|key| key.starts_with("script."));
     let missing = known.filter(|key| !found.contains(key) && !key.starts_with("script.kind."));
-    wrong.extend(missing.map(|key| format!("no program shows {key}")));
+    wrong.extend(missing.map(|key| format!("no test case triggers {key}")));
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
 }
 

@@ -1,6 +1,7 @@
-//! Whatever is typed: programs that are cut, mixed up or made of any signs do no harm.
+//! Fuzz tests: random, mutated and resource-hungry programs must not panic, hang or overflow the
+//! stack.
 //!
-//! All run on a thread with the stack of a page.
+//! They run on a thread whose stack is as small as that of the WebAssembly build.
 
 use std::fmt::Write as _;
 
@@ -12,7 +13,7 @@ use super::Cluster;
 
 const STACK: usize = 1 << 20;
 
-/// Numbers that look like chance, the same each time.
+/// A deterministic linear congruential generator.
 struct Chance(u64);
 
 impl Chance {
@@ -30,7 +31,7 @@ impl Chance {
     }
 }
 
-/// Whatever may stand in a program, and some of what may not, with a `·` between.
+/// Valid and invalid source fragments, separated by `·`.
 const PIECES: &str = "self·.disk·[key]· = ·value·key·nodes·others·ask(·)·(·[·]·{·}·:·,·\n·\n    ·\n        \
     ·\n            ·for · in ·if ·else·while ·True·return ·not · and · or · + · * · - ·-· ** · // · % · == · < · is \
     ·lambda x: ·0·1·7.5·'text'·f'{x} {·\"·x·y·.append(·.get(·.store(·sleep(·max(·sorted(·range(·assert ·def f(self):\
@@ -40,12 +41,12 @@ const PIECES: &str = "self·.disk·[key]· = ·value·key·nodes·others·ask(·
 fn on_a_small_stack(work: impl FnOnce() + Send + 'static) {
     let thread = std::thread::Builder::new().stack_size(STACK).spawn(work);
     thread
-        .expect("a thread can start")
+        .expect("the thread can be spawned")
         .join()
-        .expect("no program does harm");
+        .expect("no program causes a panic");
 }
 
-/// Compiles a program, and runs it where that works. Returns whether it did.
+/// Compiles a program and runs it if that succeeds. Returns whether it compiled.
 fn try_out(program: &str) -> bool {
     if compile(program).is_err() {
         return false;
@@ -73,10 +74,7 @@ fn random_programs_do_no_harm() {
             running += u32::from(try_out(&program));
         }
         println!("{running} of {count} programs ran");
-        assert!(
-            running > count / 60,
-            "only {running} of the programs run at all"
-        );
+        assert!(running > count / 60, "only {running} programs compiled");
     });
 }
 
@@ -102,14 +100,10 @@ fn damaged_programs_do_no_harm() {
             running += u32::from(try_out(&letters.iter().collect::<String>()));
         }
         println!("{running} of {count} programs ran");
-        assert!(
-            running > count / 40,
-            "only {running} of the programs run at all"
-        );
+        assert!(running > count / 40, "only {running} programs compiled");
     });
 }
 
-/// Programs that are as deep, as long or as greedy as they can be.
 #[test]
 fn greedy_programs_are_stopped() {
     let repeat = |begin: &str, piece: &str, end: &str| {
@@ -144,10 +138,11 @@ fn greedy_programs_are_stopped() {
     ));
     let mut nested = write.to_owned();
     for depth in 2..100 {
-        writeln!(nested, "{}if value:", " ".repeat(depth)).expect("a string can be written to");
+        writeln!(nested, "{}if value:", " ".repeat(depth))
+            .expect("writing to a string cannot fail");
     }
     programs.push(nested);
-    // Each bracket has a chain in it that begins with the next bracket.
+    // Nest an operator chain and attribute accesses inside every parenthesis.
     let chain = "+x".repeat(200);
     let links = ".x".repeat(9);
     programs.push(format!(

@@ -1,4 +1,4 @@
-//! What the stage shows of a program that runs.
+//! Tests of quorum inference and of the views of a running program.
 
 use quorate_python::introspect::Asking;
 use quorate_python::value::{Packet, Val, text};
@@ -8,8 +8,8 @@ use super::Cluster;
 
 const NODES: u8 = 5;
 
-/// Ways to wait for answers, and how many more it takes when nobody has answered yet. `None` where a program does not
-/// say it plainly.
+/// Method bodies that wait for replies, each with the number of replies needed before any remote
+/// node has replied. `None` if that cannot be inferred.
 const LOOPS: &[(&str, Option<u32>)] = &[
     (
         "
@@ -181,10 +181,12 @@ for answer in ask(others).ok():
     ),
 ];
 
+/// The first node of a cluster, driven manually.
 struct Node {
     cluster: Cluster,
     disk: Disk,
     memory: Memory,
+    /// The id of the last RPC that it sent.
     call: Option<u32>,
 }
 
@@ -215,7 +217,7 @@ impl Node {
     }
 }
 
-/// A node that has just begun to wait.
+/// Returns a node that has just been called with `body` as its `write` method.
 fn waiting(body: &str) -> Node {
     let body = body.trim().replace('\n', "\n        ");
     let program = format!(
@@ -228,7 +230,11 @@ fn waiting(body: &str) -> Node {
         cluster,
         call: None,
     };
-    let method = node.cluster.program.named("write").expect("it is there");
+    let method = node
+        .cluster
+        .program
+        .named("write")
+        .expect("the program defines write");
     let with = Packet {
         heap: Vec::new(),
         vals: vec![text("x")],
@@ -242,14 +248,14 @@ fn it_takes_as_many_answers_as_is_said() {
     for (body, expected) in LOOPS {
         let mut node = waiting(body);
         assert_eq!(node.missing(), *expected, "{body}");
-        let call = node.call.expect("it has asked");
-        // Each answer that counts makes it one less, and then it goes on.
+        let call = node.call.expect("an RPC was sent");
+        // Each reply reduces the count by one, and the method finishes when it reaches zero.
         for (from, left) in (1..NODES).zip((0..expected.unwrap_or(0)).rev()) {
             let vals = vec![Val::Bool(true)];
             let heap = Vec::new();
             node.does(|machine| machine.answer(from, call, Packet { heap, vals }));
             let waits = !node.memory.tasks.is_empty();
-            assert_eq!(waits, left > 0, "{body}: {left} are left");
+            assert_eq!(waits, left > 0, "{body}: {left} replies remaining");
             assert_eq!(node.missing(), (left > 0).then_some(left), "{body}");
         }
         assert_eq!(node.disk.fault, None, "{body}");
@@ -268,7 +274,7 @@ print(key, votes)",
     );
     let under_way = node.memory.under_way(&node.cluster.program, &node.disk);
     let [write] = &under_way[..] else {
-        panic!("one method is under way: {under_way:?}");
+        panic!("expected one coroutine: {under_way:?}");
     };
     assert_eq!(
         (write.method, write.line, write.wait),
@@ -278,7 +284,6 @@ print(key, votes)",
     assert_eq!(write.names, names);
 }
 
-/// What is printed is for people: nothing depends on it.
 #[test]
 fn printing_makes_no_other_state() {
     let [silent, loud] = ["pass", "print(key)"].map(waiting);
@@ -286,20 +291,21 @@ fn printing_makes_no_other_state() {
     assert_eq!(silent.memory, loud.memory);
 }
 
-/// Whoever is drawn with a yes is one that the program counts, also where a method returns nothing.
+/// The UI must show a reply as a vote exactly if the program counts it, including a reply of
+/// `None`.
 #[test]
 fn the_answers_that_count_are_shown_as_such() {
     for (body, expected) in LOOPS {
         for answer in [Val::None, Val::Bool(true)] {
             let mut node = waiting(body);
-            let call = node.call.expect("it has asked");
+            let call = node.call.expect("an RPC was sent");
             let vals = vec![answer.clone()];
             let heap = Vec::new();
             node.does(|machine| machine.answer(1, call, Packet { heap, vals }));
             let (Some(before), Some(left)) = (expected, node.missing()) else {
                 continue;
             };
-            let counts = node.asking().expect("somebody is asked").counts;
+            let counts = node.asking().expect("an RPC is pending").counts;
             let is_true = answer == Val::Bool(true);
             assert_eq!(
                 counts.has(&answer, is_true),

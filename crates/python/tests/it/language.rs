@@ -1,4 +1,4 @@
-//! What the language has that Python has not.
+//! Tests of the extensions to standard Python.
 
 use quorate_python::value::{Val, text};
 
@@ -35,10 +35,10 @@ fn a_majority_is_enough() {
     assert_eq!(cluster.heard, ["True", "4"]);
     cluster.down = vec![1, 2];
     cluster.call(1, "write", write());
-    assert_eq!(cluster.heard.len(), 2, "node 1 alone is no majority");
+    assert_eq!(cluster.heard.len(), 2, "node 1 alone is not a majority");
 }
 
-/// What people tried who had read one page about the language.
+/// Covers idioms that new users tried after reading only a short introduction.
 #[test]
 fn natural_guesses_work() {
     let program = "
@@ -64,7 +64,7 @@ class Node:
     cluster.call(2, "write", write());
     assert_eq!(
         cluster.heard[0], "tea 2 1 coffee True",
-        "after 500 ms it goes on"
+        "the call continues after the 500 ms timeout"
     );
 }
 

@@ -1,4 +1,4 @@
-//! The small Python in which students write protocols.
+//! Integration tests of the Python interpreter.
 
 mod cluster;
 mod cpython;
