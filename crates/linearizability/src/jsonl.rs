@@ -1,4 +1,4 @@
-//! Histories as JSON Lines, one operation a line:
+//! A parser for histories in JSON Lines format, with one operation per line:
 //!
 //! ```json
 //! {"client":1,"op":"write","key":"x","arg":4,"call":-5,"return":9}
@@ -6,21 +6,23 @@
 //! {"client":1,"op":"cas","key":"x","arg":[4,7],"result":true,"call":12,"return":15}
 //! ```
 //!
-//! - `client` is a number or a name. Operations of one client that overlap are taken as what their
-//!   times say they are: concurrent.
-//! - `key` is a name or a number, and may be missing or null: all such lines are about one key that
-//!   has no name.
-//! - `call` and `return` are whole numbers of any unit, of up to 38 digits; what ends when another begins touches it,
-//!   and neither precedes the other. A `return` of null says that nobody knows what became of the
-//!   operation; it must be said, since a misspelt `return` would otherwise change the verdict. For
-//!   the same reason fields that are not known are refused.
-//! - `result` is what a read saw (null: nothing there) or whether a cas worked. Without it, an
-//!   answer says nothing. Where `return` is null nobody was told, and a result is passed over.
-//! - Values of `register` and `cas` are any JSON, compared by structure; 1 and 1.0 are one number.
-//!   Values of `kv` are strings, and nothing there is "".
+//! - `client` is a number or a string. Overlapping operations of one client are treated as
+//!   concurrent.
+//! - `key` is a number or a string. All lines where it is missing or null refer to the same unnamed
+//!   key.
+//! - `call` and `return` are integer timestamps of up to 38 digits, in any unit. An operation that
+//!   returns at the time another is called is concurrent with it. A null `return` marks an
+//!   operation whose outcome is unknown. The field is required, and unknown fields are rejected,
+//!   because a misspelling would otherwise change the result of the check.
+//! - `result` is the value that a read returned (null if the key was unset), or whether a
+//!   compare-and-set succeeded. If it is missing, the result is unknown. It is ignored when
+//!   `return` is null.
+//! - In the `register` and `cas` models, values are arbitrary JSON and are compared structurally,
+//!   with 1 equal to 1.0. In the `kv` model they are strings, and an unset key holds the empty
+//!   string.
 //!
-//! Blank lines are passed over. Times, sizes and nesting are bounded, and whatever is wrong is said
-//! with its line.
+//! Blank lines are skipped. Input size and nesting depth are limited, and every error includes its
+//! line number.
 
 use std::collections::BTreeMap;
 
@@ -29,12 +31,9 @@ use serde_json::Value as Json;
 
 use crate::history::{Action, History, Model, Operation, Value};
 
-/// Larger files are not read.
-pub const FILE_BYTES_MAX: usize = 256 << 20;
-/// Longer lines are refused.
-pub const LINE_BYTES_MAX: usize = 1 << 20;
-/// More operations are refused.
-pub const OPERATIONS_MAX: usize = 1_000_000;
+pub const MAX_FILE_BYTES: usize = 256 << 20;
+pub const MAX_LINE_BYTES: usize = 1 << 20;
+pub const MAX_OPERATIONS: usize = 1_000_000;
 
 /// An invalid history file.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -47,11 +46,11 @@ pub struct ParseError {
 
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum ParseErrorKind {
-    #[error("the file is larger than {} MiB", FILE_BYTES_MAX >> 20)]
+    #[error("the file is larger than {} MiB", MAX_FILE_BYTES >> 20)]
     FileTooLarge,
-    #[error("the line is longer than {} KiB", LINE_BYTES_MAX >> 10)]
+    #[error("the line is longer than {} KiB", MAX_LINE_BYTES >> 10)]
     LineTooLong,
-    #[error("the history has more than {OPERATIONS_MAX} operations")]
+    #[error("the history has more than {MAX_OPERATIONS} operations")]
     TooManyOperations,
     #[error("expected a JSON object")]
     NotAnObject,
@@ -85,18 +84,21 @@ fn invalid(field: &'static str, expected: &'static str) -> ParseErrorKind {
 #[derive(Clone, PartialEq, Debug)]
 pub struct HistoryFile {
     pub history: History,
-    /// The line of each operation.
+    /// The line number of each operation.
     pub lines: Vec<usize>,
-    /// Its call and return as the line has them. Those of the history are in the same order.
+    /// Each operation's timestamps as written in the file. Those in `history` may have been
+    /// renumbered, but have the same order.
     pub times: Vec<Times>,
-    /// What clients and keys are called, by their number.
+    /// The original client names, indexed by client id.
     pub clients: Vec<Json>,
+    /// The original key names, indexed by key id.
     pub keys: Vec<Json>,
 }
 
-/// When an operation was called, and when it returned.
+/// An operation's call time and, if it returned, its return time.
 pub type Times = (i128, Option<i128>);
 
+/// One line of the file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Line {
@@ -104,26 +106,31 @@ struct Line {
     op: String,
     #[serde(default)]
     key: Json,
-    // For these two, missing and null are not the same.
-    #[serde(default, deserialize_with = "given")]
+    // For these two fields, null is a value and differs from a missing field.
+    #[serde(default, deserialize_with = "deserialize_present")]
     arg: Option<Json>,
-    #[serde(default, deserialize_with = "given")]
+    #[serde(default, deserialize_with = "deserialize_present")]
     result: Option<Json>,
     call: i128,
-    // Without a function of its own, a missing field would do as null.
-    #[serde(rename = "return", deserialize_with = "said")]
+    // A custom deserializer makes the field required; by default, serde treats a missing `Option`
+    // as null.
+    #[serde(rename = "return", deserialize_with = "deserialize_nullable")]
     returned: Option<i128>,
 }
 
-fn given<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Json>, D::Error> {
+fn deserialize_present<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<Json>, D::Error> {
     Json::deserialize(deserializer).map(Some)
 }
 
-fn said<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<i128>, D::Error> {
+fn deserialize_nullable<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<i128>, D::Error> {
     Option::deserialize(deserializer)
 }
 
-/// Reads a whole file.
+/// Parses a history file. A leading UTF-8 byte order mark is ignored.
 pub fn read(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
     let mut reader = Reader {
         read: HistoryFile {
@@ -136,7 +143,7 @@ pub fn read(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
         client_numbers: BTreeMap::new(),
         key_numbers: BTreeMap::new(),
     };
-    if bytes.len() > FILE_BYTES_MAX {
+    if bytes.len() > MAX_FILE_BYTES {
         return Err(ParseError {
             line: 1,
             kind: ParseErrorKind::FileTooLarge,
@@ -162,13 +169,13 @@ struct Reader {
 
 impl Reader {
     fn line(&mut self, bytes: &[u8], number: usize) -> Result<(), ParseErrorKind> {
-        if bytes.len() > LINE_BYTES_MAX {
+        if bytes.len() > MAX_LINE_BYTES {
             return Err(ParseErrorKind::LineTooLong);
         }
-        if self.read.lines.len() >= OPERATIONS_MAX {
+        if self.read.lines.len() >= MAX_OPERATIONS {
             return Err(ParseErrorKind::TooManyOperations);
         }
-        // An array of the same fields would do for the reader, and not for people.
+        // Serde would also accept an array of field values, which the format does not allow.
         if !bytes.trim_ascii_start().starts_with(b"{") {
             return Err(ParseErrorKind::NotAnObject);
         }
@@ -205,8 +212,8 @@ impl Reader {
         Ok(())
     }
 
-    /// Gives the operations their times: as they are, or, where one does not fit, all of them by
-    /// their places in the order of times, which is all that counts.
+    /// Fills in the timestamps of the operations. If any does not fit in an `i64`, all are replaced
+    /// by their ranks, since only their order matters.
     fn tell_times(&mut self) {
         let times = &self.read.times;
         let all = || times.iter().flat_map(|&(call, back)| [Some(call), back]);
@@ -218,7 +225,7 @@ impl Reader {
         }
         let told = |time: i128| match order.binary_search(&time) {
             Ok(place) => place as i64,
-            Err(_) => i64::try_from(time).expect("one that does not fit is in the order"),
+            Err(_) => i64::try_from(time).expect("oversized timestamps are replaced by ranks"),
         };
         for (operation, &(call, back)) in self.read.history.operations.iter_mut().zip(times) {
             (operation.call, operation.returned) = (told(call), back.map(told));
@@ -302,13 +309,13 @@ fn check_write_result(result: Option<&Json>) -> Result<(), ParseErrorKind> {
     }
 }
 
-/// The number of a name, by its spelling.
+/// Returns the id of a client or key name, assigning the next free id to a new name.
 fn number_of(
     name: Json,
     numbers: &mut BTreeMap<String, u32>,
     names: &mut Vec<Json>,
 ) -> Result<u32, ParseErrorKind> {
-    let next = u32::try_from(names.len()).expect("there are not that many lines");
+    let next = u32::try_from(names.len()).expect("the operation limit keeps ids within a u32");
     let number = *numbers.entry(canonical(&name)?.to_string()).or_insert(next);
     if number == next {
         names.push(name);
@@ -316,9 +323,10 @@ fn number_of(
     Ok(number)
 }
 
-/// The same value for whatever is equal: whole numbers have no point, objects are in order.
+/// Normalizes JSON so that equal values serialize identically: integral floats become integers, and
+/// object keys are sorted.
 fn canonical(json: &Json) -> Result<Json, ParseErrorKind> {
-    // Beyond these, a number as written and as kept may differ, and two be taken for one.
+    // Above 2^53, distinct numbers in the file may parse to the same float.
     const EXACT: f64 = 9_007_199_254_740_992.0;
     Ok(match json {
         Json::Number(number) => match number.as_f64().filter(|_| number.is_f64()) {
@@ -343,7 +351,7 @@ fn canonical(json: &Json) -> Result<Json, ParseErrorKind> {
     })
 }
 
-/// What is wrong with a line's times, if they are numbers of another kind.
+/// Returns a specific error if one of the line's timestamps is not an integer or is too large.
 fn odd_time(bytes: &[u8]) -> Option<ParseErrorKind> {
     let line: Json = serde_json::from_slice(bytes).ok()?;
     let times = ["call", "return"].map(|name| (name, &line[name]));
@@ -352,7 +360,8 @@ fn odd_time(bytes: &[u8]) -> Option<ParseErrorKind> {
     Some(ParseErrorKind::InvalidTimestamp { field, value })
 }
 
-/// The reader's words, without its own idea of lines: it saw one at a time.
+/// Formats a JSON error without its line number, which is meaningless because lines are parsed
+/// separately.
 fn plain(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let (what, at) = text.rsplit_once(" at line ").unwrap_or((&text, ""));

@@ -1,11 +1,10 @@
-//! The plainest checker: any operation that nothing left out precedes may be next. It shares no
-//! code with the one it judges but the history itself.
+//! A brute-force reference checker that tries every order consistent with real time. It shares only
+//! the history types with the real checker.
 
 use std::collections::BTreeSet;
 
 use quorate_linearizability::{Action, History, Model};
 
-/// Whether any order explains the history.
 pub fn explains(history: &History) -> bool {
     let all = |key: &Vec<usize>| {
         let first = history.model.initial().to_owned();
@@ -14,6 +13,7 @@ pub fn explains(history: &History) -> bool {
     history.by_key().iter().all(all)
 }
 
+/// Returns whether the operations outside the bit mask `placed` can be linearized from `state`.
 fn rest(
     history: &History,
     key: &[usize],
@@ -36,6 +36,7 @@ fn rest(
     })
 }
 
+/// Returns the value after `action`, or `None` if its response does not match `state`.
 fn after(history: &History, action: Action, state: &str) -> Option<String> {
     let text = |value| history.values.spelling(value).to_owned();
     match action {
@@ -43,7 +44,11 @@ fn after(history: &History, action: Action, state: &str) -> Option<String> {
         Action::Read(Some(saw)) => (text(saw) == state).then(|| state.to_owned()),
         Action::Write(value) => Some(text(value)),
         Action::Append(tail) => {
-            assert_eq!(history.model, Model::Kv, "only strings are appended to");
+            assert_eq!(
+                history.model,
+                Model::Kv,
+                "only the string model supports append"
+            );
             Some(state.to_owned() + &text(tail))
         }
         Action::Cas { from, to, worked } => {
@@ -54,7 +59,7 @@ fn after(history: &History, action: Action, state: &str) -> Option<String> {
     }
 }
 
-/// A history, a line an operation.
+/// Formats a history with one operation per line.
 pub fn show(history: &History) -> String {
     let text = |value| history.values.spelling(value);
     let line = |(index, op): (usize, &quorate_linearizability::Operation)| {

@@ -15,7 +15,7 @@ const STEPS: u64 = 1_000_000;
 
 pub const MODELS: [Model; 3] = [Model::Register, Model::Cas, Model::Kv];
 
-/// Small histories of all sorts, by number.
+/// Generates a small history, deriving its model and parameters from the seed.
 pub fn small(number: u64) -> History {
     if number.is_multiple_of(2) {
         return wild(MODELS[number as usize % 3], number);
@@ -40,7 +40,8 @@ pub fn small(number: u64) -> History {
     history(shape, number)
 }
 
-/// Ours, with its reasons looked into.
+/// Runs the checker, validates the witness or violation that it reports, and returns whether the
+/// history is linearizable.
 pub fn ours(history: &History) -> bool {
     let (history, verdict) = check(history.clone(), STEPS);
     match verdict {
@@ -57,7 +58,7 @@ pub fn ours(history: &History) -> bool {
                 let operation = &history.operations[index];
                 assert!(
                     operation.returned.is_none_or(|at| at >= latest),
-                    "all keys together"
+                    "the merged order respects real time across keys"
                 );
                 latest = latest.max(operation.call);
             }
@@ -73,20 +74,20 @@ pub fn ours(history: &History) -> bool {
             for (index, _) in returned {
                 assert!(
                     broken.longest.contains(&index),
-                    "what returned before is explained"
+                    "the partial order covers all earlier returns"
                 );
             }
             false
         }
-        CheckResult::Undecided { .. } => panic!("a small history is decided"),
+        CheckResult::Undecided { .. } => panic!("a small history exhausted the step budget"),
     }
 }
 
-/// The state, for the others.
+/// The sequential specification for stateright.
 #[derive(Clone, PartialEq, Eq, Debug, Hash)]
 struct Cell(String);
 
-/// An operation with what it says about its answer, values as text.
+/// An operation and its observed response, with values as strings.
 #[derive(Clone, PartialEq, Eq, Debug, Hash)]
 enum Asked {
     Read(Option<String>),
@@ -106,7 +107,7 @@ impl Asked {
         }
     }
 
-    /// What it does to the cell, and whether its answer is true there.
+    /// Applies the operation and returns whether its response is correct.
     fn apply(&self, cell: &mut String) -> bool {
         match self {
             Asked::Read(saw) => return saw.as_ref().is_none_or(|saw| saw == cell),
@@ -133,7 +134,8 @@ impl SequentialSpec for Cell {
     }
 }
 
-/// Calls and returns of one key in order; at one time calls are first.
+/// Returns the calls and returns as sorted `(time, is_return, index)` tuples. At equal times, calls
+/// come first.
 pub fn events(history: &History, key: &[usize]) -> Vec<(i64, bool, usize)> {
     let operations = key.iter().map(|&index| (index, &history.operations[index]));
     let mut events: Vec<(i64, bool, usize)> = operations
@@ -150,17 +152,23 @@ fn stateright_agrees(history: &History, key: &[usize]) -> bool {
     let first = Cell(history.model.initial().to_owned());
     let mut tester = LinearizabilityTester::new(first);
     for (_, is_return, index) in events(history, key) {
-        // A thread an operation: lost ones would block a client's next.
+        // Use one thread per operation, since one that never returns would block its client's
+        // thread.
         if is_return {
-            tester.on_return(index, true).expect("it was called");
+            tester
+                .on_return(index, true)
+                .expect("the operation was invoked");
         } else {
             let asked = Asked::new(history, history.operations[index].as_known());
-            tester.on_invoke(index, asked).expect("it is called once");
+            tester
+                .on_invoke(index, asked)
+                .expect("each operation is invoked once");
         }
     }
     tester.is_consistent()
 }
 
+/// The sequential specification for todc-utils.
 struct Kept;
 
 impl Specification for Kept {
@@ -168,7 +176,7 @@ impl Specification for Kept {
     type Operation = Asked;
 
     fn init() -> String {
-        "the first operation writes".to_owned()
+        "overwritten by the initial write".to_owned()
     }
 
     fn apply(asked: &Asked, state: &String) -> (bool, String) {
@@ -177,8 +185,8 @@ impl Specification for Kept {
     }
 }
 
-/// It knows no operations without a return: they get one after all others, in every combination of
-/// those that take effect.
+/// Checks one key with todc-utils. It requires every operation to return, so this tries each subset
+/// of the indeterminate operations, giving them a return after all others.
 fn todc_agrees(history: &History, key: &[usize]) -> bool {
     let events = events(history, key);
     let lost: Vec<usize> = key
@@ -229,7 +237,7 @@ fn verdicts_match_brute_force_stateright_and_todc() {
             verdict,
             brute_force::explains(&history),
             "{}",
-            say("the plain one")
+            say("brute force")
         );
         let keys = history.by_key();
         let stateright = keys.iter().all(|key| stateright_agrees(&history, key));
@@ -245,7 +253,7 @@ fn verdicts_match_brute_force_stateright_and_todc() {
     let enough = yes.iter().chain(&no).all(|&count| count > minimum);
     assert!(
         enough,
-        "both verdicts come up in every model: {yes:?} {no:?}"
+        "too few histories of one verdict: linearizable {yes:?}, not {no:?}"
     );
 }
 
@@ -271,18 +279,20 @@ fn sequential_consistency_is_judged_as_stateright_does() {
         let history = history(shape, number);
         let first = Cell(history.model.initial().to_owned());
         let mut tester = SequentialConsistencyTester::new(first);
-        // Only the order within each client counts.
+        // Only each client's program order matters.
         for operation in &history.operations {
             let asked = Asked::new(&history, operation.as_known());
             let called = tester.on_invoke(operation.client, asked).map(|_| ());
-            called.expect("one at a time");
+            called.expect("the client has no open operation");
             let answered = tester.on_return(operation.client, true).map(|_| ());
-            answered.expect("it was called");
+            answered.expect("the operation was invoked");
         }
         let ours = match sequential::check(&history, 100_000) {
             sequential::Sequential::Consistent(_) => true,
             sequential::Sequential::Inconsistent => false,
-            sequential::Sequential::Undecided => panic!("a small history is decided"),
+            sequential::Sequential::Undecided => {
+                panic!("a small history exhausted the state limit")
+            }
         };
         assert_eq!(
             ours,
@@ -296,7 +306,7 @@ fn sequential_consistency_is_judged_as_stateright_does() {
     println!("consistent {yes}, not {no}");
     assert!(
         yes > minimum && no > minimum,
-        "both come up: {yes} and {no}"
+        "too few histories of one verdict: consistent {yes}, not {no}"
     );
 }
 

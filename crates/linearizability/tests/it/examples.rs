@@ -1,16 +1,20 @@
-//! Histories one can judge by looking, written as people write them.
+//! Small handwritten histories with known results.
 
 use quorate_linearizability::{CheckResult, Clash, Model, check, jsonl};
 
-/// `client op argument @ call-return`, a line each; `?` for an unknown return, `_` for a read that
-/// says nothing, `~` for a cas that failed. `blocked` counts lines from 1; none if all is well.
+/// Checks a history and asserts that it first fails at the 1-based line `blocked`, or is
+/// linearizable if that is `None`. Returns the reported conflict.
+///
+/// Each line has the form `client op argument call..return`. A return of `?` is an unknown outcome,
+/// and a read of `_` is an unknown result. A compare-and-set takes two values and then the word
+/// "worked" or "failed".
 fn check_it(model: Model, lines: &str, blocked: Option<usize>) -> Option<Clash> {
     let text: String = lines
         .lines()
         .filter(|line| !line.trim().is_empty())
         .map(to_json)
         .collect();
-    let read = jsonl::read(text.as_bytes(), model).expect("the test is well written");
+    let read = jsonl::read(text.as_bytes(), model).expect("the test history is valid");
     match (check(read.history, 1_000_000).1, blocked) {
         (CheckResult::Linearizable { .. }, None) => None,
         (CheckResult::Broken(broken), Some(line)) => {
@@ -24,7 +28,9 @@ fn check_it(model: Model, lines: &str, blocked: Option<usize>) -> Option<Clash> 
 fn to_json(line: &str) -> String {
     let words: Vec<&str> = line.split_whitespace().collect();
     let (client, op, time) = (words[0], words[1], words[words.len() - 1]);
-    let (call, returned) = time.split_once("..").expect("a time is call..return");
+    let (call, returned) = time
+        .split_once("..")
+        .expect("the interval has the form call..return");
     let returned = if returned == "?" { "null" } else { returned };
     let said = match (op, words[2]) {
         ("read", "_") => String::new(),
@@ -51,7 +57,7 @@ fn a_register() {
     assert!(matches!(unwritten, Some(Clash::NeverWritten { .. })));
     let early = check("A read 1 1..2\n B write 1 3..4", Some(1));
     assert!(matches!(early, Some(Clash::NotYetWritten { write: 1, .. })));
-    // They touch, so they overlap.
+    // A return and a call with the same timestamp are concurrent.
     check("A read 1 1..3\n B write 1 3..4", None);
     check(
         "A read 1 -9223372036854775808..-5\n B write 1 -6..9223372036854775807",
@@ -82,7 +88,7 @@ fn what_was_read_stays_read() {
         (2, 0, 2),
         "4 was written before 7 was read"
     );
-    // While both reads overlap either may be first.
+    // If the reads overlap, either may come first.
     check(
         "A write 4 0..1\n A write 7 2..30\n B read 7 10..16\n C read 4 16..20",
         None,
@@ -112,14 +118,14 @@ fn an_unknown_outcome_may_come_late_or_never() {
     check("A write 1 0..?\n B read null 5..6\n B read 1 7..8", None);
     check("A write 1 0..?\n B read null 5..6\n B read null 7..8", None);
     check("A write 1 0..?\n B read 1 5..6\n B read null 7..8", Some(3));
-    check("A read 9 0..?\n B read null 5..6", None); // nobody was told 9
+    check("A read 9 0..?\n B read null 5..6", None); // A result without a return is ignored.
     check("A write 1 5..?\n B read 1 0..4", Some(2));
     check("A write 1 0..1\n B read _ 2..3\n C read 1 4..5", None);
 }
 
 #[test]
 fn a_write_hidden_behind_the_same_value() {
-    // Only before the other write of null can the 1 go unseen.
+    // The write of 1 can only be unobserved if it directly precedes the write of null.
     check_it(
         Model::Register,
         "A write null 1..5\n B write 1 2..9\n C read null 5..11\n D read null 12..14",
@@ -147,7 +153,7 @@ fn compare_and_set() {
         None,
     );
     check("A write 0 0..1\n B cas 0 1 failed 2..9", Some(2));
-    // It failed, so the write of which nobody knows the outcome came in between.
+    // The compare-and-set failed, so the indeterminate write must have preceded it.
     check(
         "A write 0 0..1\n B write 5 2..?\n C cas 0 1 failed 3..9\n C read 5 10..11",
         None,
@@ -216,8 +222,12 @@ fn keys_are_apart_and_values_compare_by_structure() {
         {"client":1,"op":"read","key":"y","result":null,"call":2,"return":3}
         {"client":1,"op":"read","key":null,"result":null,"call":2,"return":3}
         {"client":1,"op":"read","result":null,"call":2,"return":3}"#;
-    let read = jsonl::read(lines.as_bytes(), Model::Register).expect("it is well formed");
-    assert_eq!(read.keys.len(), 3, "no key and null are one");
+    let read = jsonl::read(lines.as_bytes(), Model::Register).expect("the test history is valid");
+    assert_eq!(
+        read.keys.len(),
+        3,
+        "a missing key and a null key are the same"
+    );
     let verdict = check(read.history, 1_000).1;
     assert!(
         matches!(verdict, CheckResult::Linearizable { .. }),
@@ -230,10 +240,11 @@ fn time_is_what_tells_the_two_questions_apart() {
     use quorate_linearizability::sequential::{Sequential, check};
     let sequential = |lines: &str| {
         let text: String = lines.lines().map(to_json).collect();
-        let read = jsonl::read(text.as_bytes(), Model::Register).expect("it is well formed");
+        let read =
+            jsonl::read(text.as_bytes(), Model::Register).expect("the test history is valid");
         check(&read.history, 10_000)
     };
-    // An old value, read late: nobody can tell without a clock.
+    // A stale read only violates real-time order.
     let stale = "A write 1 0..1\nA write 2 2..3\nB read 1 4..5\nB read 2 6..7";
     check_it(Model::Register, stale, Some(3));
     assert_eq!(sequential(stale), Sequential::Consistent(vec![0, 2, 1, 3]));

@@ -1,4 +1,5 @@
-//! The reader, on whatever comes: it refuses with a line and a reason, and never panics.
+//! Tests that the JSON Lines parser rejects malformed input with a line number and a reason, and
+//! never panics.
 
 use proptest::prelude::*;
 use quorate_linearizability::{Model, check, jsonl};
@@ -115,11 +116,12 @@ fn what_is_wrong_is_said_with_its_line() {
 
 #[test]
 fn bytes_that_are_no_text_are_refused() {
-    let error = jsonl::read(b"\n{\"client\":\"\xff\"}", Model::Kv).expect_err("it is not UTF-8");
+    let error =
+        jsonl::read(b"\n{\"client\":\"\xff\"}", Model::Kv).expect_err("invalid UTF-8 is rejected");
     assert_eq!(error.line, 2);
 }
 
-/// Pieces of lines, put together at random: most are refused, some are read and then checked.
+/// Generates a line from random fragments. Most are invalid, but some parse and reach the checker.
 fn line() -> impl Strategy<Value = String> {
     let value = prop_oneof![
         Just("null"),
@@ -172,7 +174,8 @@ fn line() -> impl Strategy<Value = String> {
     })
 }
 
-/// Reads and, if it can be read, checks; returns whether it could.
+/// Parses the input with every model and checks it where that succeeds. Returns whether any model
+/// accepted it.
 fn read_and_check(bytes: &[u8]) -> bool {
     let mut any = false;
     for model in MODELS {
@@ -192,7 +195,7 @@ fn malformed_input_never_panics() {
     proptest!(config(), |(lines in lines, cut in any::<usize>(), byte in any::<u8>())| {
         let mut text = lines.join("\n").into_bytes();
         read_and_check(&text);
-        // Each line alone, so that one bad line does not hide the others.
+        // Also try each line alone, so that one invalid line does not mask the others.
         for line in &lines {
             read_and_check(line.as_bytes());
         }

@@ -1,4 +1,4 @@
-//! Following operations as they happen says the same as looking at all of them afterwards.
+//! Tests that the incremental checker agrees with the batch checker.
 
 use quorate_linearizability::incremental::{KeyState, Live};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation, check};
@@ -7,8 +7,9 @@ use quorate_test_support::tier;
 use crate::brute_force;
 use crate::differential::{events, small};
 
-/// Plays a history to a live checker, which is asked after each answer; lost operations are given
-/// up on some events after their call. True if it had an order to the end.
+/// Feeds a history to the incremental checker and compares it with the batch checker after each
+/// response. Indeterminate operations are abandoned a few events after their call. Returns whether
+/// the whole history is linearizable.
 fn follow(history: &History, number: u64) -> bool {
     let all: Vec<usize> = (0..history.operations.len()).collect();
     let events = events(history, &all);
@@ -36,12 +37,12 @@ fn follow(history: &History, number: u64) -> bool {
             live.answer(tickets[index], action);
             let (_, verdict) = check(live.history().clone(), 1_000_000);
             let keys = history.operations.iter().map(|operation| operation.key);
-            let broken = keys
+            let violated = keys
                 .clone()
                 .any(|key| *live.standing(key) != KeyState::Fine);
             let expected = !matches!(verdict, CheckResult::Linearizable { .. });
             assert_eq!(
-                broken,
+                violated,
                 expected,
                 "{number}, event {at}:\n{}",
                 brute_force::show(history)
@@ -49,8 +50,9 @@ fn follow(history: &History, number: u64) -> bool {
             if let (CheckResult::Broken(broken), KeyState::Broken { blocked, clash }) =
                 (verdict, live.standing(operation.key))
             {
-                // What is called later can add to a reason, so they are compared when new. Afterwards
-                // one also knows whether an open compare-and-set will have worked.
+                // Later calls can change the explanation, so only compare it when the violation is
+                // first reported. Skip histories with compare-and-set, whose explanations can
+                // depend on the results of open operations.
                 let cas = |op: &Operation| matches!(op.action, Action::Cas { .. });
                 let known = history.operations.iter().any(cas);
                 if *blocked == tickets[index] && broken.key == operation.key && !known {
@@ -88,11 +90,10 @@ fn live_and_afterwards_agree() {
     println!("linearizable {yes}, not {no}");
     assert!(
         yes > minimum && no > minimum,
-        "both come up: {yes} and {no}"
+        "too few histories of one verdict: linearizable {yes}, not {no}"
     );
 }
 
-/// A cut forgets all but the states there can be.
 #[test]
 fn a_long_run_costs_no_more_than_its_busy_stretches() {
     use quorate_linearizability::Action::{Read, Write};
@@ -106,7 +107,7 @@ fn a_long_run_costs_no_more_than_its_busy_stretches() {
         for (ticket, value) in tickets.into_iter().zip(values) {
             live.answer(ticket, Write(value));
         }
-        assert!(live.stretch(0) <= 1, "only what was given up on is left");
+        assert!(live.stretch(0) <= 1, "only the abandoned write remains");
         let read = live.call(1, 0, Read(None));
         let saw = if round == 499 {
             lost

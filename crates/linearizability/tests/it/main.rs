@@ -1,5 +1,5 @@
-//! The linearizability checker against others: stateright's tester, todc-utils' checker, and the
-//! plainest one there is, which tries everything.
+//! Integration tests of the linearizability checker, including differential tests against
+//! stateright, todc-utils and a brute-force search.
 
 mod brute_force;
 mod differential;

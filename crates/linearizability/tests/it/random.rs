@@ -1,40 +1,44 @@
-//! Random histories: made by a single copy, so that they have an order, and then perhaps disturbed.
+//! Random history generators for tests and benchmarks.
 
 use quorate_linearizability::{Action, History, Model, Operation, Value};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-/// What sort of history.
+/// The parameters of [`history`].
 #[derive(Clone, Copy, Debug)]
 pub struct Shape {
     pub model: Model,
     pub clients: u32,
     pub operations: u32,
     pub keys: u32,
-    /// Values to choose from; 0 for a new one each time.
+    /// The number of distinct values, or 0 to make every value unique.
     pub values: u32,
-    /// In a hundred: operations whose outcome nobody knows, of which half take effect.
+    /// The percentage of operations that never return. Half of them take effect.
     pub lost: u32,
-    /// In a hundred: answers that say nothing.
+    /// The percentage of responses whose result is unknown.
     pub silent: u32,
-    /// So many answers are changed.
+    /// The number of mutations applied afterwards, each of which may break linearizability.
     pub wrong: u32,
-    /// In a hundred.
+    /// The percentage of operations that are reads.
     pub reads: u32,
-    /// Whether strings are also swapped.
+    /// Whether the string model also uses compare-and-set.
     pub swaps: bool,
-    /// Turns an operation takes, at most, to its point and again to its return.
+    /// The bound on a client's steps from call to linearization point, and again from there to
+    /// return.
     pub turns: u32,
 }
 
+/// An operation in progress.
 struct Running {
     at: usize,
-    /// The point is `wait` events away, then it returns after as many again.
+    /// The client's steps until the linearization point, or `None` once it has passed.
     point: Option<u32>,
+    /// The client's steps until the return.
     end: u32,
 }
 
-/// A history of that shape. Times count events, with some that touch.
+/// Generates a history by simulating clients of a single copy of the data, so it is linearizable
+/// unless it is mutated afterwards. Some events share a timestamp.
 pub fn history(shape: Shape, seed: u64) -> History {
     let mut chance = Xoshiro256PlusPlus::seed_from_u64(seed);
     let mut history = History::new(shape.model);
@@ -77,7 +81,7 @@ pub fn history(shape: Shape, seed: u64) -> History {
                         take_effect(&mut history, run.at, &mut states);
                     }
                     if lost {
-                        *slot = None; // it will never be heard of
+                        *slot = None; // The operation never returns.
                         continue;
                     }
                 }
@@ -177,7 +181,7 @@ fn take_effect(history: &mut History, at: usize, states: &mut [String]) {
     }
 }
 
-/// Changes an answer or a time.
+/// Changes a random operation's result or moves its return earlier.
 fn disturb(history: &mut History, chance: &mut Xoshiro256PlusPlus) {
     let count = history.operations.len() as u32;
     let [one, two] = [(); 2].map(|()| chance.random_range(0..count) as usize);
@@ -202,7 +206,7 @@ fn disturb(history: &mut History, chance: &mut Xoshiro256PlusPlus) {
     }
 }
 
-/// A history out of thin air: operations at any time with any answers.
+/// Generates a history with independently random intervals and results.
 pub fn wild(model: Model, seed: u64) -> History {
     let mut chance = Xoshiro256PlusPlus::seed_from_u64(seed);
     let mut history = History::new(model);

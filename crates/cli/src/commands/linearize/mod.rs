@@ -6,7 +6,7 @@ use std::io::Write;
 use std::time::Instant;
 
 use anyhow::{Context, Result};
-use quorate_linearizability::jsonl::{self, FILE_BYTES_MAX};
+use quorate_linearizability::jsonl::{self, MAX_FILE_BYTES};
 use quorate_linearizability::{CheckResult, Checker, Model};
 
 use self::report::Report;
@@ -55,7 +55,7 @@ pub struct Args {
 }
 
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
-    let bytes = args.history.read_up_to(FILE_BYTES_MAX)?;
+    let bytes = args.history.read_up_to(MAX_FILE_BYTES)?;
     let mut file = jsonl::read(&bytes, args.model).with_context(|| args.history.to_string())?;
     drop(bytes);
     interrupt::install_handler()?;
