@@ -1,62 +1,64 @@
-//! What only a browser can do.
+//! Side effects that the session asks the browser to perform.
 
 use quorate_core::i18n::TextKey;
 use quorate_run::worker_protocol::ToWorker;
 
+/// A side effect, returned by the session and executed by the UI.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Effect {
-    /// Puts a text about a link into the clipboard; [`ShareIntent::Copied`] says whether it could.
+    /// Copies `text`, which is `link` or HTML that embeds it, to the clipboard. The result is
+    /// reported with [`ShareIntent::Copied`].
     ///
     /// [`ShareIntent::Copied`]: crate::share::ShareIntent::Copied
     Copy {
         link: String,
         text: String,
     },
-    /// Puts a link into the address bar.
+    /// Replaces the URL in the address bar.
     ShowLink(String),
-    /// Has a text saved as a file; [`FilesIntent::Saved`] says whether it could.
+    /// Saves `text` as a file. The result is reported with [`FilesIntent::Saved`].
     ///
     /// [`FilesIntent::Saved`]: crate::files::FilesIntent::Saved
     Save {
         name: String,
         text: String,
     },
-    /// Shows the browser's list of files.
     ChooseFile,
-    /// Reads a file that lies with the page.
+    /// Fetches a file hosted alongside the page.
     Fetch(String),
-    /// Tells a screen reader.
+    /// Makes a screen reader announcement.
     Announce(News),
-    /// Lets go of a button outside the stage, so that the next keys are for the page.
+    /// Removes focus from the focused button, so that the following key presses reach the page's
+    /// shortcuts.
     LeaveButton,
-    /// Fills the screen, or gives it back.
+    /// Enters or leaves full-screen mode.
     FullScreen(bool),
-    /// The language or the theme is another.
+    /// Applies a changed language or theme to the document.
     Restyle,
-    /// Another run is on the stage.
+    /// The active run was replaced.
     NewRun,
-    /// Another view was entered.
+    /// The view was switched.
     Entered,
     OpenSpeaker,
-    /// Loads the page anew, in its new version.
+    /// Reloads the page to activate a new version of the app.
     TakeUpdate,
-    /// Starts a worker that searches. Several can do so side by side, each with its number.
+    /// Starts the search worker with this number. Several workers can run in parallel.
     StartWorker(usize),
     TellWorker(usize, ToWorker),
-    /// Lets it go, with all its memory.
+    /// Terminates a worker, which frees its memory.
     EndWorker(usize),
     EndWorkers,
-    /// A key that means nothing here is for the page around.
+    /// Forwards an unbound key to the embedding page.
     PassOn(String),
 }
 
-/// What a screen reader is told besides the verdict.
+/// A screen reader announcement, made in addition to the status line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum News {
-    /// What is chosen now.
+    /// Describes the current selection.
     Choice,
-    /// What happened last.
+    /// Describes the most recent event.
     Event,
-    /// A text by its key.
+    /// A fixed message.
     Words(TextKey),
 }

@@ -1,5 +1,8 @@
-//! What a first visitor meets: five nodes that keep one number, to be switched off and cut apart. It is a
-//! run like any other, drawn as plainly as can be, with one sentence on what to try or what has happened.
+//! The interactive introduction shown on a first visit.
+//!
+//! Five nodes replicate a counter, and the user can crash nodes and partition the network. It is an
+//! ordinary run, rendered in a simplified style with a one-sentence prompt that suggests what to
+//! try or describes what happened.
 
 use std::rc::Rc;
 
@@ -15,29 +18,33 @@ use crate::input::commands;
 use crate::intersection::OverlapIntent;
 use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
 
-/// From where on it is shown: the number is not so small any more.
+/// Simulated time at which the intro starts, so that the counter is already well above zero.
 const BEGINS: Micros = Micros::from_millis(2_500);
-/// What to do is said only after what one sees.
+/// Real time before the first call to action, which lets the user read the description first.
 const INVITES_MS: f64 = 1_900.0;
-/// When nobody touches it, a node fails by itself, comes back, and all begins anew.
+/// Schedule of the idle demonstration, in real time: a node crashes, it restarts, and the cycle
+/// repeats.
 const FAILS_MS: f64 = 8_200.0;
 const RETURNS_MS: f64 = 13_400.0;
 const ANEW_MS: f64 = 19_000.0;
 
+/// The user's progress through the intro.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Intro {
-    /// Somebody has done something here.
+    /// The user has interacted with the cluster, which ends the idle demonstration.
     touched: bool,
+    /// Real time since the start of the current demonstration cycle.
     idle_ms: f64,
-    /// What failed by itself, to show what happens then.
+    /// The node that the idle demonstration has crashed.
     failed: Option<NodeId>,
-    /// There were too few, there were enough again, and the network was cut.
+    /// A majority of nodes has been down at some point.
     has_waited: bool,
+    /// A majority has been up again since then.
     came_back: bool,
     was_cut: bool,
 }
 
-/// How a sentence is meant.
+/// The tone in which a prompt is styled.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Mood {
     Plain,
@@ -45,17 +52,18 @@ pub enum Mood {
     Waits,
 }
 
-/// The one sentence, and what follows it.
+/// The sentence shown under the intro, with the hints that accompany it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Told {
     pub mood: Mood,
     pub what: Say,
+    /// A follow-up sentence.
     pub more: Option<Say>,
-    /// There is something to explain by now.
+    /// Offer a link to the explanation of quorum intersection.
     pub why: bool,
-    /// Nobody has touched a node yet, and it is shown where.
+    /// Show where to click, because the user has not clicked a node yet.
     pub touch: bool,
-    /// A line can be drawn through the network, and it is shown how.
+    /// Show how to draw a partition line through the network.
     pub draw: bool,
 }
 
@@ -76,7 +84,7 @@ impl Told {
         self
     }
 
-    fn why(mut self) -> Told {
+    fn with_explanation(mut self) -> Told {
         self.why = true;
         self
     }
@@ -130,7 +138,7 @@ impl Intro {
                     Told::new(Mood::Waits, say!("welcome.both_wait")).and(say!("welcome.neither"))
                 }
             }
-            .why();
+            .with_explanation();
         }
         match usize::from(on.len()) {
             0 => Told::new(Mood::Waits, say!("welcome.all_off")).and(say!("welcome.disks")),
@@ -144,16 +152,16 @@ impl Intro {
             }
             _ if self.failed.is_some() => Told::new(Mood::Plain, say!("welcome.failed"))
                 .and(say!("welcome.goes_on_by_itself")),
-            _ if self.was_cut => Told::new(Mood::Good, say!("welcome.whole")).why(),
+            _ if self.was_cut => Told::new(Mood::Good, say!("welcome.whole")).with_explanation(),
             5 if self.has_waited => Told {
                 draw: true,
                 ..Told::new(Mood::Plain, say!("welcome.all_on"))
                     .and(say!("welcome.draw"))
-                    .why()
+                    .with_explanation()
             },
             _ if self.has_waited => Told::new(Mood::Good, say!("welcome.kept"))
                 .and(say!("welcome.others"))
-                .why(),
+                .with_explanation(),
             3 => Told::new(Mood::Plain, say!("welcome.still")).and(say!("welcome.one_more")),
             4 => Told::new(Mood::Plain, say!("welcome.goes_on")).and(say!("welcome.another")),
             _ if self.touched => Told::new(Mood::Plain, say!("welcome.how_many")),

@@ -1,4 +1,4 @@
-//! Short notices: what was refused, what was done, and how to take it back.
+//! Toast notifications: errors, confirmations and offers to undo.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
@@ -10,6 +10,7 @@ use crate::Intent;
 pub enum ToastKind {
     Info,
     Refused,
+    /// A property was violated.
     Broke,
 }
 
@@ -18,16 +19,16 @@ pub struct Toast {
     pub id: u32,
     pub kind: ToastKind,
     pub text: Say,
-    /// A button: its label's key and what it does.
+    /// The label and intent of the toast's button.
     pub action: Option<(TextKey, Intent)>,
-    /// How long it stays, in milliseconds of showing.
+    /// Remaining display time. Infinite for a toast that must be closed explicitly.
     pub left_ms: f64,
 }
 
-/// How many are shown at once; older ones give way.
+/// Adding a toast beyond this limit evicts the oldest.
 const TOASTS_MAX: usize = 3;
 
-/// The notices on show.
+/// The active toasts, oldest first.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Toasts {
     shown: Vec<Toast>,
@@ -36,7 +37,7 @@ pub struct Toasts {
 
 impl Toasts {
     pub fn add(&mut self, kind: ToastKind, text: Say, action: Option<(TextKey, Intent)>) {
-        // The same words again replace the old ones, so that a held key does not fill the page.
+        // Replace a toast with the same text, so that key repeat does not create duplicates.
         self.shown.retain(|toast| toast.text != text);
         if self.shown.len() == TOASTS_MAX {
             self.shown.remove(0);
@@ -61,7 +62,7 @@ impl Toasts {
         self.add(ToastKind::Info, text, undo);
     }
 
-    /// Stays until somebody closes it, or opens another run.
+    /// Adds an error that stays until the user closes it or opens another run.
     pub fn add_to_read(&mut self, text: Say) {
         self.add(ToastKind::Refused, text, None);
         if let Some(toast) = self.shown.last_mut() {
@@ -69,12 +70,11 @@ impl Toasts {
         }
     }
 
-    /// A new run begins: what was said about the old one is gone.
     pub fn clear(&mut self) {
         self.shown.clear();
     }
 
-    /// Whoever goes on has read what would go away by itself.
+    /// Dismisses all toasts that would expire on their own.
     pub fn read(&mut self) {
         self.shown.retain(|toast| toast.left_ms.is_infinite());
     }
@@ -83,13 +83,14 @@ impl Toasts {
         self.shown.retain(|toast| toast.id != id);
     }
 
-    /// Something was undone: what offered that would undo more.
+    /// Dismisses toasts with an undo button. After an undo, that button would undo an unrelated
+    /// action.
     pub fn undone(&mut self) {
         let offers = |toast: &Toast| matches!(toast.action, Some((_, Intent::Undo)));
         self.shown.retain(|toast| !offers(toast));
     }
 
-    /// Lets time pass; true when one went away.
+    /// Advances the timers. Returns `true` if a toast expired.
     pub fn pass(&mut self, ms: f64) -> bool {
         let before = self.shown.len();
         for toast in &mut self.shown {
@@ -99,12 +100,12 @@ impl Toasts {
         self.shown.len() != before
     }
 
-    /// The one to show.
+    /// Returns the newest toast, which is the one displayed.
     pub fn latest(&self) -> Option<&Toast> {
         self.shown.last()
     }
 
-    /// Whether one goes away by itself.
+    /// Returns `true` if any toast has a running timer.
     pub fn is_passing(&self) -> bool {
         self.shown.iter().any(|toast| toast.left_ms.is_finite())
     }

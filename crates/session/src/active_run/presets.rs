@@ -1,4 +1,5 @@
-//! Runs to try: each protocol as it is, and the runs of the catalogue.
+//! The preset runs listed in the library: each protocol's default configurations and the built-in
+//! scenarios.
 
 use std::rc::Rc;
 
@@ -12,34 +13,33 @@ use quorate_sim::scenario::{Scenario, catalog};
 
 use crate::program::PROGRAM;
 
-/// A run to try.
+/// A run that can be opened from the library.
 #[derive(Clone, PartialEq)]
 pub struct Offer {
     pub id: &'static str,
-    /// Its name and a few words on it.
     pub name: Words,
     pub about: Words,
-    /// A known failure.
+    /// The scenario demonstrates a known failure.
     pub fails: bool,
-    /// As far as its story goes.
+    /// The time at which the scenario's narration ends.
     pub until: Option<Micros>,
     pub scenario: Rc<Scenario>,
-    /// The file, if another run is to be seen beside it.
+    /// The scenario file, if it asks for a side-by-side comparison with another run.
     pub compares: Option<Rc<ScenarioFile>>,
 }
 
-/// What is offered of one protocol.
+/// The presets of one protocol.
 #[derive(Clone, PartialEq)]
 pub struct Shelf {
     pub protocol: &'static str,
-    /// Key of its name.
     pub name: TextKey,
-    /// Nothing has gone wrong in these yet.
+    /// Fault-free runs, one for each configuration of the protocol.
     pub plain: Vec<Offer>,
+    /// Scripted scenarios from the catalog.
     pub stories: Vec<Offer>,
 }
 
-/// Everything that is offered: made once.
+/// All presets, grouped by protocol. Built once per session, so equality is by address.
 #[derive(Clone)]
 pub struct Offers {
     pub shelves: Vec<Shelf>,
@@ -68,7 +68,7 @@ impl Offers {
                 plain: plain
                     .map(|(id, [name, about], scenario)| Offer {
                         id,
-                        // One that is organised in one way alone goes by the protocol's name.
+                        // A protocol's only configuration is listed under the protocol's name.
                         name: words(if id == protocol { shelf_name } else { name }),
                         about: words(about),
                         fails: false,
@@ -95,14 +95,14 @@ impl Offers {
         }
     }
 
-    /// The one that a run was opened from.
+    /// Returns the preset with exactly this scenario.
     pub fn of(&self, scenario: &Scenario) -> Option<&Offer> {
         let shelves = self.shelves.iter();
         let mut all = shelves.flat_map(|shelf| shelf.plain.iter().chain(&shelf.stories));
         all.find(|offer| *offer.scenario == *scenario)
     }
 
-    /// The one that has this program.
+    /// Returns the preset whose user-defined protocol has this source code.
     pub fn with_program(&self, program: &str) -> Option<&Offer> {
         let mut all = self.shelves.iter().flat_map(|shelf| &shelf.stories);
         let program = ParamValue::Word(program.to_owned());
@@ -111,14 +111,15 @@ impl Offers {
 }
 
 impl Offer {
-    /// Whether its name or what it is about has all these words, in any language.
-    pub fn has(&self, words: &str) -> bool {
-        let texts = [&self.name, &self.about].map(|words| format!("{} {}", words.en, words.zh));
-        found(words, &texts.concat())
+    /// Returns `true` if every word of the query occurs in the name or description, in any
+    /// language.
+    pub fn has(&self, query: &str) -> bool {
+        let texts = [&self.name, &self.about].map(|text| format!("{} {}", text.en, text.zh));
+        found(query, &texts.concat())
     }
 }
 
-/// Whether a text has all words of a search, whatever their case.
+/// Returns `true` if `text` contains every word of the query, ignoring case.
 pub fn found(words: &str, text: &str) -> bool {
     let text = text.to_lowercase();
     words
@@ -127,7 +128,7 @@ pub fn found(words: &str, text: &str) -> bool {
         .all(|word| text.contains(word))
 }
 
-/// Words in a language, or in the other where there are none.
+/// Returns the text in `lang`, falling back to the other language if it is empty.
 pub fn said(lang: Lang, words: &Words) -> &str {
     either(lang, &words.en, &words.zh).0
 }

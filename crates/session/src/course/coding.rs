@@ -1,4 +1,4 @@
-//! Tasks in which somebody writes a protocol, on the stage.
+//! Coding exercises, in which the user implements a protocol.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::position::Learning;
 use crate::{ActiveRun, RunMode, Storage};
 
-/// The task that is being done.
+/// The coding exercise in progress.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Exercise {
     pub task: Content<ProgramTask>,
@@ -89,11 +89,13 @@ impl SavedExercise {
     }
 }
 
+/// A user command for coding exercises.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExerciseIntent {
-    /// Begins the task with this number, or goes on with it.
+    /// Starts or resumes the built-in exercise with this index.
     Begin(usize),
+    /// Reveals the next hint.
     Hint,
-    /// Goes on with the program, without the task.
+    /// Leaves the exercise but keeps the program running.
     Leave,
 }

@@ -1,4 +1,4 @@
-//! Lectures of one's own: kept on this device, changed, and every change taken back.
+//! User-created lectures: editing, undo, and persistence in browser storage.
 
 use std::rc::Rc;
 
@@ -13,33 +13,33 @@ use crate::{Effect, Storage};
 
 const KEPT: &str = "quorate-lectures";
 
-/// What a person does with lectures.
+/// A user command for the lecture editor.
 #[derive(Clone, PartialEq, Debug)]
 pub enum LectureIntent {
-    /// Keeps what is on the stage as the next moment.
+    /// Appends the current screen to the lecture as a slide.
     Keep,
-    /// Opens or closes the sheet.
+    /// Opens or closes the editor.
     Open(bool),
-    /// Begins on the wall, at the nth moment.
+    /// Starts presenting at the slide with this index.
     Present(usize),
     /// Saves the lecture as a file.
     Save,
     Change(Change),
 }
 
-/// A change, which can be taken back.
+/// An operation in the lecture editor. Those that change content can be undone.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Change {
-    /// Works on another one of the lectures.
+    /// Makes the lecture with this index the current one.
     Choose(usize),
     New,
     Delete,
-    /// Takes over the moments of the ready-made lecture.
+    /// Appends the slides of the built-in lecture.
     ReadyMade,
     Title(Lang, String),
-    /// What is to be remembered, a sentence a line.
+    /// Sets the takeaways on the closing slide, one per line.
     Closing(Lang, String),
-    /// Opens a moment for changes.
+    /// Opens the slide with this index for editing.
     Look(usize),
     Moment(usize, Box<Moment>),
     Up(usize),
@@ -50,19 +50,20 @@ pub enum Change {
 
 type All = Vec<Rc<Lecture>>;
 
+/// The user's lectures. Every change is written to storage immediately.
 pub struct Lectures {
     storage: Rc<dyn Storage>,
-    /// The one that is worked on comes first.
+    /// The current lecture is first.
     all: All,
-    /// As they were before each change.
+    /// Snapshots taken before each change.
     before: Vec<All>,
     /// The index of the slide being edited.
     moment: usize,
-    /// What was stored last, here or in another tab.
+    /// The JSON last read from or written to storage, used to detect changes by other tabs.
     stored: Option<String>,
-    /// What another version of the page has stored and this one cannot read.
+    /// Entries that this version of the app cannot parse. They are written back unchanged.
     unread: Vec<Value>,
-    /// The browser stores nothing, or no more.
+    /// The last write failed because storage is disabled or full.
     only_here: bool,
 }
 
@@ -85,7 +86,7 @@ impl Lectures {
         &self.all
     }
 
-    /// The one that is worked on.
+    /// Returns the lecture being edited.
     pub fn first(&self) -> Option<&Rc<Lecture>> {
         self.all.first()
     }
@@ -114,7 +115,7 @@ impl Lectures {
         !self.before.is_empty()
     }
 
-    /// Another tab may have kept something since.
+    /// Reloads the lectures if another tab has changed them, which clears the undo stack.
     pub fn look_again(&mut self) {
         let stored = self.storage.get(KEPT);
         if stored.is_none() || stored == self.stored {
@@ -132,7 +133,7 @@ impl Lectures {
                 Err(_) => self.unread.push(value),
             }
         }
-        // That tab may work on another one.
+        // The other tab may have had a different current lecture. Keep this tab's first.
         if let Some(at) = self
             .all
             .iter()
@@ -158,7 +159,7 @@ impl Lectures {
         Ok(())
     }
 
-    /// Takes in a lecture from a file; one that is there already is only looked at.
+    /// Adds a lecture from a file and makes it current. An identical lecture is not duplicated.
     pub fn add(&mut self, lecture: Lecture) {
         self.look_again();
         let before = self.all.clone();
@@ -195,7 +196,7 @@ impl Lectures {
             Change::Title(lang, title) => {
                 let lecture = self.current();
                 put(&mut lecture.title, lang, title);
-                // Without a name nobody would find it again.
+                // A lecture without a title could not be identified in the list.
                 if lecture.title.is_empty() {
                     lecture.title = blank(1).title;
                 }
@@ -243,7 +244,7 @@ impl Lectures {
         }
     }
 
-    /// The one that is worked on, which the first change makes.
+    /// Returns the lecture being edited, creating one if there is none.
     fn current(&mut self) -> &mut Lecture {
         if self.all.is_empty() {
             self.all.push(Rc::new(blank(1)));
@@ -251,6 +252,7 @@ impl Lectures {
         Rc::make_mut(&mut self.all[0])
     }
 
+    /// Records an undo step and saves, if the lectures differ from `before`.
     fn done(&mut self, before: All) {
         if before != self.all {
             self.before.push(before);
@@ -259,7 +261,7 @@ impl Lectures {
     }
 
     fn store(&mut self) {
-        // One without moments is no lecture yet.
+        // A lecture without slides is not valid, so it is not stored.
         let lectures = self.all.iter().filter(|one| !one.moments.is_empty());
         let values = lectures.filter_map(|one| serde_json::to_value(&**one).ok());
         let values: Vec<Value> = values.chain(self.unread.iter().cloned()).collect();
@@ -282,7 +284,7 @@ fn blank(number: usize) -> Lecture {
     })
 }
 
-/// What is written in one language; who empties a field wants none of it.
+/// Sets the text for one language. Empty text clears all languages.
 pub fn put(words: &mut Words, lang: Lang, text: String) {
     let text = text.trim().to_owned();
     match lang {

@@ -14,28 +14,30 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, PartialEq, Debug)]
 pub struct Learning {
     pub lesson: Content<Lesson>,
-    /// The index of the lesson's beat. One past the last beat is the lesson's end screen.
+    /// The index of the lesson step. One past the last step is the lesson's end screen.
     pub beat_index: usize,
     pub answer: Option<Answer>,
     /// The run has reached the time at which the answer is visible.
     pub seen: bool,
-    /// The lecture being presented. Its order of moments replaces the lesson's order of beats.
+    /// The lecture being presented. Its order of slides replaces the lesson's order of steps.
     pub lecturing: Option<LecturePosition>,
-    /// The index of the lesson's task that is being attempted.
+    /// The index of the lesson's challenge that is being attempted.
     pub task: Option<usize>,
     /// Claims of a lesson file that its runs contradict.
     pub(crate) unproven: Rc<[Say]>,
 }
 
-/// A lecture and the index of its current moment.
+/// A lecture and the index of its current slide.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LecturePosition {
     pub lecture: Rc<Lecture>,
     pub moment: usize,
 }
 
+/// The user's response to a question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Answer {
+    /// The user chose the option with this index.
     Guessed(usize),
     /// The user asked for the answer without guessing.
     Told,
@@ -62,14 +64,15 @@ impl Learning {
         }
     }
 
-    /// Returns the start of a built-in beat, or the start of the course if the lesson does not exist.
+    /// Returns the start of a built-in lesson step, or the start of the course if the lesson does
+    /// not exist.
     pub fn at(place: Place) -> Learning {
         lesson::built_in(place.lesson).map_or_else(Learning::default, |lesson| {
             Learning::start(lesson).at_beat(place.beat)
         })
     }
 
-    /// Returns the start of a beat of the same lesson, outside any lecture.
+    /// Returns the start of another step of the same lesson, outside any lecture.
     pub(crate) fn at_beat(&self, beat_index: usize) -> Learning {
         Learning {
             beat_index,
@@ -86,7 +89,7 @@ impl Learning {
         })
     }
 
-    /// Returns the current beat of the lecture or lesson, or `None` at the end of a lesson.
+    /// Returns the current step of the lecture or lesson, or `None` at the end of a lesson.
     pub fn beat(&self) -> Option<&Beat> {
         match self.lecturing {
             Some(_) => self.of_lecture()?.beat.beat(),
@@ -94,7 +97,7 @@ impl Learning {
         }
     }
 
-    /// Returns the current beat of the lesson, ignoring any lecture.
+    /// Returns the current step of the lesson, ignoring any lecture.
     pub(crate) fn lesson_beat(&self) -> Option<&Beat> {
         self.lesson.beats.get(self.beat_index)
     }
@@ -103,17 +106,17 @@ impl Learning {
         Some(&self.lecturing.as_ref()?.lecture)
     }
 
-    /// Returns the current moment of the lecture.
+    /// Returns the current slide of the lecture.
     pub fn of_lecture(&self) -> Option<&Moment> {
         self.lecture()?.moments.get(self.moment())
     }
 
-    /// Returns the task that is being attempted.
+    /// Returns the challenge that is being attempted.
     pub fn task(&self) -> Option<&Task> {
         self.lesson.tasks().nth(self.task?)
     }
 
-    /// Returns all beats of the lecture or, outside a lecture, of the lesson.
+    /// Returns all steps of the lecture or, outside a lecture, of the lesson.
     pub fn moments(&self) -> Vec<&Beat> {
         match self.lecture() {
             Some(lecture) => {
@@ -138,12 +141,13 @@ impl Learning {
         }
     }
 
-    /// Returns the start of a moment of `lecture`, clamped to the last.
+    /// Returns the start of a slide of `lecture`, clamped to the last.
     pub(crate) fn in_lecture(&self, lecture: Rc<Lecture>, moment: usize) -> Learning {
         let moment = moment.min(lecture.moments.len().saturating_sub(1));
         let start = match lecture.moments.get(moment).map(|moment| &moment.beat) {
             Some(Shows::Lesson(place)) => Learning::at(*place),
-            // A custom moment belongs to no lesson. Keep the current one for when the lecture ends.
+            // A custom slide belongs to no lesson. Keep the current lesson for when the lecture
+            // ends.
             _ => self.at_beat(self.beat_index),
         };
         Learning {
@@ -177,7 +181,7 @@ impl Learning {
         is_custom
     }
 
-    /// Returns the start of the current beat.
+    /// Returns the start of the current step.
     pub fn afresh(&self) -> Learning {
         Learning {
             lecturing: self.lecturing.clone(),
@@ -185,7 +189,8 @@ impl Learning {
         }
     }
 
-    /// Returns the lecture's next moment, or else the next beat, the lesson's end or the next lesson.
+    /// Returns the lecture's next slide, or else the next step, the lesson's end or the next
+    /// lesson.
     pub fn next(&self) -> Learning {
         if self.lecturing.is_some() {
             return self.at_moment(self.moment() + 1);
@@ -231,13 +236,13 @@ pub struct SavedLearning {
 }
 
 impl SavedLearning {
-    /// Returns the beat index if the position is in a loaded lesson.
+    /// Returns the step index if the position is in a loaded lesson.
     pub(crate) fn loaded_beat_index(self) -> Option<usize> {
         let is_loaded = lesson::built_in(self.place.lesson).is_none();
         is_loaded.then_some(self.place.beat)
     }
 
-    /// Returns the same state at another beat of the lesson.
+    /// Returns the same state at another step of the lesson.
     pub(crate) fn with_beat_index(mut self, beat_index: usize) -> SavedLearning {
         self.place.beat = beat_index;
         self

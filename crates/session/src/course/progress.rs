@@ -1,4 +1,5 @@
-//! Which lessons a visitor has been through and which tasks are solved, kept on this device.
+//! Course progress in browser storage: completed lessons, solved exercises and the step to resume
+//! at.
 
 use std::collections::BTreeSet;
 
@@ -7,10 +8,12 @@ use quorate_course::lesson::Place;
 use super::position::Learning;
 use crate::{Storage, storage};
 
+/// Storage key of the completed lessons.
 pub const LESSONS: &str = "quorate-lessons";
-/// Those in which one writes a program.
+/// Storage key of the solved coding exercises.
 pub const TASKS: &str = "quorate-tasks";
 
+/// A persistent set of lesson or exercise ids, stored separated by spaces.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Progress {
     kept_as: &'static str,

@@ -1,5 +1,5 @@
-//! Old questions with new numbers: what is recalled after a while stays. The page makes them, and their runs
-//! answer them.
+//! Generated review questions for spaced repetition: majority questions from earlier lessons, with
+//! different cluster sizes. Each question comes with a run that demonstrates the answer.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
@@ -12,15 +12,15 @@ use quorate_sim::action::{Action, Intervention};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{VERSION, catalog};
 
-/// Faults come at the one time, questions are asked at the other.
 const FAULT: Micros = Micros::from_millis(200);
 const ASKED: Micros = Micros::from_millis(300);
 
-/// Two questions, for whoever has just ended the lesson of this number; `chance` says with which numbers.
+/// Generates a two-question quiz to follow the lesson with this number. `chance` determines the
+/// cluster sizes and faults.
 pub fn again(number: u8, chance: u32) -> Lesson {
     let nodes = 4 + (chance % 6) as u8;
     let down = 1 + (chance / 6) as u8 % (nodes - 1);
-    // Another size than the first, and never all on one side.
+    // The second question has its own cluster size, and both sides of its partition are non-empty.
     let all = 4 + (chance / 7 + 1) as u8 % 5;
     let part = 1 + (chance / 11) as u8 % (all - 1);
     let title = words(&say!("again.title"));
@@ -60,6 +60,8 @@ fn request(client: u8, node: u8, value: u32) -> Intervention {
     }
 }
 
+/// Builds a leaderless-vote step with the given faults and requests. Each option is its text and
+/// whether it is correct.
 fn beat(nodes: u8, faults: Vec<Action>, asks: Vec<Intervention>, options: &[(Say, bool)]) -> Beat {
     let faults = faults
         .into_iter()
@@ -90,7 +92,7 @@ fn beat(nodes: u8, faults: Vec<Action>, asks: Vec<Intervention>, options: &[(Say
     }
 }
 
-/// So many of the nodes are down: do the others go on?
+/// Asks whether the cluster makes progress with `down` of its nodes crashed.
 fn kills(nodes: u8, down: u8) -> Beat {
     let works = nodes - down >= majority(nodes);
     let kills = (nodes - down..nodes).map(|node| Action::Kill(NodeId(node)));
@@ -112,7 +114,7 @@ fn kills(nodes: u8, down: u8) -> Beat {
     }
 }
 
-/// The last few are cut off from the others: which side decides?
+/// Asks which side can decide when the last `part` nodes are partitioned from the rest.
 fn split(nodes: u8, part: u8) -> Beat {
     let (rest, need) = (nodes - part, majority(nodes));
     let last: NodeSet = (rest..nodes).map(NodeId).collect();
@@ -144,14 +146,14 @@ fn split(nodes: u8, part: u8) -> Beat {
 mod tests {
     use super::*;
 
-    /// Who has been answered at the end of a beat, by client.
+    /// Returns, for each client, whether it has a response by the end of the step.
     fn answered(beat: &Beat) -> Vec<bool> {
-        let mut player = quorate_run::open(&beat.run).expect("the run is sound");
+        let mut player = quorate_run::open(&beat.run).expect("generated scenarios are valid");
         player.advance_to(beat.until);
         let seen = player.history(9);
         let answered = |client| {
             seen.iter()
-                .any(|seen| seen.client == ClientId(client) && seen.answered.is_some())
+                .any(|op| op.client == ClientId(client) && op.answered.is_some())
         };
         (0..beat.run.clients.count).map(answered).collect()
     }
@@ -161,7 +163,7 @@ mod tests {
         for chance in 0..400 {
             let lesson = again(5, chance);
             let [kills, split] = &lesson.beats[..] else {
-                panic!("two questions");
+                panic!("expected exactly two questions");
             };
             assert_eq!(
                 answered(kills),
@@ -171,7 +173,11 @@ mod tests {
             );
             let able = answered(split);
             assert_eq!(able[0], split.options[0].right, "{:?}", split.card.en);
-            let neither = split.options.last().expect("there are some").right;
+            let neither = split
+                .options
+                .last()
+                .expect("the question has options")
+                .right;
             assert_eq!(able == [false, false], neither, "{:?}", split.card.en);
             let right = split.options.iter().filter(|option| option.right);
             assert_eq!(right.count(), 1, "{:?}", split.card.en);

@@ -1,4 +1,5 @@
-//! What a person may want, in data: whatever is pressed, typed or said sends one of these.
+//! Intents: user commands as plain data. Every click, key press and text edit reaches the session
+//! as an [`Intent`].
 
 use std::rc::Rc;
 
@@ -21,7 +22,7 @@ use crate::playback::speed::Speed;
 use crate::search::HuntIntent;
 use crate::share::ShareIntent;
 
-/// What the inspector shows and commands apply to.
+/// The object that the inspector shows and that commands apply to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Selection {
     #[default]
@@ -30,7 +31,7 @@ pub enum Selection {
     Client(ClientId),
     Link(Peer, Peer),
     Message(MessageNo),
-    /// Several nodes, chosen to be split off.
+    /// The nodes selected for one side of a partition.
     Nodes(NodeSet),
 }
 
@@ -47,7 +48,7 @@ impl From<Option<Target>> for Selection {
 }
 
 impl Selection {
-    /// The nodes chosen so far for a split.
+    /// Returns the nodes selected so far for a partition.
     pub fn nodes(self) -> NodeSet {
         match self {
             Selection::Nodes(nodes) => nodes,
@@ -57,9 +58,10 @@ impl Selection {
     }
 }
 
-/// Light, dark, or as the system is.
+/// The color theme.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Theme {
+    /// Follows the system setting.
     #[default]
     Auto,
     Light,
@@ -69,7 +71,7 @@ pub enum Theme {
 impl Theme {
     pub const ALL: [Theme; 3] = [Theme::Auto, Theme::Light, Theme::Dark];
 
-    /// A word for attributes and the browser's storage; never shown.
+    /// Returns the identifier used in DOM attributes and browser storage.
     pub fn word(self) -> &'static str {
         match self {
             Theme::Auto => "auto",
@@ -87,22 +89,22 @@ impl Theme {
     }
 }
 
-/// The views of the one page.
+/// The top-level views of the app.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum View {
-    /// A lesson beside the stage.
+    /// A lesson next to the cluster.
     #[default]
     Learn,
-    /// The tools, and whatever one wants to know.
+    /// Free experimentation, with all tools and panels.
     Explore,
-    /// For a projector.
+    /// A full-screen view for a projector.
     Present,
 }
 
 impl View {
     pub const ALL: [View; 3] = [View::Learn, View::Explore, View::Present];
 
-    /// A word for addresses and attributes; never shown.
+    /// Returns the identifier used in URLs and DOM attributes.
     pub fn word(self) -> &'static str {
         match self {
             View::Learn => "learn",
@@ -112,26 +114,26 @@ impl View {
     }
 }
 
-/// What is opened beside the stage, or from the bar.
+/// A side panel or the toolbar menu.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Panel {
-    /// What the run is about.
+    /// The description of the run.
     About,
     Promises,
     Settings,
-    /// Formulas beside many runs, from this question on.
+    /// Formulas compared with Monte Carlo runs, starting at the experiment with this index.
     Numbers(usize),
     Menu,
 }
 
-/// A tool that waits for what it is to be used on.
+/// A tool that is applied to the next node or link the user selects.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Arm {
     Kill,
     Cut,
 }
 
-/// Which of two runs, when two are compared.
+/// One of the two runs in a comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Side {
     #[default]
@@ -139,35 +141,35 @@ pub enum Side {
     Second,
 }
 
-/// What a button or a key opens.
+/// A dialog or feature opened by a toolbar button or a key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Tool {
-    /// Opens lessons, protocols and known failures.
+    /// The library of lessons, protocols and known failures.
     Library,
-    /// Begins or ends comparing this run with a second one.
+    /// Toggles the comparison with a second run.
     Compare,
-    /// Copies a link to this very moment.
+    /// Copies a link to the current position in the run.
     Share,
-    /// Shows how a run comes into slides.
+    /// The dialog for embedding the run in slides.
     Slides,
-    /// Opens or closes the large space-time diagram.
+    /// Toggles the large space-time diagram.
     Diagram,
-    /// Shows the sheet of files.
+    /// The import and export dialog.
     Files,
-    /// Opens the sheet of branches.
     Branches,
-    /// Asks whether this run can break.
+    /// The counterexample search.
     Hunt,
-    /// Opens the sheet of keys.
+    /// The list of keyboard shortcuts.
     Help,
 }
 
-/// Something a person wants.
+/// A command to the session, usually from the user.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Intent {
     Select(Selection),
+    /// Applies an action, such as a fault or a request, to the cluster.
     Act(Action),
-    /// Several in one go.
+    /// Applies several actions as one undo step.
     ActTogether(Vec<Action>),
     TogglePlay,
     Play(bool),
@@ -177,133 +179,131 @@ pub enum Intent {
     GoToEnd,
     GoToTime(Micros),
     GoToStep(u64),
-    /// Goes to where a client got its answer, and shows the message that brought it.
+    /// Seeks to the response to a client's request and selects the message that carried it.
     ShowAnswer(ClientId, u32),
     Lane(BranchId),
     Lanes(LaneIntent),
     Undo,
     Redo,
     Layout(Layout),
-    /// Choosing nodes for a split begins or ends.
+    /// Enters or leaves the mode in which nodes are selected for a partition.
     Splitting(bool),
-    /// Uses a tool on what is chosen, or on what is chosen next.
+    /// Applies a tool to the selection, or else to the next object selected.
     Arm(Arm),
     Disarm,
 
-    /// Chosen nodes are cut off from the others.
+    /// Partitions the selected nodes from the others.
     CutOff,
-    /// A client asks for the next write that has not been asked for yet.
+    /// Makes a client write a value that has not been written yet.
     RequestNext,
-    /// Chooses the next link of the chosen node, or the one before.
+    /// Selects the next or previous link of the selected node.
     NextLink {
         back: bool,
     },
-    /// Chooses the next message under way, or the one before.
+    /// Selects the next or previous message in flight.
     NextMessage {
         back: bool,
     },
     Speed(Speed),
-    /// Whether the pace follows what happens.
+    /// Sets whether the playback speed adapts to the activity in the run.
     AutoPace(bool),
     Language(Lang),
-    /// A link's language, which is not kept.
+    /// Sets the language for this visit without saving it, as a link does.
     LanguageForNow(Lang),
     Theme(Theme),
     View(View),
     Panel(Option<Panel>),
-    /// Whether the line of time is pulled up.
     PullUp(bool),
-    /// Makes the screen black, or shows it again.
+    /// Blacks out the presentation, or shows it again.
     Black(bool),
     CloseHelp,
     CloseLibrary,
     Use(Tool),
     Files(FilesIntent),
     Share(ShareIntent),
-    /// Somebody wants to write a program.
+    /// Opens the program editor with the user's last program.
     BeginProgram,
-    /// Somebody has written this program so far.
+    /// Reports the current contents of the program editor.
     Write(Rc<str>),
-    /// What one does with the task for which one writes it.
     Exercise(ExerciseIntent),
-    /// Starts anew from a changed scenario; refused when its parameters do not fit together.
+    /// Starts a new run from this scenario. Rejected if its parameters are invalid.
     Reopen(Rc<Scenario>),
-    /// Opens a run that shows what a real system of this name does.
+    /// Opens a run that illustrates the named real system.
     Example(&'static Words, Rc<Scenario>),
-    /// Breaks a rule on purpose, or keeps it again.
+    /// Disables (`true`) or re-enables the protocol rule with this id.
     BreakRule(&'static str, bool),
-    /// Starts anew without anything that was done by hand.
+    /// Restarts the run without the user's actions.
     StartAfresh,
-    /// Goes back to the run before the last `Reopen`.
+    /// Returns to the run that the current one replaced.
     TakeBackReopen,
-    /// Chooses something on one of two stages, and that side for the panels.
+    /// Selects an object in one of two compared runs and points the panels at that run.
     SelectOn(Side, Selection),
-    /// A change of the settings of one side.
+    /// Applies a settings change to one of two compared runs.
     SetUp(Side, Box<Intent>),
-    /// Says that a new version of the page is ready, or takes it.
+    /// Notifies the user that a new version of the app is ready.
     TellOfUpdate,
+    /// Reloads into the new version.
     TakeUpdate,
     CloseToast(u32),
-    /// What was asked for cannot be done, and why.
+    /// Shows an error toast.
     Refuse(Say),
     Learn(LearnIntent),
     Lecture(LectureIntent),
     Hunt(HuntIntent),
     Overlap(OverlapIntent),
-    /// Back to what a first visitor meets.
+    /// Returns to the intro.
     Welcome,
 }
 
-/// What a person does with branches, besides going to them.
+/// A command in the branches dialog.
 #[derive(Clone, PartialEq, Debug)]
 pub enum LaneIntent {
     Close,
-    /// Begins or ends to change a name.
+    /// Starts editing a branch's name, or cancels with `None`.
     Naming(Option<BranchId>),
     Rename(BranchId, String),
     Remove(BranchId),
-    /// Brings back the one that was deleted last.
+    /// Restores the most recently deleted branch.
     BringBack,
     Compare(BranchId),
 }
 
-/// What a person does with the lessons.
+/// A command for navigating lessons and lectures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LearnIntent {
-    /// Answers the question with its nth option.
+    /// Answers the question with the option at this index.
     Guess(usize),
-    /// Wants the answer without guessing.
+    /// Reveals the answer without guessing.
     Tell,
-    /// Goes to where the answer can be seen.
+    /// Skips ahead to the question or, once it is answered, to where the answer is visible.
     Skip,
-    /// Plays on to the next caption.
+    /// Plays to the next caption.
     Caption,
-    /// Goes on to the next beat or lesson.
+    /// Advances to the next step or lesson.
     Next,
-    /// What a clicker asks for: to the question, to the answer, to the next beat.
+    /// The clicker's forward button: to the question, then the answer, then the next step.
     Forward,
-    /// And back: to the beginning of the beat, then to the one before.
+    /// The clicker's back button: to the start of the step, then to the previous step.
     Back,
-    /// Plays a beat from its beginning.
+    /// Plays a built-in lesson step from its start.
     GoTo(Place),
-    /// Back from what one did on one's own.
+    /// Discards the user's changes and returns to the prepared run.
     Return,
-    /// Asks two old questions with new numbers.
+    /// Starts a generated review quiz.
     Again,
-    /// Takes over the run of the lesson's nth task, from its beginning.
+    /// Starts the lesson's challenge with this index.
     Task(usize),
-    /// Has the search try what cannot be done.
+    /// Lets the model checker attempt the current challenge.
     GiveUp,
-    /// Begins the ready-made lecture, on the wall: the whole, or the version for so many minutes.
+    /// Presents the built-in lecture, optionally shortened to this many minutes.
     Lecture(Option<u32>),
-    /// Says how a lecture is ended: Escape does not do it.
+    /// Handles Escape in a presentation by explaining how to end it.
     Stay,
-    /// Goes to the nth moment of the lecture, or beat of the lesson.
+    /// Goes to the lecture slide or lesson step with this index.
     Moment(usize),
-    /// Opens or closes the list of moments.
+    /// Opens or closes the list of slides.
     List(bool),
-    /// A digit of the moment that one wants.
+    /// Appends a digit to the slide number being typed.
     Digit(usize),
-    /// Opens the speaker's window.
     Speaker,
 }

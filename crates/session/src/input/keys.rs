@@ -1,4 +1,4 @@
-//! The keyboard: every command has a key.
+//! Default key bindings. Every command can be reached from the keyboard.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
@@ -12,7 +12,7 @@ use crate::intersection::OverlapIntent;
 use crate::playback::speed::Pace;
 use crate::{ActiveRun, Arm, Intent, LearnIntent, PointerMode, Selection, Tool, View};
 
-/// The keys and what they do, for the help sheet: (keys, text key).
+/// The rows of the keyboard help dialog: key labels and their description.
 pub const SHEET: &[(&[&str], TextKey)] = &[
     (&["Space"], key!("keys.play")),
     (&["←", "→"], key!("keys.step")),

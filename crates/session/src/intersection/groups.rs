@@ -1,4 +1,5 @@
-//! Two groups of nodes that a visitor chooses, how they are chosen, and how far that has come.
+//! The state machine of the quorum intersection tutorial: the quorum rule, the two quorums being
+//! picked, and the animation that separates them.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -14,17 +15,21 @@ use quorate_render::intersection::{FOLLOWS_MS, HEARD_MS, Pair, SETTLED_MS, STAND
 use super::OverlapIntent;
 use super::trial::{Trial, have_it};
 
-/// So long each group stands that the page tries.
+/// How long each quorum is shown while the remaining ones are tried automatically.
 const TRIES_MS: f64 = 800.0;
 
+/// A step of the tutorial.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Step {
+    /// Any two sets of three out of five nodes intersect.
     Three,
+    /// Two sets of two out of five nodes can be disjoint.
     Two,
+    /// The user configures the quorum rule.
     Rules,
-    /// The shared node remembers, in a run of the register.
+    /// A register run, in which the shared node returns the latest value.
     Read,
-    /// And it refuses, in a run of the vote.
+    /// A voting run, in which the shared node rejects a conflicting value.
     Vote,
 }
 
@@ -32,7 +37,7 @@ impl Step {
     pub const ALL: [Step; 5] = [Step::Three, Step::Two, Step::Rules, Step::Read, Step::Vote];
 }
 
-/// How the groups of one's own rules are chosen.
+/// The kind of quorum system in a custom rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
     Sizes,
@@ -40,22 +45,23 @@ pub enum Kind {
     Grid,
 }
 
+/// Two quorums that the user picks under one quorum rule.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Groups {
     pub step: Step,
     pub rule: Overlap,
-    /// Whose rule it is: that of the run, the nth of so many.
+    /// The index of the active run's quorum rule that `rule` came from, if any.
     pub of_run: Option<usize>,
     pub one: NodeSet,
     pub other: NodeSet,
-    /// What was the second group so far.
+    /// The second quorums tried so far.
     pub tried: BTreeSet<NodeSet>,
-    /// What came of asking the second group.
+    /// The simulated result of sending a request to the second quorum.
     pub trial: Option<Rc<Trial>>,
-    /// How long they have been apart; less than nothing while they stand before that. None while somebody
-    /// chooses, or has put them back.
+    /// Time since the quorums began to separate on screen; negative during the pause before that.
+    /// `None` while the user is picking or has put them back.
     apart_ms: Option<f64>,
-    /// The page tries the rest, and when the next.
+    /// Time until the next quorum is tried automatically, if that is in progress.
     trying_ms: Option<f64>,
 }
 
@@ -78,7 +84,7 @@ impl Groups {
         groups
     }
 
-    /// Two groups by this rule that are as far apart as any.
+    /// Starts with two quorums of `rule` that share as few nodes as possible.
     pub fn of(rule: Overlap) -> Groups {
         let (one, other) = rule.furthest_apart();
         Groups {
@@ -94,8 +100,8 @@ impl Groups {
         }
     }
 
-    /// By the nth rule of a protocol, if it has one.
-    pub(super) fn of_run(spec: &Spec, at: usize) -> Option<Groups> {
+    /// Starts with the protocol's quorum rule of this index, if it exists.
+    pub(super) fn from_protocol(spec: &Spec, at: usize) -> Option<Groups> {
         let rule = spec.overlaps.get(at)?.clone();
         Some(Groups {
             of_run: Some(at),
@@ -110,7 +116,7 @@ impl Groups {
             OverlapIntent::Pick(node) => self.pick(node),
             OverlapIntent::Try(group) if self.closed()[0] && !self.is_trying() => {
                 self.other = group;
-                // Whoever has seen all of them only looks at one again.
+                // Once all quorums have been tried, selecting one does not replay the animation.
                 if !self.is_exhausted() {
                     self.complete();
                 }
@@ -136,7 +142,7 @@ impl Groups {
         self.trying_ms = None;
     }
 
-    /// Whether the first group is one already, and whether the second is.
+    /// Returns whether the first and the second set are complete quorums.
     pub fn closed(&self) -> [bool; 2] {
         let one = self.rule.one.1.is_met(self.one);
         [one, one && self.rule.other.1.is_met(self.other)]
@@ -150,14 +156,15 @@ impl Groups {
         self.one.intersection(self.other)
     }
 
-    /// Whether one has seen what they share.
+    /// Returns `true` once the animation has revealed which nodes the quorums share.
     pub fn is_told(&self) -> bool {
-        // Rules speak for themselves until somebody tries groups of their own.
+        // A custom rule shows its result immediately, until the user picks quorums by hand.
         let is_rule = self.step == Step::Rules && self.tried.is_empty();
         let is_seen = || self.apart_ms.is_none_or(|ms| ms >= self.tells_at());
         self.is_complete() && (is_rule || is_seen())
     }
 
+    /// Returns the animation time at which the result is revealed.
     fn tells_at(&self) -> f64 {
         match self.shared().is_empty() {
             _ if self.trial.is_some() => HEARD_MS,
@@ -178,7 +185,7 @@ impl Groups {
         self.trying_ms.is_some()
     }
 
-    /// All that can be the second group, where they are few enough to be shown.
+    /// Returns every possible second quorum in the three-of-five step. Empty in the other steps.
     pub fn all_seconds(&self) -> Vec<NodeSet> {
         let three = |bits: &u32| bits.count_ones() == 3;
         let group = |bits: u32| (0..5).filter(move |node| bits >> node & 1 == 1);
@@ -193,7 +200,7 @@ impl Groups {
         all
     }
 
-    /// Whether every second group was tried with the first.
+    /// Returns `true` if every second quorum has been tried against the first.
     pub fn is_exhausted(&self) -> bool {
         self.step == Step::Three && self.tried.len() == self.all_seconds().len()
     }
@@ -247,7 +254,7 @@ impl Groups {
         self.try_next();
     }
 
-    /// Makes the next choice; false when there is none left.
+    /// Makes the next choice on the user's behalf. Returns `false` at the end of the tutorial.
     pub(super) fn forward(&mut self) -> bool {
         let [first, _] = self.closed();
         if self.is_trying() {
@@ -259,7 +266,7 @@ impl Groups {
                 true => self.rule.away_from(self.one),
                 false => self.rule.furthest_apart().0,
             };
-            // Whoever has begun with other nodes goes on with any.
+            // Prefer the nodes of the target quorum, and otherwise take any node.
             let rest = aim.difference(group).iter().next();
             let any = NodeSet::all(self.rule.nodes)
                 .difference(group)
@@ -275,7 +282,8 @@ impl Groups {
                 Step::Three if !self.is_exhausted() => self.try_rest(),
                 Step::Three => *self = Groups::new(Step::Two),
                 Step::Two => *self = Groups::new(Step::Rules),
-                // Smaller groups will do, and a sixth node is no help.
+                // Show that smaller quorums suffice, and then that a sixth node adds no fault
+                // tolerance.
                 Step::Rules if self.rule.least_shared().len() > 1 => self.set_sizes(5, 3, 3),
                 Step::Rules if self.rule.nodes == 5 => self.set_sizes(6, 4, 3),
                 Step::Rules => *self = Groups::new(Step::Read),
@@ -286,7 +294,8 @@ impl Groups {
         true
     }
 
-    /// The same for a clicker, which chooses a whole group at once, and leaves out what is there to play with.
+    /// Like [`Self::forward`], but for a clicker: picks a whole quorum at once and skips the
+    /// custom-rule and voting steps.
     pub(super) fn press(&mut self) -> bool {
         let closed = self.closed();
         while !self.is_complete() && self.closed() == closed {
@@ -303,7 +312,7 @@ impl Groups {
         true
     }
 
-    /// Lets time pass; true when something else is to be said.
+    /// Advances the animation. Returns `true` if the text changes.
     pub(super) fn pass(&mut self, ms: f64) -> bool {
         let (told, end) = (self.is_told(), self.settles_at());
         if let Some(apart_ms) = &mut self.apart_ms {
@@ -323,10 +332,8 @@ impl Groups {
         self.is_trying() || self.apart_ms.is_some_and(|ms| ms < self.settles_at())
     }
 
-    // ---- Rules of one's own ----
-
     fn set_rule(&mut self, rule: Overlap) {
-        // The rules of a run are still that run's, though with other numbers.
+        // A rule taken from the run keeps that run's node labels when its sizes change.
         *self = Groups {
             of_run: self.of_run,
             apart_ms: self.apart_ms.or(Some(0.0)),
@@ -342,7 +349,7 @@ impl Groups {
         }
     }
 
-    /// How many votes each group needs.
+    /// Returns the number of votes that each quorum needs.
     pub fn needs(&self) -> [u8; 2] {
         [&self.rule.one.1, &self.rule.other.1].map(|quorum| match quorum {
             Quorum::Votes { need, .. } => *need,
@@ -350,7 +357,7 @@ impl Groups {
         })
     }
 
-    /// How many votes the first node has.
+    /// Returns the number of votes of the first node.
     pub fn weight(&self) -> u8 {
         match self.rule.one.1 {
             Quorum::Votes { weight, .. } => weight,
@@ -385,7 +392,7 @@ impl Groups {
         let [one, other] = self.needs();
         match self.kind() {
             Kind::Sizes => {
-                // Groups that just overlapped still do.
+                // Quorums that intersected in exactly one node still do after resizing.
                 let just = one + other == self.rule.nodes + 1;
                 match just || one.max(other) > nodes {
                     true => self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes)),
@@ -407,12 +414,12 @@ impl Groups {
         match kind {
             Kind::Sizes => self.set_sizes(nodes, majority(nodes), majority(nodes)),
             Kind::Weights => self.set_system(nodes, System::Weighted { weight: 3 }),
-            // Fewer make no grid.
+            // A grid needs at least 2×2 nodes.
             Kind::Grid => self.set_system(nodes.max(4), System::Grid),
         }
     }
 
-    /// What is to be drawn.
+    /// Returns the data for rendering.
     pub fn pair(&self) -> Pair {
         let is_grid = self.kind() == Kind::Grid;
         Pair {
@@ -429,7 +436,7 @@ impl Groups {
     }
 }
 
-/// Any so many to write, and any so many to read.
+/// Returns a rule with write and read quorums of the given sizes.
 fn sized(nodes: u8, write: u8, read: u8) -> Overlap {
     Overlap {
         one: (key!("register.meeting.write"), Quorum::of_size(write)),

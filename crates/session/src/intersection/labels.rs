@@ -1,4 +1,4 @@
-//! What is said of two groups.
+//! The text of the quorum intersection overlay.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::{Arg, Say};
@@ -9,20 +9,20 @@ use quorate_protocols::common::quorum::Quorum;
 use super::trial::Outcome;
 use super::{Groups, Kind, Step};
 
-/// The card's head and text, and the sentence under the picture.
+/// The heading and body of the explanation card, and the caption under the picture.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Told {
     pub head: Say,
     pub text: Option<Say>,
     pub sentence: Say,
-    /// A second, smaller sentence.
+    /// A secondary caption in smaller type.
     pub more: Option<Say>,
-    /// Whether quorums like these are safe; none while that is not the question.
+    /// Whether the quorum rule is safe, or `None` if the text does not address safety.
     pub good: Option<bool>,
 }
 
 impl Groups {
-    /// Nodes of the run have its numbers, others letters.
+    /// Formats nodes by number if the rule comes from the run, and by letter otherwise.
     pub fn names(&self, nodes: NodeSet) -> Arg {
         match self.of_run {
             Some(_) => Arg::Nodes(nodes),
@@ -135,7 +135,7 @@ impl Groups {
         }
     }
 
-    /// Whether all groups were tried and the last has been seen.
+    /// Returns `true` once all second quorums have been tried and the last result is revealed.
     pub fn is_done(&self) -> bool {
         self.is_exhausted() && !self.is_trying() && self.is_told()
     }
@@ -149,7 +149,7 @@ impl Groups {
         }
     }
 
-    /// Whether any two overlap, and why.
+    /// Explains whether any two quorums must intersect, and why.
     fn rule_in_words(&self) -> Say {
         let (rule, [a, b]) = (&self.rule, self.needs());
         let (given, n) = (rule.is_given(), rule.nodes);
@@ -165,7 +165,7 @@ impl Groups {
         }
     }
 
-    /// What follows from the sizes of the groups.
+    /// Returns a consequence of the quorum sizes, such as the number of failures tolerated.
     fn more(&self) -> Option<Say> {
         let (n, [a, b]) = (self.rule.nodes, self.needs());
         if self.kind() != Kind::Sizes || self.rule.liars > 0 {
@@ -173,7 +173,7 @@ impl Groups {
         }
         let spare = n - a.max(b);
         Some(match self.rule.is_given() {
-            // Larger numbers say nothing to anybody.
+            // The number of quorum pairs becomes too large to be meaningful.
             false if n > 9 => return None,
             false => {
                 let apart = choose(n, a) * choose(n - a, b);
@@ -193,7 +193,7 @@ impl Groups {
         })
     }
 
-    /// What a node has, in a few words, where that matters.
+    /// Returns labels for the value and version that a node stores, in steps that have a trial run.
     pub fn has(&self, node: NodeId) -> Option<Vec<Say>> {
         let trial = self.trial.as_ref()?;
         let own = trial.have.get(node.index())?.as_ref();
@@ -213,7 +213,7 @@ impl Groups {
         Some(voted.or(what).into_iter().chain(version).collect())
     }
 
-    /// What a node replies to the client that asks, and whether that decides.
+    /// Returns a node's reply to the client: its vote or its stored value.
     pub fn reply(&self, node: NodeId) -> Option<Say> {
         let trial = self.trial.as_ref()?;
         Some(match trial.outcome {
@@ -223,7 +223,7 @@ impl Groups {
         })
     }
 
-    /// The client that asks: what it wants, and then what it has.
+    /// Returns the client's label: its request at first, and the result once that is revealed.
     pub fn client(&self) -> Option<Say> {
         let trial = self.trial.as_ref()?;
         let nine = Command::Write {
@@ -243,7 +243,7 @@ impl Groups {
         })
     }
 
-    /// How many are enough for each group.
+    /// Describes what each of the two quorums requires.
     pub fn needed(&self) -> [Say; 2] {
         let rule = &self.rule;
         let rows = |lines: &[NodeSet]| {
@@ -273,6 +273,7 @@ impl Groups {
     }
 }
 
+/// Returns the binomial coefficient "`of` choose `some`".
 fn choose(of: u8, some: u8) -> u64 {
     match of.checked_sub(some) {
         None => 0,

@@ -1,5 +1,7 @@
-//! Why quorums overlap: a picture to play with. First any three of five nodes, then any two, then rules of
-//! one's own, which can be those of the run on the stage.
+//! An interactive tutorial on quorum intersection, shown as an overlay.
+//!
+//! The user picks two quorums and sees which nodes they share: first any three of five nodes, then
+//! any two, then under custom quorum rules, which can be those of the active run.
 
 pub mod groups;
 pub mod labels;
@@ -19,31 +21,35 @@ pub use labels::Told;
 /// The number of choices that can be undone.
 const MAX_HISTORY: usize = 100;
 
+/// A user command for the overlay.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OverlapIntent {
-    /// Begins with any three of five.
+    /// Opens the tutorial at its first step: any three of five nodes.
     Why,
-    /// Shows the nth rule of the run on the stage.
+    /// Opens the overlay with the active run's quorum rule of this index.
     OfRun(usize),
     Close,
-    /// Makes the next choice, or takes back the last.
+    /// Makes the next choice on the user's behalf.
     Forward,
+    /// Undoes the last change.
     Back,
     GoTo(Step),
-    /// Takes a node into the group that is being chosen, or out of it.
+    /// Adds a node to the quorum being picked, or removes it.
     Pick(NodeId),
-    /// Takes this for the second group.
+    /// Uses this set as the second quorum.
     Try(NodeSet),
-    /// Shows on the stage what came of it.
+    /// Opens the run that demonstrates the outcome.
     Watch,
+    /// Animates through all second quorums not tried yet.
     TryRest,
+    /// Clears both quorums.
     Afresh,
-    /// Pulls the groups apart, or puts them back.
+    /// Pulls the two quorums apart on screen (`true`), or puts them back.
     Part(bool),
-    /// Rules of one's own.
     Nodes(u8),
     Kind(Kind),
     First(u8),
+    /// Sets the number of votes of the first node.
     Second(u8),
     Weight(u8),
 }
@@ -68,7 +74,7 @@ impl Overlapping {
 
     /// Starts with the protocol's quorum rule of this index.
     pub(crate) fn of_run(spec: &Spec, rule: usize) -> Result<Overlapping, Say> {
-        let groups = Groups::of_run(spec, rule).ok_or_else(|| say!("overlap.no_quorums"))?;
+        let groups = Groups::from_protocol(spec, rule).ok_or_else(|| say!("overlap.no_quorums"))?;
         Ok(Overlapping::new(groups))
     }
 

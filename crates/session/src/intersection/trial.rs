@@ -1,5 +1,7 @@
-//! What the shared node does: real runs of the register and of the vote. x = 7 is at nodes A, B and C, and then
-//! just the nodes that were chosen can be asked.
+//! Simulated runs that show why the shared node matters, using the register and voting protocols.
+//!
+//! Nodes A, B and C accept x = 7. A second client then sends a request that can reach only the
+//! quorum the user picked.
 
 use std::rc::Rc;
 
@@ -14,26 +16,29 @@ use quorate_sim::scenario::{Clients, NetworkSettings, Scenario, VERSION};
 
 use super::Step;
 
-/// The nodes that have x = 7 already.
+/// Returns the nodes that already hold x = 7.
 pub fn have_it() -> NodeSet {
     NodeSet::all(3)
 }
 
 const NODES: u8 = 5;
 
-/// Everybody has x = 9, the three have x = 7, and the others are asked.
+/// Time of the write of x = 9 to all nodes (register run only).
 const FIRST: Micros = Micros::from_millis(60);
+/// Time of the write of x = 7 to the first three nodes.
 const SECOND: Micros = Micros::from_millis(900);
+/// Time of the second client's request.
 pub const ASKED: Micros = Micros::from_millis(1_500);
-/// All replies are in, and nothing else was tried yet.
+/// By this time all replies have arrived and no retry has started.
 const REPLIED: Micros = Micros::from_millis(1_750);
-/// And the client has its answer.
+/// By this time the client has its response.
 const ANSWERED: Micros = Micros::from_millis(2_500);
 
+/// A completed run in which one quorum handles the second client's request.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Trial {
     pub scenario: Rc<Scenario>,
-    /// What each node has when the second client asks.
+    /// Each node's stored state just before that request.
     pub have: Vec<Option<Say>>,
     pub outcome: Outcome,
 }
@@ -45,10 +50,10 @@ pub enum Outcome {
 }
 
 impl Trial {
-    /// Asks these nodes and no others.
+    /// Simulates a request that can reach only the nodes in `asked`.
     pub fn of(step: Step, asked: NodeSet) -> Trial {
         let scenario = scenario(step, asked);
-        let mut run = quorate_run::open(&scenario).expect("its settings are sound");
+        let mut run = quorate_run::open(&scenario).expect("the trial scenario is valid");
         run.run_on(ASKED);
         run.go_to_time(ASKED.minus(Micros(1)));
         let nodes = run.stage().nodes.into_iter();
@@ -108,7 +113,7 @@ fn scenario(step: Step, asked: NodeSet) -> Scenario {
     };
     let write = |value| Command::Write { key: Key(0), value };
     let read = Command::Read { key: Key(0) };
-    // Somebody who missed x = 7 asks, if anybody did.
+    // If possible, send the request to a node that missed x = 7.
     let missed = asked.difference(have_it()).iter().next();
     let asks = missed.or(asked.iter().next()).unwrap_or(NodeId(0));
     let last = match step {
@@ -151,7 +156,7 @@ fn scenario(step: Step, asked: NodeSet) -> Scenario {
 mod tests {
     use super::*;
 
-    /// Every three nodes that there are.
+    /// Returns all sets of three nodes.
     fn threes() -> impl Iterator<Item = NodeSet> {
         let groups = (0u32..1 << NODES).filter(|bits| bits.count_ones() == 3);
         groups.map(|bits| {

@@ -25,7 +25,7 @@ const MAX_SPEED_STEPS: usize = 8;
 /// Real time within which playback reaches the next caption or the answer to a question.
 const MAX_WAIT_MS: f64 = 7_000.0;
 
-/// The stretch of a run between two captions.
+/// The part of a run between two captions.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Leg {
     pub from: Micros,
@@ -149,7 +149,7 @@ impl Playback {
     }
 }
 
-/// Pauses at the end of the current leg. Returns `true` if it was reached.
+/// Pauses at the end of the current segment. Returns `true` if it was reached.
 pub(crate) fn pause_at_caption(stage: &mut ActiveRun) -> bool {
     let has_arrived = stage.leg.is_some_and(|leg| stage.now() >= leg.to);
     if has_arrived {

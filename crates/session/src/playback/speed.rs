@@ -1,36 +1,38 @@
-//! How fast simulated time runs on the wall. Pure, so that it is tested without a browser.
+//! Maps real time to simulated time.
 //!
-//! Messages take 20 to 80 simulated milliseconds, far too quick to watch. At 1× one second on the
-//! wall shows 45 simulated milliseconds, so a message is under way for a second or so and a whole
-//! commit takes about four: the pace of somebody explaining it. With the automatic pace, time
-//! in which only background messages fly runs faster, time in which nothing flies is glided over,
-//! and a decision gets a moment of slow motion.
+//! Messages take 20 to 80 simulated milliseconds, which is too fast to watch. At 1×, one real
+//! second covers 45 simulated milliseconds, so a message is in flight for about a second and a
+//! commit takes about four: roughly the pace of a spoken explanation.
+//!
+//! In automatic mode, playback speeds up while only background messages are in flight,
+//! fast-forwards through idle periods, and briefly slows down after a decision.
 
 use std::f64::consts::LN_2;
 
 use quorate_core::ids::Micros;
 use serde::{Deserialize, Serialize};
 
-/// Simulated microseconds in a millisecond on the wall, at 1×.
+/// Simulated microseconds per real millisecond at 1×.
 const LECTURE: f64 = 45.0;
 
-/// The longest frame that counts: a tab that was in the background does not leap.
+/// Longer frames are clamped, so that a tab returning from the background does not jump ahead.
 const FRAME_MAX_MS: f64 = 100.0;
 
-/// How much faster it goes while only heartbeats and the like are under way.
+/// Speedup while only background messages, such as heartbeats, are in flight.
 const BACKGROUND_FACTOR: f64 = 4.0;
 
-/// Dead time is gone over so that what is left of it shrinks by half in about this time.
+/// While the network is idle, the gap to the next event halves in about this much real time.
 const GLIDE_MS: f64 = 180.0;
 
-/// How much slower, and for how long on the wall, after a decision.
+/// Speed factor of the slow motion after a decision.
 const DECISION_FACTOR: f64 = 0.35;
+/// Real duration of the slow motion after a decision.
 const DECISION_MS: f64 = 700.0;
 
-/// How many simulated microseconds a frame runs at most at the highest speed.
+/// Simulated microseconds per step at maximum speed.
 const SPRINT_FRAME: u64 = 60_000;
 
-/// A choice of the speed control.
+/// A setting of the speed control.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 pub enum Speed {
     Quarter,
@@ -62,7 +64,8 @@ impl Speed {
         }
     }
 
-    /// The label, the same in every language; `None` for the highest, which is a word.
+    /// Returns the language-independent label, or `None` for the maximum speed, whose label is
+    /// translated.
     pub fn sign(self) -> Option<&'static str> {
         match self {
             Speed::Quarter => Some("¼×"),
@@ -83,23 +86,23 @@ impl Speed {
     }
 }
 
-/// What is worth knowing about the moment shown.
+/// The activity at the cursor, from which the automatic speed is derived.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Scenery {
     pub now: Micros,
     pub next_event: Option<Micros>,
-    /// Whether a message that is worth watching is under way.
+    /// A message other than background traffic is in flight.
     pub flying: bool,
-    /// Whether anything at all is under way.
+    /// Any message is in flight.
     pub background: bool,
 }
 
-/// The speed chosen, and what the automatic pace remembers.
+/// The selected speed and the state of automatic speed control.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Pace {
     pub speed: Speed,
     pub automatic: bool,
-    /// How much of the slow motion after a decision is left, in milliseconds on the wall.
+    /// Remaining real time of the slow motion after a decision.
     slow_ms: f64,
 }
 
@@ -114,12 +117,12 @@ impl Default for Pace {
 }
 
 impl Pace {
-    /// Something was decided: worth a closer look.
+    /// Starts a short period of slow motion to highlight a decision.
     pub fn decision(&mut self) {
         self.slow_ms = DECISION_MS;
     }
 
-    /// The simulated time to show after a frame of so many milliseconds on the wall.
+    /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
     pub fn target(&mut self, frame_ms: f64, scenery: Scenery) -> Micros {
         let frame_ms = frame_ms.clamp(0.0, FRAME_MAX_MS);
         let slow = self.slow_ms > 0.0;
@@ -136,7 +139,7 @@ impl Pace {
             return scenery.now.plus(Micros(step as u64));
         }
         let Some(next) = scenery.next_event else {
-            // Nothing will ever happen by itself: time stands still until somebody acts.
+            // No events are pending, so time stops until the user acts.
             return scenery.now;
         };
         if slow {
@@ -148,7 +151,7 @@ impl Pace {
             let left = next.minus(scenery.now).0 as f64;
             plain + left * (1.0 - libm::exp(-frame_ms * LN_2 / GLIDE_MS))
         };
-        // Never past the next event: it may send something that is worth watching from its start.
+        // Stop at the next event: it may send a message that should be seen from the start.
         next.min(scenery.now.plus(Micros(step as u64)))
     }
 }

@@ -1,4 +1,4 @@
-//! The words of the sheet that are put together from data.
+//! Localized labels and summaries for the search dialog.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::i18n::{Lang, TextKey, headline, render, t};
@@ -8,7 +8,7 @@ use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::Spec;
 use quorate_run::search::{Ended, PassReport, Topic, Way};
 
-/// What a budget allows.
+/// Returns the label of a fault budget.
 pub fn budget(cost: Cost) -> TextKey {
     match cost {
         Cost::Drop => key!("hunt.budget.drops"),
@@ -27,7 +27,7 @@ pub fn budget(cost: Cost) -> TextKey {
     }
 }
 
-/// What may happen, in the order in which it is asked for.
+/// The main fault budgets, in display order.
 pub const USUAL: [Cost; 9] = [
     Cost::Kill,
     Cost::Restart,
@@ -40,7 +40,7 @@ pub const USUAL: [Cost; 9] = [
     Cost::Skew,
 ];
 
-/// What matters only to what is promised in the end.
+/// Fault budgets that affect only liveness properties.
 pub const RARE: [Cost; 4] = [Cost::Drop, Cost::Cut, Cost::Pause, Cost::Retry];
 
 pub fn topic(topic: Topic) -> TextKey {
@@ -69,7 +69,7 @@ pub fn ended(ended: Ended) -> TextKey {
     }
 }
 
-/// What a search has covered, on a line.
+/// Returns a one-line summary of what a search pass covered.
 pub fn covered(pass: &PassReport, lang: Lang) -> String {
     let topic = t(lang, topic(pass.topic));
     let why = t(lang, ended(pass.ended));
@@ -87,7 +87,7 @@ pub fn covered(pass: &PassReport, lang: Lang) -> String {
     headline(&say, lang)
 }
 
-/// The budgets as a list: "nodes killed: 1".
+/// Formats the applicable budgets as a list of items such as "nodes killed: 1".
 pub fn budgets(budgets: &Budgets, offered: &[Cost], lang: Lang) -> String {
     let all = USUAL.iter().chain(&RARE);
     let each = all.filter(|cost| offered.contains(cost)).map(|cost| {
@@ -98,6 +98,7 @@ pub fn budgets(budgets: &Budgets, offered: &[Cost], lang: Lang) -> String {
     list(&each.collect::<Vec<_>>(), lang)
 }
 
+/// Formats the names of these budgets as a list, in display order.
 pub fn costs(costs: &[Cost], lang: Lang) -> String {
     let all = USUAL.iter().chain(&RARE);
     let each = all
@@ -106,7 +107,7 @@ pub fn costs(costs: &[Cost], lang: Lang) -> String {
     list(&each.collect::<Vec<_>>(), lang)
 }
 
-/// The name of a promise, for a sentence; the worker sends no more than its id.
+/// Returns the name of a property. Workers report only its id.
 pub fn promise(spec: &Spec, id: PropertyId) -> Say {
     let known = spec.promises.iter().find(|promise| promise.id == id);
     Say::from(known.map_or(key!("event.thinned"), |promise| promise.name))
@@ -125,7 +126,7 @@ pub fn list(items: &[String], lang: Lang) -> String {
     items.join(between)
 }
 
-/// A number with its thousands set apart.
+/// Formats a number with thousands separators.
 pub fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut out = String::new();

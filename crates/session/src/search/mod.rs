@@ -59,8 +59,8 @@ pub(crate) enum SearchEvent {
     Notice(ToastKind, Say),
     /// Every search of the user's program finished without a counterexample.
     Verified,
-    /// The user's program has a counterexample, now the first finding. Carries its symptom if it can be
-    /// replayed. The caller replays it and then calls [`Search::finish_verification`].
+    /// The user's program has a counterexample, now first in the list. Carries its symptom if it
+    /// can be replayed. The caller replays it and then calls [`Search::finish_verification`].
     Refuted(Option<Seen>),
 }
 

@@ -1,4 +1,4 @@
-//! Results that outlive the page: the last hunt, in the browser's storage.
+//! Saves the most recent search and its results in browser storage.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -11,7 +11,7 @@ use crate::Storage;
 
 const HUNT: &str = "quorate-hunt";
 
-/// Changes with the form of what is kept; what has another is let go.
+/// Increment when the encoding of [`Kept`] changes. Data with another version is ignored.
 const FORM: u8 = 2;
 
 #[derive(Serialize, Deserialize)]
@@ -22,7 +22,7 @@ struct Kept {
     coverage: Option<Coverage>,
 }
 
-/// Keeps a hunt that was begun, and what came of it so far.
+/// Saves the search and its results so far. Does nothing if it has not started.
 pub fn store(desk: &Desk, storage: &dyn Storage) {
     let Some(subject) = &desk.subject else {
         return;
@@ -39,7 +39,7 @@ pub fn store(desk: &Desk, storage: &dyn Storage) {
     storage.set(HUNT, &URL_SAFE_NO_PAD.encode(bytes));
 }
 
-/// What was kept; nothing where it is not to be read any more.
+/// Loads the saved search, unless it is missing or cannot be decoded.
 pub fn recall(desk: &mut Desk, storage: &dyn Storage) {
     let bytes = storage
         .get(HUNT)

@@ -1,4 +1,4 @@
-//! A finding as it is watched: which branch it is, and what to say at which moment.
+//! Replays a counterexample as a branch of the run, with a caption for each step of its trace.
 
 use std::rc::Rc;
 
@@ -14,18 +14,20 @@ use quorate_sim::action::Action;
 use super::labels;
 use super::state::Subject;
 
-/// At the usual pace a step should take about as long as this is shown for.
+/// Playback is scaled so that the shortest step lasts as long as this much simulated time does at
+/// normal speed.
 const STEP: Micros = Micros::from_millis(50);
 
-/// A finding on the stage.
+/// A counterexample that has been added to the run as a branch.
 #[derive(Clone, PartialEq)]
 pub struct Watching {
-    /// Its branch. Numbers of branches change when others are deleted.
+    /// The branch is identified by its name and fork point, because branch ids change when others
+    /// are deleted.
     name: Option<Say>,
     parted: Option<Moment>,
-    /// When each step happens, and what it is.
+    /// The time and description of each step.
     captions: Rc<Vec<(Micros, Say)>>,
-    /// The share of the usual pace at which a step takes as long as it should.
+    /// The playback speed relative to normal. See [`STEP`].
     pace: f64,
 }
 
@@ -44,7 +46,7 @@ impl Watching {
         Ok(Watching::read(run, finding, schedule))
     }
 
-    /// Reads off a branch that was just grafted what happens in each step of its schedule.
+    /// Builds the captions from the events of the branch that was just added.
     fn read(player: &Run, finding: &Finding, schedule: &Schedule) -> Watching {
         let first = player.moment().step;
         let events: Vec<EventLine> = (first..player.end().step)
@@ -85,12 +87,12 @@ impl Watching {
         }
     }
 
-    /// Whether this is the branch it plays on.
+    /// Returns `true` if this counterexample is replayed on the given branch.
     pub fn is_on(&self, lane: &Lane) -> bool {
         lane.name == self.name && lane.parent.map(|(_, moment)| moment) == self.parted
     }
 
-    /// What to say at a moment, as a heading and a sentence.
+    /// Returns the heading and the description of the step at a simulated time.
     pub fn caption(&self, at: Micros) -> (Say, Option<Say>) {
         let count = self.captions.len() as u32;
         let done = self.captions.partition_point(|(when, _)| *when <= at);
@@ -103,7 +105,7 @@ impl Watching {
         }
     }
 
-    /// The share of the usual pace at which it plays until its last step.
+    /// Returns the factor for the playback speed, which is 1 after the last step.
     pub fn pace(&self, at: Micros) -> f64 {
         match self.captions.last() {
             Some((last, _)) if at < *last => self.pace,

@@ -1,4 +1,4 @@
-//! What the page knows of a hunt. Pure, so that it is tested without a browser.
+//! The page's view of a counterexample search: its bounds, progress and results.
 
 use std::rc::Rc;
 
@@ -16,43 +16,40 @@ use quorate_sim::scenario::Scenario;
 use super::labels;
 use crate::toast::ToastKind;
 
-/// Trying with less means this much less.
+/// Retrying with lower limits divides the state and memory limits by this.
 const LESS: u32 = 3;
 
-/// How it stands with the hunt.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Status {
-    /// The bounds are being chosen.
+    /// The user is choosing the bounds.
     SetUp,
-    /// The worker's program is on its way.
+    /// The worker is loading.
     Starting,
     Searching,
     Paused,
-    /// Something was found, and the worker waits.
+    /// The worker found a counterexample and waits to be resumed.
     Found,
-    /// It is over.
     Done,
-    /// The worker is no more.
     Failed(Failure),
-    /// The visitor had left while it was searching.
+    /// The page was closed during the search.
     Left,
 }
 
+/// Details of a worker that crashed or failed to load.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Failure {
-    /// It had begun to search.
+    /// The worker had loaded and begun searching.
     pub began: bool,
-    /// What it said in the end.
     pub said: String,
 }
 
-/// What a hunt is about.
+/// The run and bounds that a search applies to.
 #[derive(Clone, PartialEq)]
 pub struct Subject {
     pub job: Job,
     pub scenario: Rc<Scenario>,
     pub spec: Rc<Spec>,
-    /// The branch that was shown.
+    /// The branch that was current when the search was configured.
     pub lane: BranchId,
 }
 
@@ -72,21 +69,21 @@ impl Subject {
     }
 }
 
-/// The hunt as the page sees it.
+/// The state of the current search, updated from worker messages.
 #[derive(Clone, PartialEq)]
 pub struct Desk {
     pub status: Status,
     pub subject: Option<Subject>,
     pub progress: Option<Progress>,
-    /// Memory of the worker in bytes.
+    /// The worker's memory use in bytes.
     pub memory: u64,
-    /// States a second, lately.
+    /// A moving average of the states explored per second.
     pub speed: Option<u32>,
-    /// When the last progress was heard of, and how many states there were then.
+    /// The time in milliseconds and the state count of the last progress report.
     measured: Option<(f64, u64)>,
     pub findings: Rc<Vec<Finding>>,
     pub coverage: Option<Coverage>,
-    /// Bounds that were chosen by hand hold for the next hunt, too.
+    /// The user has edited the bounds, so they carry over to the next search.
     chosen: bool,
 }
 
@@ -107,8 +104,8 @@ impl Default for Desk {
 }
 
 impl Desk {
-    /// Prepares a hunt from a moment of a run. What was chosen before is kept where it is about the
-    /// same protocol.
+    /// Prepares a search that starts at time `from`. Bounds that the user edited are kept if the
+    /// protocol is the same.
     pub fn set_up(&mut self, scenario: Scenario, from: Micros, lane: BranchId) -> Result<(), Say> {
         let spec = spec_of(&scenario).map_err(|bad| bad.say())?;
         let mut job = Job::about(&scenario, from)?;
@@ -133,7 +130,7 @@ impl Desk {
         Ok(())
     }
 
-    /// Results of an earlier visit.
+    /// Restores a search from its job and results. Without `coverage`, it counts as interrupted.
     pub fn recall(&mut self, job: Job, findings: Vec<Finding>, coverage: Option<Coverage>) {
         let Ok(scenario) = job.scenario() else {
             return;
@@ -155,7 +152,7 @@ impl Desk {
         self.coverage = coverage;
     }
 
-    /// Changes the bounds.
+    /// Edits the bounds. Has no effect once the search has started.
     pub fn choose(&mut self, change: impl FnOnce(&mut Job)) {
         if let Some(subject) = self
             .subject
@@ -167,7 +164,7 @@ impl Desk {
         }
     }
 
-    /// Begins, and says what the worker has to be told once it listens.
+    /// Starts the search. Returns the message to send once the worker is ready.
     pub fn begin(&mut self, less: bool) -> Option<ToWorker> {
         let job = &mut self.subject.as_mut()?.job;
         if less {
@@ -182,11 +179,11 @@ impl Desk {
         Some(ToWorker::Begin(job))
     }
 
-    /// Takes in what the worker says. True when that was its last word.
+    /// Handles a message from the worker. Returns `true` if the worker has finished or failed.
     pub fn hear(&mut self, message: FromWorker, now_ms: f64) -> bool {
         match message {
             FromWorker::Ready => self.status = Status::Searching,
-            // No hunt asks for it.
+            // Sweep results belong to experiments. A search never requests them.
             FromWorker::Swept(..) => {}
             FromWorker::Progress(progress, memory) => {
                 self.measure(progress.all_states, now_ms);
@@ -210,7 +207,7 @@ impl Desk {
         false
     }
 
-    /// What a message is to somebody who does not have the sheet open; nothing for mere progress.
+    /// Returns the toast to show for `message` while the dialog is closed, if any.
     pub fn news(&self, message: &FromWorker) -> Option<(ToastKind, Say)> {
         match message {
             FromWorker::Found(finding) => {
@@ -223,7 +220,6 @@ impl Desk {
         }
     }
 
-    /// The worker is no more.
     pub fn fail(&mut self, said: String) {
         let began = self.status != Status::Starting;
         self.status = Status::Failed(Failure { began, said });
@@ -240,13 +236,13 @@ impl Desk {
         self.measured = Some((now_ms, states));
     }
 
-    /// After a pause the time before it does not count.
+    /// Resumes after a pause, which is excluded from the speed measurement.
     pub fn go_on(&mut self) {
         self.measured = None;
         self.status = Status::Searching;
     }
 
-    /// Whether a worker is at it, or waits to go on.
+    /// Returns `true` if a worker is starting, searching or waiting to be resumed.
     pub fn is_under_way(&self) -> bool {
         matches!(
             self.status,
@@ -254,7 +250,7 @@ impl Desk {
         )
     }
 
-    /// What can be spent, as far as there is something to spend it on.
+    /// Returns the fault budgets that apply to the scenario.
     pub fn offers(&self) -> Vec<Cost> {
         let Some(subject) = &self.subject else {
             return Vec::new();
@@ -279,7 +275,7 @@ mod tests {
         let mut desk = Desk::default();
         let scenario = catalog::opening();
         desk.set_up(scenario, Micros(400_000), BranchId(0))
-            .expect("the opening is sound");
+            .expect("the default scenario is valid");
         desk
     }
 
@@ -305,8 +301,8 @@ mod tests {
         desk.choose(|job| job.budgets = job.budgets.with(Cost::Kill, 3));
         let mut again = |scenario| {
             desk.set_up(scenario, Micros(500_000), BranchId(0))
-                .expect("it is sound");
-            let job = &desk.subject.as_ref().expect("it is set up").job;
+                .expect("the scenario is valid");
+            let job = &desk.subject.as_ref().expect("the search is configured").job;
             (job.from, job.budgets.of(Cost::Kill))
         };
         assert_eq!(again(catalog::opening()), (Micros(500_000), 3));
@@ -330,15 +326,23 @@ mod tests {
         desk.hear(progress(0), 100.0);
         desk.hear(progress(50_000), 350.0);
         assert_eq!(desk.speed, Some(200_000));
-        // A pause is no slowness.
+        // Time spent paused does not lower the measured speed.
         desk.go_on();
         desk.hear(progress(50_010), 60_000.0);
         assert_eq!(desk.speed, Some(200_000));
         assert_eq!(desk.status, Status::Searching);
-        // Bounds are not changed under a search.
-        let before = desk.subject.as_ref().expect("it is set up").job.clone();
+        // The bounds cannot change during a search.
+        let before = desk
+            .subject
+            .as_ref()
+            .expect("the search is configured")
+            .job
+            .clone();
         desk.choose(|job| job.requests = 4);
-        assert_eq!(desk.subject.as_ref().expect("it is set up").job, before);
+        assert_eq!(
+            desk.subject.as_ref().expect("the search is configured").job,
+            before
+        );
     }
 
     #[test]
@@ -351,7 +355,12 @@ mod tests {
             said: "404".to_owned(),
         };
         assert_eq!(desk.status, Status::Failed(never));
-        let most = desk.subject.as_ref().expect("it is set up").job.states;
+        let most = desk
+            .subject
+            .as_ref()
+            .expect("the search is configured")
+            .job
+            .states;
         desk.begin(true);
         desk.hear(FromWorker::Ready, 0.0);
         assert!(desk.hear(FromWorker::Failed("no memory".to_owned()), 1.0));
@@ -361,10 +370,17 @@ mod tests {
         };
         assert_eq!(desk.status, Status::Failed(died));
         let failed = FromWorker::Failed("no memory".to_owned());
-        let (kind, text) = desk.news(&failed).expect("this is to be told");
+        let (kind, text) = desk
+            .news(&failed)
+            .expect("a worker failure produces a toast");
         assert_eq!((kind, text.key), (ToastKind::Refused, key!("hunt.failed")));
         assert_eq!(desk.news(&progress(5)), None);
-        let less = desk.subject.as_ref().expect("it is set up").job.states;
+        let less = desk
+            .subject
+            .as_ref()
+            .expect("the search is configured")
+            .job
+            .states;
         assert_eq!(less, most / 3);
     }
 }

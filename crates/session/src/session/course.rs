@@ -153,7 +153,10 @@ impl Session {
         if stage.overlap.as_mut().is_some_and(|it| it.click(forward)) {
             return true;
         }
-        let is_slide = stage.learning.of_lecture().is_some_and(|it| it.overlap);
+        let is_slide = stage
+            .learning
+            .of_lecture()
+            .is_some_and(|slide| slide.overlap);
         if !is_slide {
             stage.overlap = None;
         }

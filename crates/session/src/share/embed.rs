@@ -1,5 +1,5 @@
-//! The page within another page: what the page around it may ask for, and what it is told, as names and
-//! numbers.
+//! The `postMessage` API for running inside an `<iframe>`: the commands that the embedding page can
+//! send, the state reported back to it, and the division of keys between the two pages.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -14,10 +14,10 @@ use crate::playback::narration::Narration;
 use crate::playback::speed::Speed;
 use crate::{Intent, LearnIntent};
 
-/// The version of the messages, which each of them names as `quorate`.
+/// The protocol version, sent in the `quorate` field of every message.
 pub const VERSION: u32 = 1;
 
-/// What the page around this one may ask for.
+/// A command from the embedding page.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Wish {
     Play(bool),
@@ -35,7 +35,8 @@ pub enum Wish {
     Open(Box<Address>),
 }
 
-/// Reads a wish: `name` is what to do, and the rest is asked for by name.
+/// Parses the command called `name`. The two closures look up the message's numeric and string
+/// fields.
 pub fn wish(
     name: &str,
     number: impl Fn(&str) -> Option<f64>,
@@ -59,7 +60,7 @@ pub fn wish(
         "goTo" => {
             let most = TIME_MAX.0 / 1_000;
             whole("ms", most)?;
-            // Not only whole milliseconds: events happen between them.
+            // Keep the fractional part: events have microsecond timestamps.
             Wish::GoToTime(Micros((number("ms").unwrap_or_default() * 1_000.0) as u64))
         }
         "lane" => Wish::Lane(BranchId(whole("lane", u32::MAX.into())? as u32)),
@@ -82,10 +83,10 @@ pub fn wish(
     })
 }
 
-/// How a page within another listens.
+/// Settings of an embedded page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Frame {
-    /// The clicker's keys are for the run, and not for the page around.
+    /// Clicker keys control the run instead of being forwarded to the embedding page.
     pub takes_keys: bool,
 }
 
@@ -116,7 +117,7 @@ pub(crate) fn filter_key(
     (frame.takes_keys && can_move).then_some(Intent::Learn(click))
 }
 
-/// What the page around this one was told last.
+/// The state last posted to the embedding page, used to post only changes.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Told {
     pub ready: bool,
@@ -124,17 +125,18 @@ pub struct Told {
     pub end: Moment,
     pub lane: u32,
     pub playing: bool,
+    /// A caption or a question lies ahead.
     pub more: bool,
     pub ended: bool,
     pub lanes: usize,
     pub verdict: String,
-    /// What was seen of the run when the verdict was told.
+    /// The revision of the run when the status was posted.
     pub revision: Option<u64>,
     pub at_ms: f64,
 }
 
 impl Told {
-    /// Another run takes the place of the one that all this was about.
+    /// Resets all per-run state after the run has been replaced.
     pub fn forget_run(&mut self) {
         *self = Told {
             ready: self.ready,
@@ -143,8 +145,9 @@ impl Told {
     }
 }
 
-/// Whether a frame does what a key asks for. It has neither sheets, a second run, a lecture nor the words
-/// for choosing who is cut off, and the language and the colours are for the page around it to choose.
+/// Returns `true` if a key may trigger `intent` in an embedded page. Such a page has no dialogs,
+/// comparison, lectures or partition prompt, and the embedding page controls its language and
+/// theme.
 fn is_for_a_frame(intent: &Intent) -> bool {
     matches!(intent, Intent::Learn(LearnIntent::Guess(_)))
         || !matches!(
@@ -160,8 +163,8 @@ fn is_for_a_frame(intent: &Intent) -> bool {
         )
 }
 
-/// What a clicker's keys and the arrows ask for. They are for the page around, which may be a set of
-/// slides, unless that says that they are for the frame.
+/// Maps clicker and arrow keys to navigation. These keys go to the embedding page, which may be a
+/// slide deck, unless [`Frame::takes_keys`] is set.
 pub fn clicked(key: &str) -> Option<LearnIntent> {
     match key {
         "PageDown" | "ArrowRight" => Some(LearnIntent::Forward),
@@ -170,8 +173,10 @@ pub fn clicked(key: &str) -> Option<LearnIntent> {
     }
 }
 
-/// Whom to talk to: the origin of the page around this one, if the query asks for being within one.
-/// Without a value that is this page's own origin.
+/// Returns the origin to exchange messages with, or `None` if the query has no `embed` parameter.
+///
+/// A parameter without a value means this page's own origin. An invalid or opaque origin yields an
+/// empty string, which matches no sender.
 pub fn origin(query: &str, own: &str, of: impl Fn(&str) -> Option<String>) -> Option<String> {
     let parts = query.trim_start_matches('?').split('&');
     let mut asked = parts.filter_map(|part| match part.split_once('=') {
@@ -184,8 +189,8 @@ pub fn origin(query: &str, own: &str, of: impl Fn(&str) -> Option<String>) -> Op
         "" => Some(own.to_owned()),
         value => of(value),
     };
-    // What is no address is nobody's origin. A page in a sandbox or from a file has one that is
-    // called "null": all of them have, so it tells nobody apart.
+    // Sandboxed pages and local files all have the origin "null", so it identifies no particular
+    // page.
     Some(origin.filter(|origin| origin != "null").unwrap_or_default())
 }
 

@@ -1,4 +1,4 @@
-//! Sharing the moment shown: which link, what it is to hold, and whether it has been copied.
+//! The share dialog: builds a link or embed code for the current position in the run.
 
 pub mod embed;
 pub(crate) mod links;
@@ -15,45 +15,44 @@ use crate::{Effect, View};
 use links::PageUrls;
 use url::Address;
 
-/// What a person does with the sheet for sharing.
+/// A user command in the share dialog.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ShareIntent {
     Copy,
-    /// Copies what shows the run within another page.
+    /// Copies the HTML that embeds the run in another page.
     CopyFrame,
-    /// Whether the browser let this link be copied.
+    /// Reports whether this link was copied to the clipboard.
     Copied(String, bool),
     Close,
-    /// What the link is to hold.
     Branches(bool),
     Words(bool),
     Lang(bool),
     Layout(bool),
-    /// Whether the code fills the window.
+    /// Sets whether the QR code fills the window.
     Large(bool),
-    /// Where others find the page, which is opened from a file here.
+    /// Sets the public URL of a page that other devices cannot reach, such as a local file.
     Public(String),
 }
 
-/// A link in the making.
+/// State of the share dialog.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Sharing {
-    /// With all that it can hold.
+    /// The URL fragment with every optional part included.
     address: Address,
-    /// Where others find the page.
+    /// The page URL to use in shared links.
     page: String,
-    /// The page's own address, which may be for this computer alone.
+    /// The URL the page was loaded from, which may be reachable only from this computer.
     pub own_page: String,
-    /// The run without any branch but the one shown.
+    /// The encoded run with only the current branch.
     alone: String,
     pub branches: usize,
     pub with_branches: bool,
     pub with_words: bool,
     pub with_lang: bool,
     pub with_layout: bool,
-    /// Whether the code fills the window.
+    /// The QR code fills the window.
     pub large: bool,
-    /// It is to be shown in slides.
+    /// The dialog was opened to embed the run in slides.
     pub slides: bool,
     pub copied: Copied,
 }
@@ -134,7 +133,7 @@ impl Sharing {
         effects.push(Effect::ShowLink(self.own_link()));
     }
 
-    /// The run as chosen, packed.
+    /// Returns the encoded run, with or without its other branches.
     fn run(&self) -> &str {
         match self.with_branches {
             true => &self.address.scenario,
@@ -142,23 +141,23 @@ impl Sharing {
         }
     }
 
-    /// Whether there is more to say than the run.
+    /// Returns `true` if the link can include narration, a question or an exercise.
     pub fn has_words(&self) -> bool {
         let address = &self.address;
         address.story.is_some() || address.ask.is_some() || address.task.is_some()
     }
 
-    /// Whether a page would open it.
+    /// Returns `true` if the encoded run is short enough for the app to open.
     pub fn opens(&self) -> bool {
         self.run().len() <= LINK_MAX
     }
 
-    /// The link as chosen.
+    /// Returns the link with the selected options.
     pub fn link(&self) -> String {
         self.chosen().link(&self.page)
     }
 
-    /// The same for the address bar.
+    /// Returns the same link at the page's own URL, for the address bar.
     fn own_link(&self) -> String {
         self.chosen().link(&self.own_page)
     }
@@ -174,7 +173,7 @@ impl Sharing {
         address
     }
 
-    /// Puts the link into the clipboard and the address bar.
+    /// Returns the effects that put the link in the address bar and on the clipboard.
     pub(crate) fn copy(&self) -> [Effect; 2] {
         let link = self.link();
         let text = link.clone();
@@ -184,7 +183,7 @@ impl Sharing {
         ]
     }
 
-    /// HTML that shows it within another page.
+    /// Returns the `<iframe>` that embeds the run.
     fn frame(&self, title: &str) -> String {
         let title = title.replace('&', "&amp;").replace('"', "&quot;");
         let link = self.link();
@@ -197,8 +196,8 @@ impl Sharing {
     }
 }
 
-/// Whether other devices can reach this address: not a file, this computer itself, or a name that only it
-/// and its neighbours know.
+/// Returns `true` if other devices can probably reach this URL: it uses HTTP, and its host is
+/// neither a loopback address nor an unqualified name.
 pub fn is_for_phones(link: &str) -> bool {
     let Some((_, rest)) = link
         .split_once("://")
@@ -220,7 +219,7 @@ mod tests {
     use super::*;
 
     fn sharing(all: usize, alone: usize) -> Sharing {
-        let address = Address::parse("s=AQ").expect("this is an address");
+        let address = Address::parse("s=AQ").expect("the fragment is valid");
         Sharing {
             address: Address {
                 scenario: "A".repeat(all),

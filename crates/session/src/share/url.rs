@@ -1,37 +1,43 @@
-//! The page's address: `#s=RUN&at=STEP.MICROS`, with `&vs=SCENARIO` for a run beside it, `&say=WORDS`
-//! for what is said about it or `&ask=LESSON/BEAT` for the question of a lesson, `&task=TASK` where somebody
-//! writes a program for one, `&lang=zh` and `&layout=chart` for how it is to be seen, and `&play` to go on at once. What is in it may come from
-//! anywhere.
+//! Parses and formats the URL fragment, which is untrusted input.
+//!
+//! - `s=RUN`: the encoded run (required)
+//! - `at=STEP.MICROS`: the position in the run
+//! - `vs=SCENARIO`: a second run to compare with
+//! - `say=NARRATION`: encoded narration
+//! - `ask=LESSON/STEP`: a question from a built-in lesson
+//! - `task=TASK`: a coding exercise
+//! - `lang=zh`, `layout=chart`: display settings
+//! - `play`: start playing immediately
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_run::view_model::Moment;
 use quorate_sim::scenario::file::Layout;
 
-/// What the fragment asks for.
+/// A parsed URL fragment.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Address {
-    /// A packed scenario, or a run with its branches.
+    /// An encoded scenario, or an encoded run with its branches.
     pub scenario: String,
-    /// The moment to show.
+    /// The position to show.
     pub moment: Option<Moment>,
-    /// A packed scenario whose setup is compared with the first.
+    /// An encoded scenario whose protocol setup is compared with the first.
     pub beside: Option<String>,
-    /// What is said about the run: packed words.
+    /// The encoded narration.
     pub story: Option<String>,
-    /// The beat of a lesson that comes with the page, such as `split/1`.
+    /// A step of a built-in lesson, such as `split/1`.
     pub ask: Option<String>,
-    /// The task for which a program is written: the name of one that comes with the page, or all of it, packed.
+    /// A coding exercise: the name of a built-in one, or a complete encoded one.
     pub task: Option<String>,
-    /// For this visit, whatever the visitor has chosen for good.
+    /// Overrides the user's saved language for this visit.
     pub lang: Option<Lang>,
     pub layout: Option<Layout>,
-    /// Whether time runs on from there; a link shows a moment otherwise.
+    /// Start playing instead of opening paused.
     pub play: bool,
 }
 
 impl Address {
-    /// Reads a fragment, with or without its `#`; `None` when it names no scenario.
+    /// Parses a fragment, with or without its `#`. Returns `None` if it has no scenario.
     pub fn parse(fragment: &str) -> Option<Address> {
         let mut address = Address::default();
         for part in fragment.trim_start_matches('#').split('&') {
@@ -55,7 +61,7 @@ impl Address {
         (!address.scenario.is_empty()).then_some(address)
     }
 
-    /// The fragment, without its `#`.
+    /// Formats the fragment without its `#`.
     pub fn fragment(&self) -> String {
         let mut fragment = format!("s={}", self.scenario);
         if let Some(Moment { step, at }) = self.moment {
@@ -86,14 +92,15 @@ impl Address {
         fragment
     }
 
-    /// The same link to the whole page, from where it is a part of another.
+    /// Removes the query from a link, which turns the URL of an embedded page into that of the full
+    /// app.
     pub fn without_query(link: &str) -> String {
         let (page, fragment) = link.split_once('#').unwrap_or((link, ""));
         let page = page.split('?').next().unwrap_or_default();
         format!("{page}#{fragment}")
     }
 
-    /// A whole link, for a page at this address.
+    /// Returns the URL `page` with this fragment appended.
     pub fn link(&self, page: &str) -> String {
         format!("{page}#{}", self.fragment())
     }
@@ -161,7 +168,7 @@ mod tests {
         assert_eq!(Address::parse("#/old/route"), None);
         assert_eq!(Address::parse("#s="), None);
         let odd = "#x&at=-1&s=A&at=99999999999999999999.0&lang=<b>&layout=&lang";
-        let odd = Address::parse(odd).expect("has a scenario");
+        let odd = Address::parse(odd).expect("the fragment has a scenario");
         assert_eq!((odd.moment, odd.lang, odd.layout), (None, None, None));
     }
 }

@@ -15,6 +15,7 @@ use crate::playback::Playback;
 use crate::playback::speed::{Pace, Speed};
 use crate::{ActiveRun, Selection, Storage, View};
 
+/// The session state to restore after a reload, stored as JSON.
 #[derive(Serialize, Deserialize)]
 pub struct Left {
     pub link: String,

@@ -1,4 +1,4 @@
-//! A lecturer with a clicker: a lecture, any run with its story, and questions from the room.
+//! Presenting with a clicker: lectures, narrated runs, and detours for audience questions.
 
 use std::rc::Rc;
 
@@ -20,7 +20,7 @@ use quorate_sim::scenario::{Scenario, catalog};
 use super::user::{Device, Visitor, Way, asked};
 use crate::sample;
 
-/// Opens a run as from the library, and puts it on the wall.
+/// Opens a scenario from the library and enters the projector view.
 fn presents(scenario: Rc<Scenario>) -> Visitor {
     chooses(Intent::Reopen(scenario))
 }
@@ -29,16 +29,18 @@ fn chooses(run: Intent) -> Visitor {
     let mut visitor = asked(&[("view", "explore")]);
     visitor.presses(&["/"]);
     visitor.wants(run);
-    visitor.waits("it plays", |session| session.stage().shown.moment.step > 3);
+    visitor.waits("playback to start", |session| {
+        session.stage().shown.moment.step > 3
+    });
     visitor.presses(&["f"]);
     visitor
 }
 
 fn majority_survives() -> Rc<Scenario> {
-    Rc::new(catalog::named("majority-survives").expect("it is in the library"))
+    Rc::new(catalog::named("majority-survives").expect("the scenario is built in"))
 }
 
-/// What is said after each press, to the end.
+/// Clicks through to the end and returns the caption at each stop.
 fn goes_through(visitor: &mut Visitor) -> Vec<String> {
     let said = |session: &Session| session.narration().caption().map(|caption| caption.en);
     let mut all: Vec<_> = said(&visitor.session).into_iter().collect();
@@ -65,15 +67,19 @@ fn every_system_is_shown_by_clicker_alone() {
         let said = goes_through(&mut visitor);
         assert!((3..30).contains(&said.len()), "{id}: {said:#?}");
         let offer = visitor.session.offers().of(&visitor.session.stage().base);
-        let about = &offer.expect("it comes with the page").about;
-        assert_eq!(said.last(), Some(&about.en), "{id}: it ends with its point");
+        let about = &offer.expect("the scenario is a preset").about;
+        assert_eq!(
+            said.last(),
+            Some(&about.en),
+            "{id}: the last caption should be the description"
+        );
         visitor.presses(&["PageUp", "PageUp", "Home"]);
         assert_eq!(visitor.session.view(), View::Present);
         visitor.presses(&["f"]);
         assert_eq!(
             visitor.session.view(),
             View::Explore,
-            "no lesson waits for it"
+            "a run outside a lesson should exit to the Explore view"
         );
         assert_eq!(visitor.at(), Micros::ZERO, "{id}");
     }
@@ -87,7 +93,7 @@ fn a_question_from_the_room_is_a_detour() {
         visitor.waits("the next stop", |session| !session.stage().playing);
     }
     let (here, was) = (visitor.at(), visitor.hash());
-    // "What if node 3 fails, too?"
+    // The audience asks what happens if node 3 also fails.
     for back in [&["Backspace"][..], &["Escape"], &["PageUp"]] {
         visitor.presses(&["k", "3"]);
         assert_eq!(visitor.condition(2), Condition::Down);
@@ -95,11 +101,11 @@ fn a_question_from_the_room_is_a_detour() {
             .session
             .narration()
             .caption()
-            .expect("it is told at once")
+            .expect("the crash is captioned immediately")
             .en;
         assert!(said.contains("Node 3 goes down"), "{said}");
         visitor.presses(&["PageDown"]);
-        visitor.waits("what comes of it", |session| !session.stage().playing);
+        visitor.waits("the next stop", |session| !session.stage().playing);
         assert!(visitor.at() > here);
         visitor.presses(back);
         assert_eq!((visitor.at(), visitor.hash()), (here, was));
@@ -115,12 +121,16 @@ fn a_run_is_added_to_a_lecture_with_its_story() {
     visitor.presses(&["Home", "w"]);
     visitor.wants(Intent::Lecture(LectureIntent::Present(0)));
     assert_eq!(goes_through(&mut visitor), story);
-    // With a question it stops at the same places on the way to the answer, and it can end on words of one's own.
+    // Adding a question and closing takeaways does not change the stops.
     let change = |change| Intent::Lecture(LectureIntent::Change(change));
-    let lecture = visitor.session.lectures().first().expect("it was kept");
+    let lecture = visitor
+        .session
+        .lectures()
+        .first()
+        .expect("the lecture was created");
     let mut moment = lecture.moments[0].clone();
     let Shows::Own(beat) = &mut moment.beat else {
-        panic!("it is no lesson's");
+        panic!("expected a custom slide");
     };
     let words = |text: &str| Words {
         en: text.to_owned(),
@@ -154,7 +164,11 @@ fn a_page_from_a_file_is_shared_by_its_public_address() {
     visitor.presses(&["q"]);
     let typed = "https://course.example/q/?lesson=split#at".to_owned();
     visitor.wants(Intent::Share(ShareIntent::Public(typed)));
-    let sharing = visitor.session.modal().sharing().expect("it is open");
+    let sharing = visitor
+        .session
+        .modal()
+        .sharing()
+        .expect("the share dialog is open");
     assert!(sharing.link().starts_with("https://course.example/q/#s="));
     assert!(visitor.link().starts_with("https://quorate.example/#s="));
 }
@@ -168,7 +182,7 @@ fn a_clicker_goes_through_the_lecture_and_back() {
         let here = visitor.session.stage().learning.clone();
         assert_eq!(here.moment(), moment);
         if visitor.session.stage().overlap.is_some() {
-            // Each click chooses a group or goes on, until there is nothing left.
+            // Each click picks a quorum or advances the overlay, until the next slide starts.
             let clicks = (0..100).take_while(|_| {
                 visitor.presses(&["PageDown"]);
                 visitor.session.stage().learning.moment() == moment
@@ -181,23 +195,24 @@ fn a_clicker_goes_through_the_lecture_and_back() {
         }
         while visitor.session.narration().has_more() {
             visitor.presses(&["PageDown"]);
-            visitor.waits("what comes of it", |session| !session.stage().playing);
+            visitor.waits("the next stop", |session| !session.stage().playing);
         }
         visitor.presses(&["PageDown"]);
     }
     assert_eq!(visitor.notice(), Some(key!("wall.last")));
     assert!(visitor.session.presentation().is_closing());
-    // Back from the last words, to the beginning of this one, and to the one before.
+    // Back out of the closing slide, to the start of the last slide, and then to the previous
+    // slide.
     visitor.presses(&["PageUp", "PageUp", "PageUp"]);
     assert_eq!(visitor.session.stage().learning.moment(), moments - 2);
-    // Any moment by its number; what was armed on the way is gone with its run.
+    // Typing a number jumps to that slide.
     visitor.wants(Intent::Select(Selection::Nothing));
     visitor.presses(&["1", "2", "Enter"]);
     assert_eq!(visitor.session.stage().learning.moment(), 11);
     visitor.presses(&["b", "PageDown"]);
     assert!(!visitor.session.presentation().is_black());
     assert_eq!(visitor.session.stage().learning.moment(), 11);
-    // Clickers send Escape, which ends nothing.
+    // Some clickers send Escape, so it must not end the presentation.
     visitor.presses(&["Escape"]);
     assert_eq!(visitor.notice(), Some(key!("wall.stays")));
     visitor.presses(&["⇧Escape"]);
@@ -243,7 +258,7 @@ fn a_lecture_of_ones_own_is_kept_changed_and_shown() {
     let mut other = Way::default().comes();
     other.wants(Intent::Files(FilesIntent::Read(text.into_bytes().into())));
     assert!(*other.session.modal() == Modal::LectureEditor);
-    // Its run belongs to no lesson.
+    // A custom slide belongs to no lesson, so leaving it opens the Explore view.
     tomorrow.presses(&["⇧Escape"]);
     assert_eq!(tomorrow.session.view(), View::Explore);
 }

@@ -1,4 +1,4 @@
-//! Files of one's own: runs, lessons and whole courses, and what their authors are told.
+//! Opening user-written scenario and lesson files, and the warnings shown to their authors.
 
 use std::rc::Rc;
 
@@ -10,12 +10,15 @@ use quorate_sim::scenario::catalog;
 
 use crate::flows::user::{Visitor, Way, asked};
 
-/// Students, who come by a link, do not.
+/// Students, who load the lesson through a URL, see no warnings.
 #[test]
 fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
-    let at = file.find("\"ask_at\": ").expect("it asks") + "\"ask_at\": ".len();
-    let end = at + file[at..].find(',').expect("there is more");
+    let at = file
+        .find("\"ask_at\": ")
+        .expect("the lesson has a question")
+        + "\"ask_at\": ".len();
+    let end = at + file[at..].find(',').expect("another field follows");
     let file = format!("{}420{}", &file[..at], &file[end..]);
     for (query, notice) in [
         (&[][..], Some(key!("file.micros"))),
@@ -30,7 +33,7 @@ fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
     }
 }
 
-/// An address may name a beat that is not there, and the next file lies in the same folder.
+/// Also checks that an out-of-range step in the URL is clamped.
 #[test]
 fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
@@ -78,7 +81,7 @@ fn a_lesson_of_ones_own_comes_whole_by_a_link() {
     reads(&mut other);
     assert_eq!(other.session.stage().learning.beat_index, 1);
 
-    // From elsewhere nobody is led to it.
+    // After switching to another run, links no longer refer to the lesson file.
     other.wants(Intent::Reopen(Rc::new(catalog::opening())));
     assert!(!other.session.link().contains("lesson="));
 }
@@ -91,7 +94,7 @@ fn a_file_is_opened_and_what_it_says_is_shared() {
     let read = FilesIntent::Read(file.as_bytes().into());
     visitor.wants(Intent::Files(read));
     assert_eq!(visitor.session.run_name(), "Mine");
-    // From caption to caption, one click each.
+    // Each click advances by one caption.
     visitor.wants(Intent::View(View::Present));
     for at in [200, 400] {
         visitor.wants(Intent::Learn(LearnIntent::Forward));
@@ -104,7 +107,7 @@ fn a_file_is_opened_and_what_it_says_is_shared() {
         ..Way::default()
     };
     assert_eq!(there.comes().session.run_name(), "Mine");
-    // What is wrong is told, and changes nothing.
+    // An invalid file shows an error and changes nothing.
     let before = visitor.hash();
     let broken = FilesIntent::Read(
         b"{\"version\": 2, \"protocol\": \"rafft\"}"

@@ -1,4 +1,4 @@
-//! Why quorums overlap, found out by trying.
+//! The quorum intersection overlay.
 
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ use quorate_sim::scenario::catalog;
 
 use super::user::{Visitor, asked};
 
-/// The nodes of a group, chosen one by one.
+/// Toggles each of the nodes in turn.
 fn choose(visitor: &mut Visitor, nodes: &[u8]) {
     for node in nodes {
         let pick = OverlapIntent::Pick(NodeId(*node));
@@ -23,7 +23,11 @@ fn choose(visitor: &mut Visitor, nodes: &[u8]) {
 #[test]
 fn why_quorums_overlap_is_found_out_by_trying() {
     let told = |session: &Session| {
-        let overlap = session.stage().overlap.as_ref().expect("it is open");
+        let overlap = session
+            .stage()
+            .overlap
+            .as_ref()
+            .expect("the overlay is open");
         overlap.groups().told()
     };
     let mut visitor = asked(&[("lesson", "majority")]);
@@ -34,27 +38,29 @@ fn why_quorums_overlap_is_found_out_by_trying() {
         told(&visitor.session).sentence.key,
         key!("overlap.three.second.say")
     );
-    // A node can be taken out again, and keys choose, too.
+    // Toggling a node twice removes it again. Letter and digit keys also pick nodes.
     choose(&mut visitor, &[0, 0]);
     visitor.presses(&["c", "d", "5"]);
-    // Only when they have been pulled apart it is told what they share.
+    // The shared nodes are revealed only after the separation animation.
     assert_eq!(
         told(&visitor.session).sentence.key,
         key!("overlap.three.second.say")
     );
-    visitor.waits("what they share", |session| {
+    visitor.waits("the shared nodes to be revealed", |session| {
         told(session).sentence.key == key!("overlap.shares")
     });
     let shares = render(&told(&visitor.session).sentence, Lang::En);
     assert_eq!(shares, "**They share node C.**");
     visitor.wants(Intent::Overlap(OverlapIntent::TryRest));
-    visitor.waits("all ten", |session| {
+    visitor.waits("all ten quorums to be tried", |session| {
         told(session).sentence.key == key!("overlap.three.always")
     });
 
     visitor.wants(Intent::Overlap(OverlapIntent::GoTo(Step::Two)));
     choose(&mut visitor, &[0, 1, 3, 4]);
-    visitor.waits("a tear", |session| told(session).good == Some(false));
+    visitor.waits("the quorums to be shown as disjoint", |session| {
+        told(session).good == Some(false)
+    });
 
     visitor.wants(Intent::Overlap(OverlapIntent::GoTo(Step::Rules)));
     visitor.wants(Intent::Overlap(OverlapIntent::First(3)));
@@ -87,14 +93,14 @@ fn the_quorums_of_a_run_are_those_of_its_settings() {
             .as_ref()
             .map(|it| it.groups().clone())
     };
-    let groups_now = groups(&visitor.session).expect("it is open");
-    // Two of three write, one reads: it can miss them.
+    let groups_now = groups(&visitor.session).expect("the overlay is open");
+    // With N = 3, W = 2 and R = 1, the read quorum can miss the write quorum.
     assert!(groups_now.shared().is_empty());
     assert_eq!(groups_now.told().good, Some(false));
-    // Another run is looked at anew.
+    // Restarting the run closes the overlay.
     visitor.wants(Intent::StartAfresh);
     assert!(groups(&visitor.session).is_none());
-    // Where all who keep up decide, however many they are, there is nothing to show.
+    // Kafka's in-sync replica set has no fixed quorum size, so there is nothing to show.
     visitor.wants(Intent::Reopen(Rc::new(catalog::plain("insync"))));
     visitor.presses(&["o"]);
     assert_eq!(visitor.notice(), Some(key!("overlap.no_quorums")));

@@ -1,5 +1,5 @@
-//! What visitors do, played through without a browser: a lesson, a lecture by clicker, a task, comparing,
-//! links and an embedded page. Time passes in frames, as on a screen.
+//! End-to-end user flows without a browser: lessons, lectures, challenges, comparisons, links and
+//! embedding. Time advances frame by frame, as in the app.
 
 mod clicker;
 mod content_undo;
@@ -53,7 +53,7 @@ fn every_lesson_is_played_from_its_first_question_to_its_last() {
             if beat.asks() {
                 visitor.waits(&what, |session| session.lesson().is_asking());
                 assert_eq!(visitor.at(), beat.ask_at, "{what}");
-                // It stands still until there is an answer, and says so.
+                // Playback is blocked until the question is answered, and a toast explains why.
                 visitor.presses(&[" "]);
                 assert_eq!(visitor.notice(), Some(key!("learn.first")), "{what}");
                 assert!(visitor.session.lesson().is_secret() && !visitor.session.stage().playing);
@@ -70,7 +70,7 @@ fn every_lesson_is_played_from_its_first_question_to_its_last() {
         assert!(visitor.session.stage().learning.beat().is_none());
         visitor.learns(LearnIntent::Next);
     }
-    // After the last the first begins again, and tomorrow the page knows what was done.
+    // The course wraps around after the last lesson, and progress survives into the next visit.
     assert_eq!(visitor.beat(), 0);
     let tomorrow = Way {
         device,
@@ -106,23 +106,27 @@ fn a_task_is_done_undone_and_done_again() {
         let before = visitor.hash();
         visitor.learns(LearnIntent::Task(0));
         assert_eq!(visitor.session.view(), View::Explore);
-        let task = lesson.task.as_ref().expect("it was looked for");
+        let task = lesson
+            .task
+            .as_ref()
+            .expect("lessons were filtered to those with a challenge");
         for planned in &task.solution {
             let reached = visitor.session.grant(Wish::GoToTime(planned.at));
-            reached.expect("any time can be reached");
+            reached.expect("seeking should succeed");
             visitor.wants(Intent::Act(planned.action));
         }
         let done = |session: &Session| {
             let judgement = session.stage().grader.judgement();
             matches!(judgement, Judgement::Done { .. })
         };
-        // It stops by itself where a promise breaks.
+        // Playback pauses at each property violation, so keep resuming it.
         while !done(&visitor.session) {
             visitor.wants(Intent::Play(true));
             let stops = |session: &Session| done(session) || !session.stage().playing;
             visitor.waits(&lesson.id, stops);
         }
-        // What was undone counts for nothing; one Undo more goes back to the lesson, and Redo comes back.
+        // Undo resets the grade. One more undo returns to the lesson, and redo returns to the
+        // challenge.
         for _ in &task.solution {
             visitor.presses(&["z"]);
             assert_eq!(
@@ -142,10 +146,10 @@ fn a_task_is_done_undone_and_done_again() {
 #[test]
 fn nothing_of_a_run_outlives_it() {
     let mut visitor = asked(&[("view", "explore")]);
-    visitor.waits("something to go back from", |session| {
+    visitor.waits("the run to pass step 40", |session| {
         session.stage().shown.moment.step > 40
     });
-    // Two branches side by side, nodes chosen for a split, a tool that waits.
+    // Build up per-run state: a branch comparison, a partition selection and a layout.
     visitor.wants(Intent::GoToStep(20));
     visitor.wants(Intent::Act(Action::Kill(NodeId(1))));
     visitor.wants(Intent::Lanes(LaneIntent::Compare(BranchId(0))));
@@ -155,7 +159,7 @@ fn nothing_of_a_run_outlives_it() {
     visitor.wants(Intent::Layout(Layout::Chart));
     let left = visitor.hash();
 
-    // From the library comes a run as if it were the first.
+    // A run opened from the library starts with none of that state.
     let chosen = Rc::new(catalog::plain("raft"));
     visitor.wants(Intent::Use(Tool::Library));
     visitor.wants(Intent::Reopen(chosen));
@@ -171,13 +175,13 @@ fn nothing_of_a_run_outlives_it() {
     );
     assert_eq!(visitor.session.panel(), Some(Panel::About));
 
-    // Back, and the two branches are there, but nothing waits for a click.
+    // Going back restores the comparison but not the partition mode.
     visitor.wants(Intent::TakeBackReopen);
     assert_eq!(visitor.hash(), left);
     let stage = &visitor.session.stage();
     assert!(stage.comparison.second().is_some() && !stage.pointer.is_partitioning());
 
-    // A tool that waits does not kill a node of the next lesson.
+    // An armed tool does not carry over into a lesson.
     visitor.wants(Intent::Select(Selection::Nothing));
     visitor.wants(Intent::Arm(Arm::Kill));
     assert_eq!(visitor.session.stage().pointer.armed(), Some(Arm::Kill));
@@ -208,17 +212,19 @@ fn two_setups_are_compared_under_the_same_faults() {
     let change = Intent::Reopen(Rc::new(other));
     visitor.wants(Intent::SetUp(Side::Second, Box::new(change)));
     visitor.wants(Intent::Act(Action::Kill(NodeId(3))));
-    visitor.waits("a second", |session| session.stage().shown.moment.step > 60);
+    visitor.waits("the run to pass step 60", |session| {
+        session.stage().shown.moment.step > 60
+    });
     let beside = visitor
         .session
         .stage()
         .comparison
         .second()
-        .expect("there are two");
+        .expect("a comparison is open");
     let down = beside.stage.shown.stage.nodes[3].condition;
     assert_eq!(down, Condition::Down);
     assert_eq!(beside.stage.run().moment().at, visitor.at());
-    // The link has both; and so has the first run when it begins anew with other settings.
+    // The link includes the comparison, which also survives a change to the first run's settings.
     let link = visitor.link();
     visitor.wants(Intent::BreakRule(
         visitor.session.stage().shown.spec.rules[0].id,
@@ -263,9 +269,9 @@ fn a_link_brings_back_the_moment_its_branches_and_its_question() {
     );
     assert_eq!(there.session.stage().shown.lanes.len(), 2);
 
-    // One that is broken says so, and leaves everything as it is.
+    // An invalid link returns an error and changes nothing.
     let before = visitor.hash();
-    let broken = Address::parse("s=AAAA").expect("it has the form of an address");
+    let broken = Address::parse("s=AAAA").expect("the fragment is well-formed");
     assert!(visitor.session.follow_link(&broken).is_err());
     assert_eq!(visitor.hash(), before);
 }
@@ -273,14 +279,17 @@ fn a_link_brings_back_the_moment_its_branches_and_its_question() {
 #[test]
 fn a_reload_goes_on_where_it_was() {
     let mut visitor = Way::default().comes();
-    assert!(visitor.session.leave(0.0).is_none(), "nothing was done yet");
+    assert!(
+        visitor.session.leave(0.0).is_none(),
+        "the intro is not saved"
+    );
     visitor.learns(LearnIntent::GoTo(Place { lesson: 3, beat: 1 }));
     visitor.waits("the question", |session| session.lesson().is_asking());
     visitor.wants(Intent::Layout(Layout::Chart));
     let left = visitor
         .session
         .leave(17.0)
-        .expect("there is something to keep");
+        .expect("a lesson in progress is saved");
     let link = left.link.clone();
     let again = Way {
         link: Some(&link),
@@ -304,7 +313,9 @@ fn a_reload_goes_on_where_it_was() {
 fn a_page_around_moves_the_run_and_gets_the_keys() {
     let link = {
         let mut author = asked(&[("view", "explore")]);
-        author.waits("a run", |session| session.stage().shown.moment.step > 30);
+        author.waits("the run to pass step 30", |session| {
+            session.stage().shown.moment.step > 30
+        });
         author.wants(Intent::GoToStart);
         author.link()
     };
@@ -315,7 +326,7 @@ fn a_page_around_moves_the_run_and_gets_the_keys() {
     };
     let mut frame = frame.comes();
     assert!(!frame.session.stage().playing);
-    // Slides go on by these keys; a frame asks for the run's own ones.
+    // Clicker keys go to the embedding page. Playback keys still control the run.
     assert_eq!(frame.session.meaning("PageDown", false), None);
     assert_eq!(frame.session.meaning("/", false), None);
     assert_eq!(frame.session.meaning(" ", false), Some(Intent::TogglePlay));
@@ -324,7 +335,12 @@ fn a_page_around_moves_the_run_and_gets_the_keys() {
         frame.effects.pop(),
         Some(Effect::PassOn("PageDown".to_owned()))
     );
-    let grant = |frame: &mut Visitor, wish| frame.session.grant(wish).expect("it can be done");
+    let grant = |frame: &mut Visitor, wish| {
+        frame
+            .session
+            .grant(wish)
+            .expect("the command should succeed")
+    };
     grant(&mut frame, Wish::GoToTime(Micros::from_millis(800)));
     assert_eq!(frame.at(), Micros::from_millis(800));
     grant(&mut frame, Wish::Next);
@@ -334,7 +350,9 @@ fn a_page_around_moves_the_run_and_gets_the_keys() {
     assert!(frame.session.grant(Wish::Lane(BranchId(9))).is_err());
     grant(
         &mut frame,
-        Wish::Open(Box::new(fragment(&link).expect("a link"))),
+        Wish::Open(Box::new(
+            fragment(&link).expect("the link has a valid fragment"),
+        )),
     );
     assert_eq!(frame.at(), Micros::ZERO);
 }
@@ -349,7 +367,7 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     let number = |session: &Session| intro::decided(&session.stage().shown.stage);
     let counts = |visitor: &mut Visitor, so: bool| {
         let (at, before) = (visitor.at(), number(&visitor.session));
-        visitor.waits("two seconds", |session| {
+        visitor.waits("700 simulated ms to pass", |session| {
             session.stage().run().moment().at > at.plus(Micros::from_millis(700))
         });
         let told = told(&visitor.session);
@@ -367,7 +385,7 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     let mut visitor = comes();
     assert!(!visitor.session.stage().shown.stage.is_split());
     counts(&mut visitor, true);
-    // Whoever leads is among them: it goes on all the same.
+    // The counter keeps advancing even if the leader is among the crashed nodes.
     visitor.presses(&["1"]);
     counts(&mut visitor, true);
     visitor.presses(&["2"]);
@@ -387,7 +405,7 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
     assert!(visitor.session.stage().overlap.is_some());
     visitor.wants(Intent::Overlap(OverlapIntent::Close));
     counts(&mut visitor, true);
-    // The course begins with its first lesson, and whoever comes again goes on there.
+    // The course starts at its first lesson, and the next visit resumes there.
     visitor.wants(Intent::View(View::Learn));
     assert_eq!(
         visitor.session.stage().learning.place(),
@@ -404,16 +422,18 @@ fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
 fn what_the_first_page_does_by_itself_ends_with_a_touch() {
     let mut visitor = Way::default().comes();
     let down = |session: &Session| 5 - session.stage().shown.stage.up().len();
-    visitor.waits("a node that fails", |session| down(session) == 1);
-    visitor.waits("its return", |session| down(session) == 0);
-    visitor.waits("another one", |session| down(session) == 1);
+    visitor.waits("the demo to crash a node", |session| down(session) == 1);
+    visitor.waits("the demo to restart the node", |session| down(session) == 0);
+    visitor.waits("the demo to crash a node again", |session| {
+        down(session) == 1
+    });
     visitor.presses(&["1"]);
-    visitor.waits("a frame", |session| down(session) == 1);
+    visitor.waits("exactly one node to be down", |session| down(session) == 1);
     let stage = &visitor.session.stage().shown.stage;
     assert_eq!(stage.nodes[0].condition, Condition::Down);
-    // Nothing more happens by itself.
+    // The demonstration has stopped: no node crashes or restarts on its own.
     let at = visitor.at();
-    visitor.waits("a long time", |session| {
+    visitor.waits("3 simulated seconds to pass", |session| {
         assert_eq!(down(session), 1);
         session.stage().run().moment().at > at.plus(Micros::from_millis(3_000))
     });

@@ -1,4 +1,4 @@
-//! Somebody writes a protocol, sees it break, and mends it.
+//! Writing, verifying and fixing user-defined protocols.
 
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ use quorate_test_support::task_solution;
 
 use crate::flows::user::{Device, Visitor, Way, asked};
 
-/// Does what workers do for the page, until they have nothing more to do.
+/// Executes the session's worker effects with the real model checker until no work remains.
 fn work(visitor: &mut Visitor) {
     let mut workers = Vec::new();
     loop {
@@ -29,13 +29,13 @@ fn work(visitor: &mut Visitor) {
             match effect {
                 Effect::StartWorker(number) => {
                     workers.push(number);
-                    assert!(workers.len() <= 2, "there are two cores");
+                    assert!(workers.len() <= 2, "more workers than cores");
                     answers.push((number, FromWorker::Ready));
                 }
                 Effect::EndWorker(number) => workers.retain(|worker| *worker != number),
                 Effect::EndWorkers => workers.clear(),
                 Effect::TellWorker(number, ToWorker::Begin(job)) => {
-                    let mut hunt = Hunt::new(job).expect("the job is sound");
+                    let mut hunt = Hunt::new(job).expect("the job is valid");
                     let mut found = None;
                     while found.is_none() && !hunt.is_done() {
                         found = hunt.run_for(1_000).into_iter().next();
@@ -53,7 +53,7 @@ fn work(visitor: &mut Visitor) {
             return;
         }
         for (number, answer) in answers {
-            // Who was let go says nothing more.
+            // A terminated worker sends no more messages.
             if workers.contains(&number) && !visitor.effects.contains(&Effect::EndWorkers) {
                 visitor.wants(Intent::Hunt(HuntIntent::Heard(number, answer)));
             }
@@ -68,23 +68,28 @@ fn writes(visitor: &mut Visitor, program: &str) {
 #[test]
 fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
     let mut visitor = asked(&[]);
-    let scenario = catalog::named("own-one-one").expect("it comes with the page");
+    let scenario = catalog::named("own-one-one").expect("the scenario is built in");
     visitor.wants(Intent::Reopen(Rc::new(scenario)));
     let program = visitor
         .session
         .stage()
         .program()
-        .expect("it has one")
+        .expect("the scenario has a program")
         .to_owned();
 
-    // A mistake is named with its line, and what ran before goes on.
+    // A syntax error is reported with its line, and the previous program keeps running.
     let hash = visitor.hash();
     writes(&mut visitor, &program.replace("return True", "retrun True"));
-    let draft = visitor.session.stage().editor.draft().expect("it is kept");
-    assert_eq!(draft.error.as_ref().expect("it is wrong").0, 5);
+    let draft = visitor
+        .session
+        .stage()
+        .editor
+        .draft()
+        .expect("the draft stays in the editor");
+    assert_eq!(draft.error.as_ref().expect("the draft has an error").0, 5);
     assert_eq!(visitor.hash(), hash);
 
-    // What is right runs by itself.
+    // A valid edit runs automatically.
     let slow = program.replace("return True", "sleep(10)\n        return True");
     writes(&mut visitor, &slow);
     visitor.waits("the program to run", |session| {
@@ -92,7 +97,7 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
     });
     assert_eq!(visitor.session.stage().program(), Some(&*slow));
 
-    // One press finds a way to break it, and plays it.
+    // Verification finds a counterexample and replays it.
     visitor.wants(Intent::Hunt(HuntIntent::Attack));
     work(&mut visitor);
     let says = visitor
@@ -100,32 +105,32 @@ fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
         .search()
         .verification()
         .status(visitor.session.stage())
-        .expect("it says what came of it");
+        .expect("verification has a status");
     assert_eq!(says.key, key!("own.found"));
-    visitor.waits("the break", |session| {
+    visitor.waits("the linearizability violation", |session| {
         let mut promises = session.stage().shown.promises.iter();
         promises
             .any(|it| it.promise.id == PropertyId::Linearizable && it.standing == Standing::Broken)
     });
 
-    // Then it says what came of it, and where that was.
+    // Once playback reaches the violation, the status explains it and identifies the line.
     let says = visitor
         .session
         .search()
         .verification()
         .status(visitor.session.stage())
-        .expect("it says why");
+        .expect("verification has a status");
     assert_eq!(says.key, key!("broken.on_disks"), "{says:?}");
     let line = visitor
         .session
         .search()
         .verification()
         .faulty_line(visitor.session.stage())
-        .expect("there is a line");
+        .expect("the faulty line is known");
     let line = slow.lines().nth(line as usize - 1);
     assert_eq!(line.map(str::trim), Some("return self.disk.get(key)"));
 
-    // With another program what was found is gone, and the run is as it was.
+    // Editing the program discards the counterexample.
     writes(&mut visitor, &program);
     visitor.waits("the program to run", |session| {
         session.stage().editor.draft().is_none()
@@ -158,15 +163,18 @@ fn a_task_shows_what_lacks_and_is_solved() {
         .search()
         .verification()
         .status(visitor.session.stage())
-        .expect("something lacks");
+        .expect("verification has a status");
     assert_ne!(says.key, key!("own.task.solved"));
-    assert!(visitor.session.stage().playing, "it is shown");
+    assert!(
+        visitor.session.stage().playing,
+        "the failing run should be playing"
+    );
     let line = visitor
         .session
         .search()
         .verification()
         .faulty_line(visitor.session.stage())
-        .expect("there is a line");
+        .expect("the faulty line is known");
     let line = task.begin.program.lines().nth(line as usize - 1);
     assert!(line.is_some_and(|line| line.trim().starts_with("return ")));
 
@@ -179,10 +187,10 @@ fn a_task_shows_what_lacks_and_is_solved() {
         .mode
         .exercise()
         .cloned()
-        .expect("the task is there");
+        .expect("the exercise is active");
     assert!(exercise.solved && visitor.session.solved_exercises().has(&task.id));
 
-    // What was written is there when one comes back to it.
+    // The solution is restored when the exercise is reopened.
     visitor.wants(Intent::Exercise(ExerciseIntent::Begin(1)));
     visitor.wants(Intent::Exercise(ExerciseIntent::Begin(0)));
     assert_eq!(
@@ -209,7 +217,7 @@ fn a_search_that_dies_stops_no_other() {
         .search()
         .verification()
         .status(visitor.session.stage())
-        .expect("it ends");
+        .expect("verification has a status");
     assert_eq!(says.key, key!("own.cut_short"));
 }
 
@@ -222,10 +230,10 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
         .mode
         .exercise()
         .cloned()
-        .expect("it has begun");
+        .expect("the exercise is active");
     assert_eq!(exercise.task.id, "three-towers");
 
-    // A lecturer opens one of his own, and passes it on.
+    // A lecturer opens a custom exercise and shares a link to it.
     let file = include_str!("../../../../../static/tasks/02-three-towers.json");
     let file = file.replacen("three-towers", "week-6", 1);
     let mut lecturer = asked(&[]);
@@ -237,14 +245,14 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
             .mode
             .exercise()
             .cloned()
-            .expect("it has begun");
+            .expect("the exercise is active");
         exercise.task
     };
     assert_eq!(task(&lecturer).id, "week-6");
     assert_ne!(task(&lecturer).solution, "");
     let link = lecturer.session.link();
 
-    // Students get no answers with it, and find what they have written when they come again.
+    // The link omits the solutions, and a student's work survives into the next visit.
     let device = Rc::new(Device::default());
     let comes = || {
         let (link, device) = (Some(&*link), device.clone());
@@ -283,10 +291,14 @@ fn whoever_never_says_done_is_told() {
         let told = never.then_some(key!("own.unconfirmed"));
         assert_eq!(lacks(&program), told, "{body}");
     }
-    // Nor are clients answered who call what is not there.
+    // A missing `write` or `read` method also produces a warning.
     let mut visitor = asked(&[]);
     visitor.wants(Intent::BeginProgram);
-    let text = visitor.session.stage().program().expect("it has one");
+    let text = visitor
+        .session
+        .stage()
+        .program()
+        .expect("the scenario has a program");
     assert_eq!(lacks(text), None);
     assert_eq!(
         lacks(&text.replace("write(", "put(")),
@@ -314,7 +326,11 @@ fn what_one_wrote_is_there_the_next_time() {
     let mut student = comes();
     let mine = format!(
         "{}# mine\n",
-        student.session.stage().program().expect("a first one")
+        student
+            .session
+            .stage()
+            .program()
+            .expect("there is a default program")
     );
     writes(&mut student, &mine);
     student.waits("the program to run", |session| {
@@ -326,12 +342,12 @@ fn what_one_wrote_is_there_the_next_time() {
 #[test]
 fn what_everybody_costs_is_seen_side_by_side() {
     let open = |id| {
-        let scenario = catalog::named(id).expect("it comes with the page");
+        let scenario = catalog::named(id).expect("the scenario is built in");
         Intent::Reopen(Rc::new(scenario))
     };
     let two = |visitor: &Visitor| {
         let stage = &visitor.session.stage();
-        let beside = stage.comparison.second().expect("there are two");
+        let beside = stage.comparison.second().expect("a comparison is open");
         assert_ne!(beside.stage.program(), stage.program());
         assert!(visitor.session.narration().caption().is_some());
     };
@@ -345,7 +361,7 @@ fn what_everybody_costs_is_seen_side_by_side() {
     };
     two(&way.comes());
 
-    // Another example stands alone.
+    // The comparison does not carry over to another preset.
     visitor.wants(open("own-abd"));
     assert!(visitor.session.stage().comparison.second().is_none());
     assert!(visitor.session.narration().caption().is_none());
@@ -354,7 +370,7 @@ fn what_everybody_costs_is_seen_side_by_side() {
 #[test]
 fn a_pause_that_is_too_short_is_seen_with_slower_messages() {
     let mut visitor = asked(&[("task", "after-you")]);
-    let task = coding::named("after-you").expect("it comes with the page");
+    let task = coding::named("after-you").expect("the exercise is built in");
     let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
     writes(&mut visitor, &program);
     visitor.wants(Intent::Hunt(HuntIntent::Attack));
@@ -363,7 +379,7 @@ fn a_pause_that_is_too_short_is_seen_with_slower_messages() {
         .search()
         .verification()
         .status(visitor.session.stage())
-        .expect("something lacks");
+        .expect("verification has a status");
     assert_eq!(says.key, key!("task.slower"));
     assert_eq!(visitor.session.stage().program(), Some(&*program));
     let delay = |visitor: &Visitor| visitor.session.stage().base.network.delay;

@@ -1,4 +1,4 @@
-//! Somebody puts runs on slides: as frames that a clicker goes through, and as pictures.
+//! Putting runs on slides, as embedded pages controlled by a clicker and as exported images.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -13,7 +13,7 @@ use quorate_session::{Effect, Intent, LearnIntent, Tool};
 
 use crate::flows::user::{Visitor, Way, asked};
 
-/// The frame that "Copy embed code" gives, on a slide, and its code.
+/// Copies the embed code and opens its link as an embedded page. Returns that page and the code.
 fn on_slide(author: &mut Visitor) -> (Visitor, String) {
     author.wants(Intent::Use(Tool::Share));
     author.wants(Intent::Share(ShareIntent::CopyFrame));
@@ -39,7 +39,10 @@ fn a_question_on_a_slide_waits_for_the_clicker() {
         code.contains(&format!("title=\"Quorate: {name}\"")),
         "{code}"
     );
-    assert_ne!(name, "Majority vote", "it is called as its lesson");
+    assert_ne!(
+        name, "Majority vote",
+        "the run should be named after its lesson"
+    );
     assert_eq!(slide.session.run_name(), name);
     assert_eq!(slide.at(), asked_at);
     assert!(slide.session.lesson().is_asking());
@@ -51,7 +54,10 @@ fn a_question_on_a_slide_waits_for_the_clicker() {
     assert!(slide.session.lesson().is_asking());
     slide.presses(&["PageDown"]);
     slide.waits("the answer again", |session| session.stage().learning.seen);
-    slide.session.grant(Wish::ToStart).expect("it can be done");
+    slide
+        .session
+        .grant(Wish::ToStart)
+        .expect("the command should succeed");
     assert_eq!(slide.at(), Micros::ZERO);
     assert_eq!(slide.session.stage().learning.answer, None);
 }
@@ -60,7 +66,11 @@ fn a_question_on_a_slide_waits_for_the_clicker() {
 fn a_moment_of_a_lecture_takes_its_words_to_a_slide() {
     let mut author = asked(&[("lecture", "quorums")]);
     let moment = &lecture::ready_made().moments[0];
-    let card = &moment.beat.beat().expect("it has a run").card;
+    let card = &moment
+        .beat
+        .beat()
+        .expect("the slide has a lesson step")
+        .card;
     let (slide, code) = on_slide(&mut author);
     assert!(code.contains(&card.en), "{code}");
     assert_eq!(slide.session.run_name(), card.en);
@@ -87,9 +97,9 @@ fn pictures_answer_no_question_that_is_open() {
     assert!(!hidden.contains("cannot"), "{hidden}");
     assert!(
         picture(&visitor, None).contains("cannot"),
-        "or it hides nothing"
+        "the unrestricted export should show the answer"
     );
-    // A film stops where something happens, but says nothing yet.
+    // An animation has its stops, but their captions are blank until the question is answered.
     let stops = visitor.session.narration().film_captions();
     assert!(stops.len() > 1 && stops.iter().all(|stop| stop.en.is_empty()));
     visitor.learns(LearnIntent::Tell);

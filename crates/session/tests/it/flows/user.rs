@@ -1,4 +1,4 @@
-//! A visitor, for whom time passes in frames as on a screen.
+//! A simulated user who drives a [`Session`] with a fake clock and in-memory storage.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -18,7 +18,7 @@ thread_local! {
     static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
 }
 
-/// A device that keeps everything, until it is full.
+/// In-memory storage. Writes fail while `full` is set.
 #[derive(Default)]
 pub struct Device {
     pub kept: RefCell<BTreeMap<String, String>>,
@@ -42,11 +42,11 @@ impl Storage for Device {
 
 pub struct Visitor {
     pub session: Session,
-    /// What the browser was to do since the last look.
+    /// The effects returned by the session that the test has not consumed yet.
     pub effects: Vec<Effect>,
 }
 
-/// How somebody comes to the page.
+/// The conditions under which the page is opened.
 #[derive(Default)]
 pub struct Way<'a> {
     pub query: &'a [(&'a str, &'a str)],
@@ -87,6 +87,7 @@ pub fn fragment(link: &str) -> Option<Address> {
     Address::parse(link.split_once('#')?.1)
 }
 
+/// Opens the page with these query parameters.
 pub fn asked(query: &[(&str, &str)]) -> Visitor {
     Way {
         query,
@@ -104,6 +105,7 @@ impl Visitor {
         self.wants(Intent::Learn(intent));
     }
 
+    /// Presses each key in turn. The prefix `⇧` holds Shift.
     pub fn presses(&mut self, keys: &[&str]) {
         for key in keys {
             let shift = key.starts_with('⇧');
@@ -112,7 +114,7 @@ impl Visitor {
         }
     }
 
-    /// Lets frames pass until something is so.
+    /// Advances frames until `until` holds. Panics with `what` after 20,000 frames.
     pub fn waits(&mut self, what: &str, until: impl Fn(&Session) -> bool) {
         for _ in 0..20_000 {
             if until(&self.session) {
@@ -121,7 +123,7 @@ impl Visitor {
             NOW_MS.set(NOW_MS.get() + FRAME_MS);
             self.session.frame(FRAME_MS);
         }
-        panic!("waited in vain for: {what}");
+        panic!("timed out waiting for {what}");
     }
 
     pub fn at(&self) -> Micros {

@@ -23,12 +23,12 @@ pub fn after_step(session: &Session) {
     assert_eq!(
         learning.task.is_some(),
         learning.task().is_some(),
-        "the current task does not exist"
+        "the current challenge does not exist"
     );
     assert_eq!(
         learning.lecture().is_some(),
         learning.of_lecture().is_some(),
-        "the current moment of the lecture does not exist"
+        "the current slide of the lecture does not exist"
     );
     if let Some(toast) = session.toasts().latest() {
         check_message(session, &toast.text);

@@ -213,7 +213,7 @@ impl<'a> Generator<'a> {
         rule.map_or("unknown", |rule| rule.id)
     }
 
-    /// Returns an edited copy of a moment of the user's lecture, or of the built-in one.
+    /// Returns an edited copy of a slide of the user's lecture, or of the built-in one.
     pub fn lecture_moment(&mut self, session: &Session) -> Box<Moment> {
         let own = session
             .lectures()

@@ -1,4 +1,4 @@
-//! The stage as it is drawn, and what is amiss in it.
+//! Renders a screen and detects overlapping or clipped elements.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Peer;
@@ -11,11 +11,11 @@ use quorate_render::viewport::Frame;
 
 use crate::layout::screens::Sight;
 
-/// The type that the stage takes for usual.
+/// The font size, in pixels, that corresponds to a text scale of 1.
 const USUAL_TYPE: f64 = 15.0;
-/// So far a tear keeps from nodes.
+/// Minimum distance between a partition line and a node.
 const TEAR_OFF: f64 = 12.0;
-/// Words have some air around them, which may touch.
+/// Padding included in text bounds, which is allowed to overlap.
 const AIR: f64 = 2.0;
 
 struct Text {
@@ -24,6 +24,7 @@ struct Text {
     owner: Owner,
 }
 
+/// The geometry of a rendered screen.
 pub struct Drawn {
     plan: Plan,
     texts: Vec<Text>,
@@ -31,6 +32,7 @@ pub struct Drawn {
 }
 
 impl Drawn {
+    /// Renders a screen. `size` is `((width, height), font_size)` in pixels.
     pub fn of(sight: &Sight, size: ((f64, f64), f64), lang: Lang) -> Drawn {
         let ((width, height), type_size) = size;
         let (session, on_stage) = (sight.session, &sight.session.stage());
@@ -82,13 +84,14 @@ impl Drawn {
         Drawn { plan, texts, tears }
     }
 
+    /// Returns a description of each layout problem.
     pub fn amiss(&self) -> Vec<String> {
         let mut found = Vec::new();
         let bounds = self.plan.frame.bounds().grown(AIR);
         for (at, text) in self.texts.iter().enumerate() {
             let words = &text.words;
             if !bounds.holds(text.room) {
-                found.push(format!("“{words}” goes beyond the edge"));
+                found.push(format!("“{words}” extends beyond the viewport"));
             }
             if words.ends_with('…') {
                 found.push(format!("“{words}” is cut off"));
@@ -101,14 +104,14 @@ impl Drawn {
             for (node, disc) in (0u8..).zip(&self.plan.nodes) {
                 let is_own = text.owner == Owner::Peer(Peer::Node(quorate_core::ids::NodeId(node)));
                 if !is_own && text.room.distance(disc.at) < disc.r - 1.0 {
-                    found.push(format!("“{words}” lies on node {}", node + 1));
+                    found.push(format!("“{words}” overlaps node {}", node + 1));
                 }
             }
             for (client, block) in self.plan.clients.iter().enumerate() {
                 let is_own =
                     matches!(text.owner, Owner::Peer(Peer::Client(own)) if own.index() == client);
                 if !is_own && text.room.overlaps(block.grown(-1.0)) {
-                    found.push(format!("“{words}” lies on client {}", client + 1));
+                    found.push(format!("“{words}” overlaps client {}", client + 1));
                 }
             }
         }
@@ -119,14 +122,17 @@ impl Drawn {
                 .map(|tear| distance(tear, disc.at) - disc.r);
             let off = off.fold(f64::INFINITY, f64::min);
             if off < TEAR_OFF {
-                found.push(format!("the tear is {off:.0} off node {}", node + 1));
+                found.push(format!(
+                    "the partition line is only {off:.0} px from node {}",
+                    node + 1
+                ));
             }
         }
         found
     }
 }
 
-/// How far a point is from the rim of a polygon.
+/// Returns the distance from a point to the boundary of a polygon.
 fn distance(corners: &[Point], p: Point) -> f64 {
     let next = corners.iter().cycle().skip(1);
     let to_edge = |(a, b): (&Point, &Point)| {

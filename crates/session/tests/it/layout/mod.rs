@@ -1,6 +1,8 @@
-//! Looks at every question of every lesson and its answer, every moment of the ready lecture and every system of
-//! the library, as the stage draws them in windows of several sizes and in both languages: no words lie on
-//! words or on a node, nothing is cut off, and the headline speaks of the values that the card speaks of.
+//! Layout tests for every lesson question and answer, every slide of the built-in lecture and every
+//! real-system example, at several window sizes and in both languages.
+//!
+//! They check that no text overlaps other text or a node, that nothing is clipped, and that the
+//! status headline and the lesson card mention the same values.
 
 mod bounds;
 mod screens;
@@ -12,7 +14,7 @@ use quorate_core::i18n::Lang;
 use quorate_session::View;
 use screens::{Sight, visit_all};
 
-/// What the page leaves of a window for the stage, in its three views.
+/// A browser window, with the width and height in pixels left for the cluster drawing in each view.
 struct Window {
     name: &'static str,
     height: f64,
@@ -21,7 +23,8 @@ struct Window {
     present: (f64, f64),
 }
 
-/// As large as the browser makes them. On a phone the card takes what it needs, and the stage has the rest.
+/// Sizes as laid out by the browser. On a phone, the drawing gets the space that the lesson card
+/// leaves.
 const WINDOWS: [Window; 4] = [
     Window {
         name: "1366×650",
@@ -54,7 +57,7 @@ const WINDOWS: [Window; 4] = [
 ];
 
 impl Window {
-    /// The size of the stage, and that of its type.
+    /// Returns the size of the drawing and its font size, in pixels.
     fn stage(&self, view: View) -> ((f64, f64), f64) {
         match view {
             View::Learn => (self.learn, 16.0),
@@ -82,14 +85,14 @@ fn nothing_covers_anything_and_nothing_is_cut_off() {
             }
         }
     });
-    assert!(seen > 300, "only {seen} pictures were looked at");
+    assert!(seen > 300, "only {seen} screens were checked");
     let list: Vec<String> = wrong
         .iter()
         .map(|(what, places)| format!("{what} ({})", places.join(", ")))
         .collect();
     assert!(
         list.is_empty(),
-        "{} of them:\n{}",
+        "{} layout problems:\n{}",
         list.len(),
         list.join("\n")
     );
@@ -102,7 +105,7 @@ fn headline_and_card_speak_of_the_same_values() {
         let others = Lang::ALL
             .into_iter()
             .filter_map(|lang| sight.other_values(lang));
-        // Of a double spend there are two payments by definition.
+        // A double spend involves two different payments by definition.
         wrong.extend(others.filter(|_| !sight.name.starts_with("chains/2")));
     });
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -1,4 +1,5 @@
-//! Somebody who goes through all lessons, the lecture and the library, and stops to look.
+//! Visits every lesson, the built-in lecture and the library's examples, and calls back at each
+//! screen to check.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,14 +15,14 @@ use quorate_session::{Intent, LearnIntent, Session, Storage, Theme, View};
 use quorate_sim::scenario::Scenario;
 
 const FRAME_MS: f64 = 16.0;
-/// Between the guess and its answer, one looks so often.
+/// Number of frames between screens while a run plays from a question to its answer.
 const FRAMES_A_LOOK: usize = 60;
 
 thread_local! {
     static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
 }
 
-/// A device that keeps nothing.
+/// Storage that rejects all writes.
 struct Nothing;
 
 impl Storage for Nothing {
@@ -34,13 +35,12 @@ impl Storage for Nothing {
     }
 }
 
-/// What is on the page at a moment.
+/// A session paused for inspection, with a name for failure messages.
 pub struct Sight<'a> {
     pub name: String,
     pub session: &'a Session,
 }
 
-/// What to do with each sight.
 type Look<'a> = &'a mut dyn FnMut(&Sight);
 
 fn comes(query: &[(&str, &str)]) -> Session {
@@ -69,7 +69,7 @@ fn frame(session: &mut Session) {
     session.frame(FRAME_MS);
 }
 
-/// Until all is found out about what is shown.
+/// Advances frames until the availability probe has finished.
 fn settle(session: &mut Session) {
     frame(session);
     while session.stage().is_probing() {
@@ -88,7 +88,7 @@ pub fn visit_all(look: Look) {
     let mut session = comes(&[("lecture", "quorums")]);
     for moment in 0..session.stage().learning.moments().len() {
         session.update(Intent::Learn(LearnIntent::Moment(moment)));
-        // Groups of nodes are another picture.
+        // Skip the quorum intersection overlay, which has its own renderer.
         if session.stage().overlap.is_none() {
             let name = session
                 .stage()
@@ -98,7 +98,7 @@ pub fn visit_all(look: Look) {
                 .unwrap_or_default();
             beat(
                 &mut session,
-                &format!("moment {} ({name})", moment + 1),
+                &format!("slide {} ({name})", moment + 1),
                 look,
             );
         }
@@ -106,7 +106,7 @@ pub fn visit_all(look: Look) {
     library(look);
 }
 
-/// A question, the way to its answer, and the answer.
+/// Visits a step at its question, during playback, and at its answer.
 fn beat(session: &mut Session, name: &str, look: Look) {
     let mut sight = |session: &Session, when: &str| {
         let name = format!("{name}, {when}");
@@ -120,14 +120,14 @@ fn beat(session: &mut Session, name: &str, look: Look) {
         for _ in 0..FRAMES_A_LOOK {
             frame(session);
         }
-        sight(session, "under way");
+        sight(session, "playing");
     }
     session.update(Intent::Learn(LearnIntent::Skip));
     settle(session);
     sight(session, "answered");
 }
 
-/// The runs that its cards open.
+/// Visits the runs that the library's real-system cards open.
 fn library(look: Look) {
     let mut known: Vec<Rc<Scenario>> = Vec::new();
     for system in SYSTEMS.iter().chain(USES.iter()) {
@@ -145,7 +145,7 @@ fn library(look: Look) {
             let at = Micros::from_millis(ms);
             session
                 .grant(Wish::GoToTime(at))
-                .expect("any time can be reached");
+                .expect("seeking should succeed");
             settle(&mut session);
             let name = format!("system {}, at {ms} ms", system.id);
             look(&Sight {
@@ -156,7 +156,7 @@ fn library(look: Look) {
     }
 }
 
-/// Values by their keys: "x = 7".
+/// Collects assignments such as "x = 7" from `text`, grouped by key.
 fn values(text: &str) -> BTreeMap<char, BTreeSet<u32>> {
     let mut found: BTreeMap<char, BTreeSet<u32>> = BTreeMap::new();
     for (at, _) in text.match_indices(" = ") {
@@ -171,7 +171,8 @@ fn values(text: &str) -> BTreeMap<char, BTreeSet<u32>> {
 }
 
 impl Sight<'_> {
-    /// What the headline says of a value that the card does not speak of.
+    /// Describes a key for which the status headline and the lesson card mention different values,
+    /// if there is one.
     pub fn other_values(&self, lang: Lang) -> Option<String> {
         let learning = &self.session.stage().learning;
         let beat = learning.beat().filter(|_| learning.seen)?;
@@ -190,7 +191,7 @@ impl Sight<'_> {
     }
 }
 
-/// What the card says once the answer is seen.
+/// Returns the text of the lesson card once the answer is shown.
 fn told(beat: &Beat, lang: Lang) -> String {
     let right = beat.options.iter().find(|choice| choice.right);
     let right = right.map(|choice| &choice.text);
