@@ -23,11 +23,11 @@ fn main() -> Result<(), Box<dyn Error>> {
     for (key, en) in &english {
         match chinese.get(key) {
             None => println!("cargo::error={key} is missing from {CHINESE}"),
-            Some(zh) if format::gaps(en) != format::gaps(zh) => {
+            Some(zh) if format::placeholders(en) != format::placeholders(zh) => {
                 println!("cargo::error={key} has different placeholders in {CHINESE}");
             }
             Some(zh) => {
-                let (templates, placeholders) = ([en, zh], format::gaps(en)?);
+                let (templates, placeholders) = ([en, zh], format::placeholders(en)?);
                 entries.push(format!(
                     "Entry {{ name: {key:?}, templates: {templates:?}, placeholders: &{placeholders:?} }}"
                 ));
@@ -44,7 +44,7 @@ fn main() -> Result<(), Box<dyn Error>> {
 
 fn read(path: &str) -> Result<Locale, Box<dyn Error>> {
     println!("cargo::rerun-if-changed={path}");
-    let messages = format::read_file(&fs::read_to_string(path)?);
+    let messages = format::parse_locale(&fs::read_to_string(path)?);
     let messages = messages.map_err(|error| format!("{path}: {error}"))?;
     Ok(messages.into_iter().collect())
 }

@@ -1,46 +1,47 @@
-//! Names for the things a protocol talks about. All are small integers, so that a state made of
-//! them is cheap to copy, compare and hash, and means the same on every machine.
+//! Node and client ids, sets of them, and simulated time.
+//!
+//! All are fixed-width integers, so protocol state built from them is cheap to copy, compare and
+//! hash, and behaves identically on every platform.
 
 use serde::{Deserialize, Serialize};
 
-/// The largest cluster that can be shown; every node set fits into one `u128`.
+/// The maximum cluster size. Must stay below 128, the capacity of a [`NodeSet`].
 pub const NODES_MAX: u8 = 101;
 
-/// The most clients a cluster may have: nodes and clients together stay below 128.
+/// The maximum number of clients. Nodes and clients together must number fewer than 128.
 pub const CLIENTS_MAX: u8 = 16;
 
-/// A node, counted from 0. People see [`NodeId::label`], counted from 1.
+/// A zero-based node id. The UI and JSON files use the one-based [`NodeId::label`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NodeId(pub u8);
 
 impl NodeId {
-    /// The number people see.
+    /// Returns the one-based number shown to users.
     pub fn label(self) -> u32 {
         u32::from(self.0) + 1
     }
 
-    /// Its letter, where numbers are values.
+    /// Returns the node's letter (A, B, ...), for views in which a number could be mistaken for a
+    /// value.
     pub fn letter(self) -> char {
         char::from(b'A' + self.0 % 26)
     }
 
-    /// The position in a list of nodes.
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
 }
 
-/// A client, counted from 0. People see a letter.
+/// A zero-based client id. The UI and JSON files use [`ClientId::letter`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ClientId(pub u8);
 
 impl ClientId {
-    /// The letter people see: A, B, C and so on.
+    /// Returns the letter shown to users: A, B, C and so on.
     pub fn letter(self) -> char {
         char::from(b'A' + self.0 % 26)
     }
 
-    /// The position in a list of clients.
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
@@ -56,7 +57,7 @@ pub enum Peer {
 }
 
 impl Peer {
-    /// The node, if it is one.
+    /// Returns the node id, or `None` for a client.
     pub fn node(self) -> Option<NodeId> {
         match self {
             Peer::Node(node) => Some(node),
@@ -64,7 +65,7 @@ impl Peer {
         }
     }
 
-    /// What people see where there is room for no more: a node's number, a client's letter.
+    /// Returns the node's number or the client's letter.
     pub fn short(self) -> String {
         match self {
             Peer::Node(node) => node.label().to_string(),
@@ -85,7 +86,7 @@ impl From<ClientId> for Peer {
     }
 }
 
-/// A time or a span of time in whole microseconds.
+/// A point in simulated time or a duration, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 #[serde(transparent)]
 pub struct Micros(pub u64);
@@ -93,28 +94,26 @@ pub struct Micros(pub u64);
 impl Micros {
     pub const ZERO: Micros = Micros(0);
 
-    /// So many milliseconds.
     pub const fn from_millis(millis: u64) -> Micros {
         Micros(millis * 1_000)
     }
 
-    /// In milliseconds, for drawing only.
+    /// Converts to milliseconds. For display only: the simulation uses integer time to stay
+    /// deterministic.
     pub fn as_millis_f64(self) -> f64 {
         self.0 as f64 / 1_000.0
     }
 
-    /// The sum, stopping at the end of time instead of wrapping.
     pub fn plus(self, other: Micros) -> Micros {
         Micros(self.0.saturating_add(other.0))
     }
 
-    /// The difference, or zero when `other` is later.
     pub fn minus(self, other: Micros) -> Micros {
         Micros(self.0.saturating_sub(other.0))
     }
 }
 
-/// A set of nodes as one machine word or two.
+/// A set of nodes, stored as a bit mask and serialized as a list.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
@@ -124,7 +123,7 @@ pub struct NodeSet(u128);
 impl NodeSet {
     pub const EMPTY: NodeSet = NodeSet(0);
 
-    /// The nodes 0 to n−1.
+    /// Returns the set of the nodes `0..n`.
     pub fn all(n: u8) -> NodeSet {
         debug_assert!(n <= NODES_MAX, "a cluster has at most {NODES_MAX} nodes");
         NodeSet(if n >= 128 {
@@ -138,7 +137,7 @@ impl NodeSet {
         node.0 < 128 && self.0 >> node.0 & 1 == 1
     }
 
-    /// Adds a node; true when it was not there before.
+    /// Adds a node and returns whether it was newly inserted.
     pub fn insert(&mut self, node: NodeId) -> bool {
         let new = !self.contains(node);
         self.0 |= 1u128 << node.0;
@@ -149,13 +148,13 @@ impl NodeSet {
         self.0 &= !(1u128 << node.0);
     }
 
-    /// The same set with one more node.
+    /// Returns the set with `node` added.
     pub fn with(mut self, node: NodeId) -> NodeSet {
         self.insert(node);
         self
     }
 
-    /// The same set with one node fewer.
+    /// Returns the set with `node` removed.
     pub fn without(mut self, node: NodeId) -> NodeSet {
         self.remove(node);
         self
@@ -181,7 +180,7 @@ impl NodeSet {
         NodeSet(self.0 & !other.0)
     }
 
-    /// The members in ascending order.
+    /// Iterates over the nodes in ascending order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
         let mut rest = self.0;
         std::iter::from_fn(move || {
@@ -203,7 +202,7 @@ impl FromIterator<NodeId> for NodeSet {
 
 impl From<Vec<NodeId>> for NodeSet {
     fn from(nodes: Vec<NodeId>) -> Self {
-        // A number that cannot be a node is left out here and refused by the scenario's checks.
+        // Drop ids that do not fit in the mask. Scenario validation rejects out-of-range ids.
         nodes.into_iter().filter(|node| node.0 < 128).collect()
     }
 }
@@ -214,13 +213,14 @@ impl From<NodeSet> for Vec<NodeId> {
     }
 }
 
-/// A set of nodes and clients. In files it is a list.
+/// A set of nodes and clients, serialized as a list.
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
 #[serde(from = "Vec<Peer>", into = "Vec<Peer>")]
 pub struct Peers {
     pub nodes: NodeSet,
+    /// Bit `i` is set if client `i` is a member.
     clients: u16,
 }
 
@@ -232,7 +232,7 @@ impl Peers {
         }
     }
 
-    /// The same set with one more.
+    /// Returns the set with `peer` added.
     pub fn with(mut self, peer: Peer) -> Peers {
         match peer {
             Peer::Node(node) => self.nodes = self.nodes.with(node),
@@ -241,7 +241,7 @@ impl Peers {
         self
     }
 
-    /// The same set with one fewer.
+    /// Returns the set with `peer` removed.
     pub fn without(mut self, peer: Peer) -> Peers {
         match peer {
             Peer::Node(node) => self.nodes = self.nodes.without(node),
@@ -254,7 +254,7 @@ impl Peers {
         self == Peers::default()
     }
 
-    /// The nodes in order, then the clients.
+    /// Iterates over the nodes and then the clients, each in ascending order.
     pub fn iter(self) -> impl Iterator<Item = Peer> {
         let clients = (0..CLIENTS_MAX).filter(move |client| self.clients >> client & 1 == 1);
         let nodes = self.nodes.iter().map(Peer::Node);
@@ -270,7 +270,7 @@ impl FromIterator<Peer> for Peers {
 
 impl From<Vec<Peer>> for Peers {
     fn from(peers: Vec<Peer>) -> Self {
-        // As with a set of nodes, who cannot be there is left out.
+        // Drop ids that do not fit in the masks, as `NodeSet` does.
         let fits = |peer: &Peer| match peer {
             Peer::Node(node) => node.0 < 128,
             Peer::Client(client) => client.0 < CLIENTS_MAX,

@@ -6,26 +6,27 @@ use crate::i18n::TextKey;
 use crate::ids::{ClientId, Micros, NodeId, NodeSet};
 use crate::op::Command;
 
-/// One thing to be said: the name of a text and what goes into its gaps.
+/// A language-independent message: a catalog key and the values of its placeholders.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Say {
     pub key: TextKey,
     pub args: Vec<(&'static str, Arg)>,
 }
 
-/// What can fill a gap in a text.
+/// The value of a placeholder in a message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Arg {
     Number(i64),
     Node(NodeId),
     Nodes(NodeSet),
-    /// The same by letters, where numbers are values.
+    /// A set of nodes rendered as letters, for views in which numbers denote values.
     Letters(NodeSet),
     Client(ClientId),
     Command(Command),
     Span(Micros),
+    /// A nested message.
     Say(Box<Say>),
-    /// A name from a file, as it was written there.
+    /// Text that is inserted untranslated, such as a name from a file.
     Word(String),
 }
 
@@ -97,14 +98,14 @@ arg_from! {
     NodeSet => |nodes| Arg::Nodes(nodes);
     ClientId => |client| Arg::Client(client);
     Command => |command| Arg::Command(command);
-    Micros => |span| Arg::Span(span);
-    &str => |word| Arg::Word(word.to_owned());
-    String => |word| Arg::Word(word);
+    Micros => |duration| Arg::Span(duration);
+    &str => |text| Arg::Word(text.to_owned());
+    String => |text| Arg::Word(text);
     TextKey => |key| Arg::Say(Box::new(key.into()));
-    Say => |say| Arg::Say(Box::new(say));
+    Say => |message| Arg::Say(Box::new(message));
 }
 
-/// The same in both languages. Whoever writes in one leaves the other out.
+/// User-supplied text in English and Chinese. A missing translation is the empty string.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Words {

@@ -1,31 +1,33 @@
-//! What clients ask for and what they are told. Every protocol serves the same few operations, so
-//! that one client, one history and one checker serve them all.
+//! Client commands and responses.
+//!
+//! All protocols implement the same small key-value interface, so they can share one client model,
+//! one history format and one consistency checker.
 
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{ClientId, NodeId, NodeSet};
 
-/// The name of a stored value: 0 is shown as `x`, 1 as `y`, and so on.
+/// A key of the replicated store. Key 0 is shown as `x`, key 1 as `y`, and so on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Key(pub u8);
 
 impl Key {
-    /// How many keys there are to choose from.
+    /// The number of distinct keys.
     pub const COUNT: u8 = 6;
 
-    /// The letter people see.
+    /// Returns the letter shown to users.
     pub fn letter(self) -> char {
         char::from(b"xyzuvw"[usize::from(self.0) % usize::from(Self::COUNT)])
     }
 }
 
-/// One operation of a client on the replicated data.
+/// An operation on the replicated key-value store.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Command {
-    /// Fills a gap in a log; no client asks for it.
+    /// Fills a gap in a log. Never issued by a client.
     #[cfg_attr(feature = "schema", schemars(skip))]
     Nothing,
     Write {
@@ -36,7 +38,7 @@ pub enum Command {
     Read {
         key: Key,
     },
-    /// Writes `to` if the key holds `from`, in one step.
+    /// Compare-and-swap: atomically writes `to` if the current value is `from`.
     Swap {
         key: Key,
         #[cfg_attr(
@@ -47,13 +49,15 @@ pub enum Command {
         #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         to: u32,
     },
-    /// Says who takes part from now on; no client asks for it. The log holds the nodes beside it,
-    /// and different sets of nodes have different marks: see [`Command::new_voters`].
+    /// A membership change. Never issued by a client.
+    ///
+    /// The log stores the configuration separately. `mark` only distinguishes configurations from
+    /// each other and may encode the voters; see [`Command::new_voters`].
     #[cfg_attr(feature = "schema", schemars(skip))]
     Members {
         mark: u32,
     },
-    /// Puts a digit from 1 to 9 after what the key holds, as a string of digits.
+    /// Appends a decimal digit from 1 to 9 to the current value.
     Append {
         key: Key,
         #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 9)))]
@@ -62,10 +66,10 @@ pub enum Command {
 }
 
 impl Command {
-    /// In the mark of a simple set of members: the other bits are who votes.
+    /// Set in a configuration tag whose lower 31 bits are a bit mask of the voters.
     pub const VOTERS: u32 = 1 << 31;
 
-    /// A mark that tells who votes, where that fits.
+    /// Encodes `voters` as a configuration tag, or returns `None` if a node id is 31 or higher.
     pub fn mark_of_voters(voters: NodeSet) -> Option<u32> {
         let fits = voters.iter().all(|node| node.0 < 31);
         fits.then(|| {
@@ -75,7 +79,7 @@ impl Command {
         })
     }
 
-    /// Who votes after a change of members, if its mark tells.
+    /// Returns the voters after a membership change, if its tag encodes them.
     pub fn new_voters(self) -> Option<NodeSet> {
         match self {
             Command::Members { mark } if mark & Self::VOTERS != 0 => {
@@ -85,7 +89,7 @@ impl Command {
         }
     }
 
-    /// The key it is about; `None` for what no client asks for.
+    /// Returns the key that the command accesses, or `None` for an internal command.
     pub fn key(self) -> Option<Key> {
         match self {
             Command::Nothing | Command::Members { .. } => None,
@@ -114,44 +118,46 @@ pub enum Order {
     Voters(NodeSet),
 }
 
-/// Identifies one request for good, however often it is sent: who asked, and its number among that
-/// client's requests. A client has one request under way at a time, so a later number from
-/// the same client means that the earlier ones are settled.
+/// Uniquely identifies a client request across retries.
+///
+/// A client has at most one request outstanding, so a higher sequence number from the same client
+/// implies that all its earlier requests have ended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct RequestId {
     pub client: ClientId,
+    /// The client's sequence number for this request.
     pub number: u32,
 }
 
-/// A request as it is voted on.
+/// The value that protocols agree on: a command and the request that submitted it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Decree {
-    /// `None` for a gap filler.
+    /// `None` if no client submitted the command, as for a no-op.
     pub request: Option<RequestId>,
     pub command: Command,
 }
 
 impl Decree {
-    /// What a new primary puts where nobody knows of a value.
+    /// The no-op that a new leader proposes for a slot with no known value.
     pub const GAP: Decree = Decree {
         request: None,
         command: Command::Nothing,
     };
 }
 
-/// What a node tells a client.
+/// A node's response to a client request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Response {
-    /// The operation took effect; a read carries the value, if any.
+    /// The operation took effect. For a read, `value` is the result.
     Done { value: Option<u32> },
-    /// Ask that node instead.
+    /// The client should retry at the given node.
     Redirect(NodeId),
-    /// Nobody to redirect to yet: try again later.
+    /// No leader is known yet. The client should retry later.
     Busy,
-    /// Whether a swap took place.
+    /// The result of a compare-and-swap.
     Swapped { worked: bool },
-    /// It did not take effect and never will, says the node.
+    /// The node claims that the operation did not take effect and never will.
     Failed,
-    /// It may have taken effect, or may later, or never.
+    /// The operation may have taken effect, may do so later, or may never do so.
     Unsure,
 }

@@ -1,5 +1,7 @@
-//! How ids are spelt in files that people write: nodes from 1, clients by letter, keys by name.
-//! Packed in links they are bare numbers from 0.
+//! Serde implementations for ids, keys and times.
+//!
+//! Human-readable formats (JSON files) use one-based node numbers and letters for clients and keys.
+//! Binary formats (postcard, in links) use the raw zero-based integers.
 
 use std::fmt;
 
@@ -25,7 +27,7 @@ impl<'de> Deserialize<'de> for NodeId {
         if !from.is_human_readable() {
             return u8::deserialize(from).map(NodeId);
         }
-        // What is no number is no node either.
+        // Treat any other type as 0, so that it gets the same error as an out-of-range number.
         match u64::deserialize(from).unwrap_or_default() {
             label @ 1.. if label <= NODES_MAX.into() => Ok(NodeId((label - 1) as u8)),
             label => Err(D::Error::invalid_value(
@@ -82,7 +84,8 @@ impl<'de> Deserialize<'de> for Key {
     }
 }
 
-/// People may write `"620ms"` or `"2.6s"` for a time; a bare number is microseconds.
+/// Human-readable formats accept a string with a unit (`"620ms"`, `"2.6s"`) or a number of
+/// microseconds.
 impl<'de> Deserialize<'de> for Micros {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         if from.is_human_readable() {
@@ -112,7 +115,10 @@ impl Visitor<'_> for Time {
     }
 }
 
-/// Digit by digit, so that no time is ever rounded.
+/// Parses a time such as `620ms` or `2.6s` into microseconds.
+///
+/// Avoids floating point so that the result is exact. Returns `None` on invalid syntax, overflow,
+/// or more precision than one microsecond.
 pub fn micros_of(text: &str) -> Option<u64> {
     let (number, places) = match text.strip_suffix("ms") {
         Some(millis) => (millis, 3),
@@ -131,11 +137,14 @@ mod tests {
 
     #[test]
     fn people_count_from_one_and_links_from_zero() {
-        let named = serde_json::to_string(&(NodeId(0), ClientId(1), Key(2))).expect("it is plain");
+        let named = serde_json::to_string(&(NodeId(0), ClientId(1), Key(2)))
+            .expect("ids serialize to JSON");
         assert_eq!(named, r#"[1,"B","z"]"#);
-        let read: (NodeId, ClientId, Key) = serde_json::from_str(&named).expect("just written");
+        let read: (NodeId, ClientId, Key) =
+            serde_json::from_str(&named).expect("serialized ids parse");
         assert_eq!(read, (NodeId(0), ClientId(1), Key(2)));
-        let packed = postcard::to_allocvec(&(NodeId(0), ClientId(1), Key(2))).expect("plain");
+        let packed = postcard::to_allocvec(&(NodeId(0), ClientId(1), Key(2)))
+            .expect("ids serialize to postcard");
         assert_eq!(packed, [0, 1, 2]);
     }
 
@@ -176,7 +185,7 @@ mod tests {
         ] {
             assert!(serde_json::from_str::<Micros>(text).is_err(), "{text}");
         }
-        let packed = postcard::to_allocvec(&Micros(5)).expect("plain");
+        let packed = postcard::to_allocvec(&Micros(5)).expect("times serialize to postcard");
         assert_eq!(postcard::from_bytes(&packed), Ok(Micros(5)));
     }
 }

@@ -1,15 +1,16 @@
-//! The form of the text files. Shared with the build script, so it uses nothing but std.
+//! Parser for the locale files. The build script includes this module, so it may depend only on
+//! `std`.
 //!
 //! ```text
 //! # a comment
 //! vote.have = {have} of the {need} {need|vote|votes} needed {have|is|are} in.
 //! ```
 //!
-//! `{name}` is a gap. `{name|one|other}` is one word when the gap's number is 1 (for a set of
-//! nodes: when it has one member) and another otherwise; languages without plurals leave it out.
-//! A line that starts with two spaces goes on with the text above it.
+//! `{name}` is a placeholder. `{name|one|other}` selects the singular form if the argument is 1 (or
+//! a set of one node) and the plural form otherwise; languages without plurals do not use it. A
+//! line that starts with two spaces continues the previous message.
 
-/// One piece of a text.
+/// A segment of a message template.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Piece<'a> {
     Plain(&'a str),
@@ -29,15 +30,15 @@ pub fn pieces(text: &str) -> Result<Vec<Piece<'_>>, &'static str> {
         let close = rest[open..]
             .find('}')
             .map(|at| open + at)
-            .ok_or("a gap is not closed")?;
+            .ok_or("unclosed `{`")?;
         if open > 0 {
             pieces.push(Piece::Plain(&rest[..open]));
         }
-        pieces.push(gap(&rest[open + 1..close])?);
+        pieces.push(parse_placeholder(&rest[open + 1..close])?);
         rest = &rest[close + 1..];
     }
     if rest.contains('}') {
-        return Err("a gap is closed that was not open");
+        return Err("unmatched `}`");
     }
     if !rest.is_empty() {
         pieces.push(Piece::Plain(rest));
@@ -45,22 +46,23 @@ pub fn pieces(text: &str) -> Result<Vec<Piece<'_>>, &'static str> {
     Ok(pieces)
 }
 
-fn gap(inside: &str) -> Result<Piece<'_>, &'static str> {
+/// Parses the text between a placeholder's braces.
+fn parse_placeholder(inside: &str) -> Result<Piece<'_>, &'static str> {
     let parts: Vec<&str> = inside.split('|').collect();
     let name_is_good = !parts[0].is_empty()
         && parts[0]
             .bytes()
             .all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'_');
     match parts[..] {
-        _ if !name_is_good => Err("a gap does not start with its name"),
+        _ if !name_is_good => Err("invalid placeholder name"),
         [name] => Ok(Piece::Gap(name)),
         [gap, one, other] => Ok(Piece::Plural { gap, one, other }),
-        _ => Err("a gap needs one and other"),
+        _ => Err("a plural placeholder needs exactly two forms"),
     }
 }
 
-/// The names of a text's gaps, sorted, each once.
-pub fn gaps(text: &str) -> Result<Vec<&str>, &'static str> {
+/// Returns the names of a template's placeholders, sorted and deduplicated.
+pub fn placeholders(text: &str) -> Result<Vec<&str>, &'static str> {
     let mut names: Vec<&str> = pieces(text)?
         .into_iter()
         .filter_map(|piece| match piece {
@@ -73,8 +75,8 @@ pub fn gaps(text: &str) -> Result<Vec<&str>, &'static str> {
     Ok(names)
 }
 
-/// A text file as (key, text), sorted by key.
-pub fn read_file(file: &str) -> Result<Vec<(String, String)>, String> {
+/// Parses a locale file into `(key, template)` pairs, sorted by key.
+pub fn parse_locale(file: &str) -> Result<Vec<(String, String)>, String> {
     let mut entries: Vec<(String, String)> = Vec::new();
     for (number, line) in file.lines().enumerate() {
         let at = |what: &str| format!("line {}: {what}", number + 1);
@@ -84,41 +86,42 @@ pub fn read_file(file: &str) -> Result<Vec<(String, String)>, String> {
         if let Some(more) = line.strip_prefix("  ") {
             let (_, text) = entries
                 .last_mut()
-                .ok_or_else(|| at("goes on with nothing"))?;
+                .ok_or_else(|| at("continuation line without a preceding message"))?;
             join(text, more);
             continue;
         }
         let (key, text) = line
             .split_once(" = ")
-            .ok_or_else(|| at("is not `key = text`"))?;
+            .ok_or_else(|| at("expected `key = text`"))?;
         let key = key.trim();
         if !is_key(key) {
-            return Err(at("has a key that is not like `part.name`"));
+            return Err(at("expected a key of the form `part.name`"));
         }
         entries.push((key.to_owned(), text.trim().to_owned()));
     }
     entries.sort();
     for pair in entries.windows(2) {
         if pair[0].0 == pair[1].0 {
-            return Err(format!("{} is there twice", pair[0].0));
+            return Err(format!("duplicate key {}", pair[0].0));
         }
     }
     for (key, text) in &entries {
-        gaps(text).map_err(|why| format!("{key}: {why} in {text:?}"))?;
+        placeholders(text).map_err(|why| format!("{key}: {why} in {text:?}"))?;
     }
     Ok(entries)
 }
 
-/// Goes on with a text in another line.
+/// Appends a continuation line to a template.
 fn join(text: &mut String, more: &str) {
-    // Chinese has no space between words, so its lines are joined without one.
+    // Chinese has no spaces between words, so its lines are joined without one.
     if text.ends_with(|c: char| c.is_ascii()) {
         text.push(' ');
     }
     text.push_str(more.trim());
 }
 
-/// Whether a word is spelt like a key: small letters, digits and `_` around at least one dot.
+/// Returns whether `word` is a valid message key: two or more dot-separated segments of lowercase
+/// letters, digits and `_`, starting with a letter.
 pub fn is_key(word: &str) -> bool {
     word.contains('.')
         && word.starts_with(|c: char| c.is_ascii_lowercase())

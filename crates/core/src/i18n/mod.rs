@@ -15,7 +15,7 @@ use crate::{key, say};
 pub use catalog::TextKey;
 use format::Piece;
 
-/// A language that the page speaks.
+/// A supported UI language.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Lang {
     #[default]
@@ -26,7 +26,7 @@ pub enum Lang {
 impl Lang {
     pub const ALL: [Lang; 2] = [Lang::En, Lang::Zh];
 
-    /// The first of a browser's language tags that the page speaks, or English.
+    /// Returns the first supported language among a browser's language tags, or English.
     pub fn from_tags<'a>(tags: impl IntoIterator<Item = &'a str>) -> Lang {
         tags.into_iter()
             .find_map(|tag| match tag.get(..2)?.to_ascii_lowercase().as_str() {
@@ -37,7 +37,7 @@ impl Lang {
             .unwrap_or_default()
     }
 
-    /// The value of the document's `lang` attribute.
+    /// Returns the BCP 47 tag, for the HTML `lang` attribute.
     pub fn tag(self) -> &'static str {
         match self {
             Lang::En => "en",
@@ -45,7 +45,7 @@ impl Lang {
         }
     }
 
-    /// The name of its file of texts, without the ending.
+    /// Returns the name of the locale file, without its extension.
     pub fn file(self) -> &'static str {
         match self {
             Lang::En => "en",
@@ -60,7 +60,7 @@ impl Lang {
         }
     }
 
-    /// The language's name in itself.
+    /// Returns the language's name in that language.
     pub fn name(self) -> &'static str {
         match self {
             Lang::En => "English",
@@ -74,8 +74,8 @@ pub fn t(lang: Lang, key: TextKey) -> &'static str {
     key.template(lang)
 }
 
-/// Of the same words in both languages those in this one, or in the other where there are none; and
-/// in which they are.
+/// Returns the text in `lang`, or the other language's text if that is empty, along with the
+/// language used.
 pub fn either<'a>(lang: Lang, en: &'a str, zh: &'a str) -> (&'a str, Lang) {
     let (words, others) = match lang {
         Lang::En => (en, zh),
@@ -89,13 +89,13 @@ pub fn either<'a>(lang: Lang, en: &'a str, zh: &'a str) -> (&'a str, Lang) {
 }
 
 impl Words {
-    /// In a language, or in the other where there are none.
+    /// Returns the text in `lang`, falling back to the other language if it is empty.
     pub fn in_lang(&self, lang: Lang) -> &str {
         either(lang, &self.en, &self.zh).0
     }
 }
 
-/// A sentence in a language.
+/// Renders a message in `lang`, filling in its placeholders.
 pub fn render(say: &Say, lang: Lang) -> String {
     let text = t(lang, say.key);
     let pieces = format::pieces(text).expect("the build script validates every message");
@@ -121,7 +121,7 @@ fn arg<'a>(say: &'a Say, name: &str) -> Option<&'a Arg> {
     Some(arg)
 }
 
-/// How many an argument stands for, for the plural.
+/// Returns the quantity that selects between singular and plural.
 fn count(arg: &Arg) -> i64 {
     match arg {
         Arg::Number(number) => *number,
@@ -152,7 +152,7 @@ fn push_arg(out: &mut String, arg: &Arg, lang: Lang) {
     }
 }
 
-/// A sentence that stands alone, so that it begins with a capital letter; but a key keeps its own, as in "x = 7".
+/// Renders a message with its first letter capitalized, unless it starts with a key, as in "x = 7".
 pub fn headline(say: &Say, lang: Lang) -> String {
     let text = render(say, lang);
     if text.get(1..).is_some_and(|rest| rest.starts_with(" = ")) {
@@ -165,7 +165,7 @@ pub fn headline(say: &Say, lang: Lang) -> String {
     }
 }
 
-/// What a client asks for: "x = 7", "read x".
+/// Formats a client command, such as "x = 7" or "read x".
 pub fn command(command: Command, lang: Lang) -> String {
     match command {
         Command::Nothing => t(lang, key!("op.nothing")).to_owned(),
@@ -183,14 +183,15 @@ pub fn command(command: Command, lang: Lang) -> String {
     }
 }
 
-/// A key and its value, the same in every language.
+/// Formats a key and its value as "x = 7", which is the same in every language.
 pub fn written(key: Key, value: u32) -> String {
     format!("{} = {value}", key.letter())
 }
 
-/// A span of time, as exact as one can make use of.
+/// Formats a duration as whole milliseconds, with one decimal below 10 ms if needed, and as seconds
+/// from 10 s on.
 pub fn span(span: Micros, lang: Lang) -> String {
-    // In tenths, rounded, without a float on the way.
+    // Formats the duration in the given unit, rounded to one decimal with integer arithmetic.
     let tenths = |whole: u64| {
         let all = (span.0 + whole / 20) / (whole / 10);
         format!("{}.{}", all / 10, all % 10)
@@ -208,7 +209,7 @@ pub fn span(span: Micros, lang: Lang) -> String {
     }
 }
 
-/// "1, 2 and 4"; in a large set, neighbours are drawn together: "1–16 and 20".
+/// Formats a node set as "1, 2 and 4". Sets of more than six nodes use ranges: "1–16 and 20".
 pub fn node_list(nodes: NodeSet, lang: Lang) -> String {
     let labels: Vec<u32> = nodes.iter().map(|node| node.label()).collect();
     let words = if labels.len() > 6 {
@@ -231,6 +232,7 @@ fn list(words: &[String], lang: Lang) -> String {
     }
 }
 
+/// Collapses each run of three or more consecutive numbers into a range.
 fn ranges(labels: &[u32]) -> Vec<String> {
     labels
         .chunk_by(|a, b| a + 1 == *b)
