@@ -1,4 +1,4 @@
-//! Questions that take more than one run: a formula, and many runs of the very system that it speaks of.
+//! Experiments that plot closed-form results against Monte Carlo simulations of the same system.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -13,32 +13,35 @@ use quorate_sim::scenario::{Scenario, catalog};
 
 use crate::formulas::{chains, quorums};
 
-/// A question, what it depends on, and the ways to answer it.
+/// A plot of one quantity, computed both by formulas and by simulation.
+///
+/// The function pointers take the current slider values, in the order of `knobs`.
 pub struct Question {
     pub id: &'static str,
-    /// Keys of texts: the question, and what runs along the picture and up.
+    /// The question that the experiment answers.
     pub asks: TextKey,
     pub across: TextKey,
     pub up: TextKey,
     pub unit: Unit,
     pub knobs: &'static [Knob],
-    /// The numbers across, with these settings, as far from each other as the first two.
+    /// Returns the x values, which must be evenly spaced.
     pub range: fn(&[u32]) -> Vec<u32>,
+    /// The formulas to plot. The first must be exact.
     pub curves: &'static [Curve],
     pub runs: Runs,
 }
 
-/// What the numbers up are.
+/// The unit and scale of the y axis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unit {
-    /// Parts of one, shown in percent.
+    /// A fraction from 0 to 1, shown as a percentage.
     Percent,
-    /// The same where little is missing: 90 %, 99 % and 99.9 % are as far from each other.
+    /// A percentage on a logarithmic scale, on which 90 %, 99 % and 99.9 % are evenly spaced.
     Nines,
     Plain,
 }
 
-/// A setting with a slider.
+/// An experiment parameter that the user sets with a slider. The bounds are inclusive.
 pub struct Knob {
     pub id: &'static str,
     pub name: TextKey,
@@ -47,30 +50,33 @@ pub struct Knob {
     pub usual: u32,
 }
 
-/// What a curve is worth.
+/// How well a curve describes the simulated system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Worth {
-    /// Exact for what runs here.
     Exact,
-    /// Exact for something a little simpler, or nearly so.
+    /// An approximation, or exact for a simpler model.
     Near,
-    /// What one of the source documents says.
+    /// Asserted by one of the source articles, and not necessarily true.
     Claimed,
 }
 
+/// A formula to plot.
 pub struct Curve {
     pub worth: Worth,
     pub name: TextKey,
+    /// Computes y from the slider values and x.
     pub of: fn(&[u32], u32) -> f64,
 }
 
-/// The same by runs: what is run, and what is read off it.
+/// The Monte Carlo side of an experiment.
 pub struct Runs {
+    /// Builds the seed sweep for the slider values and x.
     pub sweep: fn(&[u32], u32) -> Sweep,
+    /// Extracts y from the results of the sweep.
     pub measured: fn(&Summary) -> Measured,
 }
 
-/// A value and its standard error.
+/// An estimate and its standard error.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Measured {
     pub value: f64,
@@ -89,7 +95,7 @@ const fn knob(id: &'static str, name: TextKey, range: (u32, u32), usual: u32) ->
 
 const NODES: Knob = knob("nodes", key!("numbers.knob.nodes"), (1, 15), 5);
 
-/// Delays in the runs have this mean.
+/// The mean one-way message delay in the simulations.
 const DELAY: Micros = Micros::from_millis(40);
 
 pub const QUESTIONS: [Question; 7] = [
@@ -124,7 +130,7 @@ pub const QUESTIONS: [Question; 7] = [
                     ..Sweep::new(scenario, Micros::from_millis(10_000))
                 }
             },
-            measured: |all| share(all.served, all.runs),
+            measured: |all| proportion(all.served, all.runs),
         },
     },
     Question {
@@ -164,7 +170,7 @@ pub const QUESTIONS: [Question; 7] = [
                     mean: DELAY,
                 };
                 let mut scenario = register(set[0], &quorums, delay, &[write(100)]);
-                // Nobody asks twice.
+                // Use long timeouts so that neither nodes nor clients retry.
                 let patience = ParamValue::Number(10_000);
                 scenario.params.insert("patience_ms".to_owned(), patience);
                 scenario.clients.patience = Micros::from_millis(60_000);
@@ -197,13 +203,13 @@ pub const QUESTIONS: [Question; 7] = [
         runs: Runs {
             sweep: |set, asked| {
                 let quorums = [("write", set[1].min(set[0])), ("read", asked)];
-                let asks = [write(100), read(2_000)];
-                let mut scenario = register(set[0], &quorums, Delay::Fixed(DELAY), &asks);
+                let commands = [write(100), read(2_000)];
+                let mut scenario = register(set[0], &quorums, Delay::Fixed(DELAY), &commands);
                 let by_lot = ParamValue::Word("random".to_owned());
                 scenario.params.insert("choice".to_owned(), by_lot);
                 Sweep::new(scenario, Micros::from_millis(4_000))
             },
-            measured: |all| share(all.stale, all.reads),
+            measured: |all| proportion(all.stale, all.reads),
         },
     },
     Question {
@@ -234,7 +240,7 @@ pub const QUESTIONS: [Question; 7] = [
         runs: Runs {
             sweep: |_, nodes| {
                 let mut scenario = catalog::vote("peer", nodes);
-                scenario.plan = vec![asks(write(500))];
+                scenario.plan = vec![request(write(500))];
                 scenario.network.delay = Delay::Fixed(DELAY);
                 Sweep {
                     from: Micros::from_millis(450),
@@ -272,7 +278,7 @@ pub const QUESTIONS: [Question; 7] = [
                 let every = 1_000;
                 let params = [("share", set[0]), ("depth", depth), ("every_ms", every)];
                 let mut scenario = Scenario {
-                    plan: vec![asks(write(100))],
+                    plan: vec![request(write(100))],
                     ..with("chain", &params)
                 };
                 let attack = ParamValue::Word("double_spend".to_owned());
@@ -281,7 +287,7 @@ pub const QUESTIONS: [Question; 7] = [
                 scenario.clients.patience = Micros::from_millis(60_000);
                 Sweep::new(scenario, Micros::from_millis(400_000))
             },
-            measured: |all| share(all.lost, all.runs),
+            measured: |all| proportion(all.lost, all.runs),
         },
     },
     Question {
@@ -313,7 +319,7 @@ pub const QUESTIONS: [Question; 7] = [
                 scenario.plan.clear();
                 Sweep::new(scenario, Micros::from_millis(80_000))
             },
-            measured: |all| share(all.mined, all.blocks),
+            measured: |all| proportion(all.mined, all.blocks),
         },
     },
     Question {
@@ -333,12 +339,12 @@ pub const QUESTIONS: [Question; 7] = [
             sweep: |set, spread| {
                 let mut scenario = with("raft", &[("nodes", set[0]), ("patience_ms", 250)]);
                 scenario.plan.clear();
-                // Time-outs lie between four and eight times the patience.
+                // Election timeouts are 4 to 8 times `patience_ms`, so they span 1,000 ms.
                 let message = Micros::from_millis(1_000).0 / u64::from(spread);
                 scenario.network.delay = Delay::Fixed(Micros(message));
                 Sweep::new(scenario, Micros::from_millis(20_000))
             },
-            measured: |all| share(all.split, all.runs),
+            measured: |all| proportion(all.split, all.runs),
         },
     },
 ];
@@ -347,14 +353,14 @@ fn part(percent: u32) -> f64 {
     f64::from(percent) / 100.0
 }
 
-/// So many of so many.
-fn share(some: u64, all: u64) -> Measured {
-    let all = all.max(1) as f64;
-    let value = some as f64 / all;
+/// Estimates a probability from the number of successful trials.
+fn proportion(successes: u64, trials: u64) -> Measured {
+    let trials = trials.max(1) as f64;
+    let value = successes as f64 / trials;
     Measured {
         value,
-        // Even where nothing was seen, something may be.
-        error: libm::sqrt((value * (1.0 - value)).max(1.0 / (4.0 * all)) / all),
+        // Bound the variance from below, so that estimates of 0 and 1 have a nonzero error.
+        error: libm::sqrt((value * (1.0 - value)).max(1.0 / (4.0 * trials)) / trials),
     }
 }
 
@@ -367,7 +373,8 @@ const fn read(at_ms: u64) -> (u64, Command) {
     (at_ms, Command::Read { key: Key(0) })
 }
 
-fn asks((at_ms, command): (u64, Command)) -> Intervention {
+/// Schedules a request from the first client to the first node.
+fn request((at_ms, command): (u64, Command)) -> Intervention {
     Intervention {
         at: Micros::from_millis(at_ms),
         action: Action::Request {
@@ -387,19 +394,20 @@ fn with(protocol: &str, params: &[(&str, u32)]) -> Scenario {
     }
 }
 
-/// A register that does what formulas speak of: a write is sent at once, and a read only reads.
+/// Builds a register scenario that matches the formulas' model: single-phase writes and no read
+/// repair. Quorums default to a majority.
 fn register(nodes: u32, params: &[(&str, u32)], delay: Delay, all: &[(u64, Command)]) -> Scenario {
     let need = majority(nodes as u8).into();
     let usual = [("nodes", nodes), ("read", need), ("write", need)];
     let all_params: Vec<(&str, u32)> = usual.iter().chain(params).copied().collect();
     let mut scenario = with("register", &all_params);
-    for off in ["ask_first", "write_back"] {
-        let off = (off.to_owned(), ParamValue::switch(false));
-        scenario.params.extend([off]);
+    for name in ["ask_first", "write_back"] {
+        let disabled = (name.to_owned(), ParamValue::switch(false));
+        scenario.params.extend([disabled]);
     }
     scenario.network.delay = delay;
     scenario.clients.patience = Micros::from_millis(500);
-    scenario.plan = all.iter().copied().map(asks).collect();
+    scenario.plan = all.iter().copied().map(request).collect();
     scenario
 }
 
@@ -407,7 +415,7 @@ fn register(nodes: u32, params: &[(&str, u32)], delay: Delay, all: &[(u64, Comma
 mod tests {
     use super::*;
 
-    /// What runs come to is what the formula says, within the error of so many runs.
+    /// Each simulated estimate must be within 4.5 standard errors of the exact curve.
     #[test]
     fn each_formula_is_met_by_runs_of_its_own_model() {
         let mut wrong = Vec::new();
@@ -417,7 +425,7 @@ mod tests {
             assert_eq!(exact.worth, Worth::Exact);
             for at in (question.range)(&set).into_iter().step_by(3) {
                 let sweep = (question.runs.sweep)(&set, at);
-                let run = |seed| sweep.run(seed).expect("the scenario is sound");
+                let run = |seed| sweep.run(seed).expect("the scenario is valid");
                 let outcomes: Vec<_> = (1..=500).map(run).collect();
                 let Measured { value, error } = (question.runs.measured)(&Summary::of(&outcomes));
                 let wanted = (exact.of)(&set, at);

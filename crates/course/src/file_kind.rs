@@ -1,4 +1,4 @@
-//! What a file from anyone is: a scenario, a lesson, a lecture or a task.
+//! Detects whether a JSON file is a scenario, a lesson, a lecture or a coding task.
 
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::parse::{fits, names_in, names_of};
@@ -12,13 +12,15 @@ pub enum Kind {
     Scenario,
     Lesson,
     Lecture,
-    /// A protocol to be written.
+    /// A coding task.
     Task,
 }
 
-/// The kind that most fields of the file belong to. Who reads it then can name the one that is wrong.
+/// Returns the kind whose fields best match the file's top-level keys.
+///
+/// A file with a misspelled field is still recognized, so that its parser can report that field.
 pub fn kind_of(file: &[u8]) -> Kind {
-    // If two fit as well, it is the later one.
+    // `max_by_key` returns the last maximum, so later kinds win ties.
     let kinds = [
         (Kind::Task, names_of::<ProgramTask>()),
         (Kind::Lecture, names_of::<Lecture>()),

@@ -1,5 +1,6 @@
-//! A lecture: moments in the order of an hour in front of people. Each is a beat of a lesson, or a run of
-//! one's own. The one that comes with the page and those that lecturers make are the same kind of file.
+//! Lectures: sequences of slides, each showing a step of a built-in lesson or a custom run.
+//!
+//! The built-in lecture and user-defined lectures share one file format.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -18,56 +19,61 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::lesson::verify::{self, Plays};
 use crate::lesson::{Beat, Place, validate};
 
-/// Nobody shows more in an hour.
 pub const MOMENTS_MAX: usize = 100;
-/// And nobody remembers more.
+/// The maximum number of takeaways on the closing slide.
 pub const CLOSING_MAX: usize = 3;
 
+/// The contents of a lecture file.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lecture {
     pub version: u16,
     pub title: Words,
-    /// What is to be remembered: these sentences end it.
+    /// The takeaways shown at the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub closing: Vec<Words>,
     pub moments: Vec<Moment>,
 }
 
+/// One slide of a lecture.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Moment {
     pub beat: Shows,
-    /// Several things may happen at the time where it begins: after so many events.
+    /// The number of events processed when the slide starts. Disambiguates events with the same
+    /// timestamp.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub step: Option<u64>,
-    /// How the stage is laid out; a ring if it is not said.
+    /// The stage layout. Defaults to a ring.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layout: Option<Layout>,
-    /// Two groups of nodes stand before the run, to find out why quorums overlap.
+    /// Shows the quorum intersection demo before the run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub overlap: bool,
-    /// Where a run of one's own stops, and what is said there.
+    /// The times at which a custom run pauses, and the text shown there.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<Caption>,
-    /// The shortest version of the lecture that has it, in minutes. Without it, it is in the whole one alone.
+    /// The length in minutes of the shortest abridged lecture that includes this slide. If `None`,
+    /// only the full lecture does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub short: Option<u32>,
+    /// The planned speaking time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub minutes: Option<u32>,
-    /// For whoever speaks, in place of the beat's own.
+    /// Speaker notes, which override those of the step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<Words>,
+    /// Extra speaker notes for answering likely audience questions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub if_asked: Option<Words>,
 }
 
-/// What a moment shows.
+/// The content of a slide.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Shows {
-    /// A beat that comes with the page. In a file it is named, as `split/1`.
+    /// A step of a built-in lesson, serialized by name, such as `split/1`.
     Lesson(Place),
-    /// A beat of the lecture's own, of which all but the run can be left out.
+    /// A step defined in the lecture file. Its texts and options are optional.
     Own(Box<Beat>),
 }
 
@@ -95,8 +101,10 @@ impl Moment {
         }
     }
 
-    /// What is on show, as it is: the branch with all that was done in it, at this very moment. It plays
-    /// on to where the branch has been run, or to the last thing that is said.
+    /// Creates a slide from the current branch of a run, starting at the cursor.
+    ///
+    /// The slide plays to the end of the branch or to the last caption, whichever is later.
+    /// Captions before the currently visible one are dropped.
     pub fn kept(player: &Run, name: Words, captions: &[Caption]) -> Moment {
         let moment = player.moment();
         let now = captions.iter().rposition(|caption| caption.at <= moment.at);
@@ -125,7 +133,10 @@ impl Moment {
         }
     }
 
-    /// What a link says about a run of the lecture's own. A beat of a lesson has a name instead.
+    /// Returns the narration to embed in a link to a custom slide.
+    ///
+    /// Returns `None` for a built-in step, which is linked by name, and for narration that would
+    /// fail validation.
     pub fn story(&self) -> Option<Story> {
         let Shows::Own(beat) = &self.beat else {
             return None;
@@ -136,12 +147,12 @@ impl Moment {
             question: beat.asks().then(|| beat.question()),
             ..Story::default()
         };
-        // A card may be longer than a title can be.
+        // The card text becomes the title, which has a lower length limit.
         let opens = story.clone().about(beat.run.clone()).is_ok();
         opens.then_some(story)
     }
 
-    /// What to say.
+    /// Returns the slide's speaker notes, falling back to those of its step.
     pub fn notes(&self) -> Option<&Words> {
         let of_beat = || self.beat.beat()?.notes.as_ref();
         self.notes.as_ref().or_else(of_beat)
@@ -149,7 +160,7 @@ impl Moment {
 }
 
 impl Lecture {
-    /// Runs that name no version have that of the lecture.
+    /// Assigns the lecture's format version to scenarios that do not specify one.
     fn with_versions(mut self) -> Lecture {
         for moment in &mut self.moments {
             if let Shows::Own(beat) = &mut moment.beat
@@ -170,7 +181,8 @@ impl Lecture {
         }
     }
 
-    /// The version for so many minutes; a lecture that has none stays whole.
+    /// Returns the abridged lecture for the given length, or the full lecture if no slide is marked
+    /// for that length.
     pub fn in_minutes(mut self, minutes: u32) -> Lecture {
         let fits = |moment: &Moment| moment.short.is_some_and(|short| short <= minutes);
         if self.moments.iter().any(fits) {
@@ -179,12 +191,13 @@ impl Lecture {
         self
     }
 
-    /// Everything that its runs do not bear out, with the number of the moment.
+    /// Simulates the custom slides and returns a message, with the slide number, for each assertion
+    /// that fails.
     pub fn unproven(&self, plays: Plays) -> Vec<Say> {
         let wrong = (1u32..).zip(&self.moments).flat_map(|(number, moment)| {
             let wrong = match &moment.beat {
                 Shows::Own(beat) => verify::unproven_beat(beat, plays),
-                // The lessons have a test for it.
+                // Built-in lessons are verified by their own tests.
                 Shows::Lesson(_) => Vec::new(),
             };
             let named = move |why| say!("lesson.moment", number = number, why = why);
@@ -194,7 +207,7 @@ impl Lecture {
     }
 }
 
-/// The one that comes with the page.
+/// Returns the built-in lecture.
 pub fn ready_made() -> &'static Lecture {
     static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
         let text = include_str!("../../../static/lectures/quorums.json");
@@ -204,7 +217,8 @@ pub fn ready_made() -> &'static Lecture {
     &LECTURE
 }
 
-/// A lecture from a file, which may come from anyone. What is wrong is named by its place.
+/// Parses and validates an untrusted lecture file. Errors include the JSON path of the invalid
+/// field.
 pub fn parse(file: &[u8]) -> Result<Lecture, Say> {
     let lecture: Lecture = parse::fields_of(file)?;
     let lecture = lecture.with_versions();
@@ -233,6 +247,7 @@ impl<'de> Deserialize<'de> for Shows {
     }
 }
 
+/// Accepts the name of a built-in step or an inline step.
 struct NameOrBeat;
 
 impl<'de> Visitor<'de> for NameOrBeat {

@@ -1,4 +1,15 @@
 //! Course content: lessons, lectures, exercises, experiments and real systems.
+//!
+//! Content is data. The built-in JSON files under `static/` use the same formats as the files that
+//! authors load at run time, and statements about a run carry assertions that are checked by
+//! simulating it.
+//!
+//! - [`lesson`]: self-study steps that pause a run and ask for a prediction.
+//! - [`lecture`]: a sequence of slides for presenting.
+//! - [`exercise`]: challenges, parameter and classification exercises, and graded coding tasks.
+//! - [`formulas`] and [`experiments`]: closed-form results, and Monte Carlo runs to compare with
+//!   them.
+//! - [`real_systems`]: quorum rules of production systems, and fact checks of the source articles.
 
 mod content;
 pub mod exercise;

@@ -1,5 +1,7 @@
-//! What is known besides lessons and runs: how real systems decide, and what the source articles say
-//! that is not so. Each names a run that shows it, where one can.
+//! Reference data: the quorum rules of real systems, measurements on real servers, and fact checks
+//! of the source articles.
+//!
+//! Entries link to a scenario or lesson step that demonstrates them, where one exists.
 
 use std::rc::Rc;
 use std::sync::LazyLock;
@@ -13,26 +15,27 @@ use serde::Deserialize;
 
 use crate::lesson::Place;
 
-/// A system that people use, or something that they need one for.
+/// A real system, or a use case for quorums.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct System {
     pub id: String,
     pub name: Words,
-    /// How many copies usually have it by then.
+    /// The typical write quorum.
     #[serde(default)]
     pub copies: Option<Copies>,
-    /// What counts as done.
+    /// When a write counts as committed.
     pub rule: Words,
-    /// What can be lost, or go wrong.
+    /// What can be lost or go wrong.
     pub lost: Words,
+    /// The name of a scenario or lesson step that demonstrates the system.
     #[serde(default)]
     see: Option<String>,
-    /// What people may look for besides.
+    /// Additional search keywords.
     words: String,
 }
 
-/// So many copies of so many must have a write before it is done.
+/// A write quorum: `done` out of `of` replicas must store a write before it is acknowledged.
 #[derive(Clone, Copy, Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct Copies {
@@ -40,37 +43,40 @@ pub struct Copies {
     pub of: u8,
 }
 
-/// What came of it when real servers were tried: many clients wrote at once, half of them to a node that
-/// had just been cut off, and later it was looked what was left. `cargo xtask real-servers` does it again.
+/// The result of a network partition test on real servers.
+///
+/// Many clients wrote concurrently, half of them to a node that had just been isolated, and the
+/// surviving writes were counted afterwards. Reproduce it with `cargo xtask real-servers`.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct Tried {
     system: String,
-    /// The version, and settings that matter.
+    /// The server version and relevant settings.
     pub with: String,
-    /// The day, as `2026-12-23`.
+    /// The date, such as `2026-12-23`.
     pub on: String,
     pub writes: u32,
     pub confirmed: u32,
-    /// So many of those that were confirmed.
+    /// The number of acknowledged writes that were lost.
     pub lost: u32,
 }
 
-/// What clients of real servers saw when the plan of a scenario was played with them.
+/// The client history recorded while replaying a scenario's schedule against real servers.
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct Recorded {
     scenario: String,
+    /// The server version and relevant settings.
     pub with: String,
-    /// The day, as `2026-12-23`.
+    /// The date, such as `2026-12-23`.
     pub on: String,
-    /// Their time-outs are longer than those of a run: so many real seconds were one of the scenario.
+    /// Real seconds per scenario second. Real servers have longer timeouts than simulated ones.
     pub stretch: f64,
-    /// In the times of the scenario.
+    /// The operations, in scenario time.
     pub saw: Vec<Operation>,
 }
 
-/// One operation as a client of real servers saw it.
+/// One operation in a recorded client history.
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct Operation {
@@ -80,7 +86,7 @@ pub struct Operation {
     #[serde(rename = "return")]
     pub back: Micros,
     pub outcome: Outcome,
-    /// What was read.
+    /// The value returned by a read.
     #[serde(default)]
     pub value: Option<u32>,
 }
@@ -89,12 +95,12 @@ pub struct Operation {
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
     Done,
-    /// It was refused, or nobody answered in time.
+    /// The request was rejected or timed out.
     Failed,
 }
 
 impl Recorded {
-    /// The record of this very run, if there is one.
+    /// Returns the recording made for exactly this scenario, if any.
     pub fn of(scenario: &Scenario) -> Option<&'static Recorded> {
         let mut all = RECORDED.iter();
         let (_, recorded) = all.find(|(played, _)| played == scenario)?;
@@ -102,24 +108,27 @@ impl Recorded {
     }
 }
 
-/// Something that an article says, and what is true of it.
+/// A claim made by one of the source articles, and its fact check.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct Claim {
     pub id: String,
+    /// The one-based number of the source article.
     pub article: u8,
     pub says: Words,
     #[serde(rename = "true")]
     pub truth: Words,
+    /// The name of a scenario or lesson step that tests the claim.
     #[serde(default)]
     see: Option<String>,
-    /// The run in which nodes run the article's code.
+    /// The name of a scenario whose nodes run the article's sample code.
     #[serde(default)]
     code: Option<String>,
+    /// Additional search keywords.
     words: String,
 }
 
-/// Where something can be seen.
+/// A scenario or lesson step that demonstrates an entry.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Seen {
     Run(Rc<Scenario>),
@@ -136,7 +145,7 @@ pub static USES: LazyLock<Vec<System>> =
     LazyLock::new(|| built_in("uses", include_str!("../../../static/library/uses.json")));
 static TRIED: LazyLock<Vec<Tried>> =
     LazyLock::new(|| built_in("tried", include_str!("../../../static/library/tried.json")));
-/// Each with its scenario.
+/// Each recording with the scenario that it replays.
 static RECORDED: LazyLock<Vec<(Scenario, Recorded)>> = LazyLock::new(|| {
     let all: Vec<Recorded> = built_in(
         "recorded",
@@ -144,7 +153,10 @@ static RECORDED: LazyLock<Vec<(Scenario, Recorded)>> = LazyLock::new(|| {
     );
     let with_scenario = |recorded: Recorded| {
         let scenario = catalog::named(&recorded.scenario);
-        (scenario.expect("a test looks for it"), recorded)
+        (
+            scenario.expect("recordings refer to built-in scenarios"),
+            recorded,
+        )
     };
     all.into_iter().map(with_scenario).collect()
 });
@@ -160,12 +172,12 @@ impl System {
         seen(self.see.as_deref()?)
     }
 
-    /// What was tried with real servers of it.
+    /// Returns the partition tests run on this system.
     pub fn tried(&self) -> impl Iterator<Item = &'static Tried> {
         TRIED.iter().filter(|tried| tried.system == self.id)
     }
 
-    /// All that a search may find it by.
+    /// Returns the text to match search queries against.
     pub fn text(&self) -> String {
         let (name, rule, lost) = (&self.name, &self.rule, &self.lost);
         [
@@ -191,7 +203,7 @@ impl Claim {
         seen(self.code.as_deref()?)
     }
 
-    /// All that a search may find it by.
+    /// Returns the text to match search queries against.
     pub fn text(&self) -> String {
         let (says, truth) = (&self.says, &self.truth);
         [&says.en, &says.zh, &truth.en, &truth.zh, &self.words]
@@ -200,7 +212,7 @@ impl Claim {
     }
 }
 
-/// A run by its name, or a beat of a lesson as `split/1`.
+/// Resolves a scenario id, or a lesson step name such as `split/1`.
 fn seen(name: &str) -> Option<Seen> {
     if name.contains('/') {
         return Place::named(name).map(Seen::Beat);
@@ -226,30 +238,35 @@ mod tests {
         let code = claims().map(|claim| (&claim.id, &claim.code));
         for (id, see) in systems.chain(runs).chain(code) {
             let found = see.as_deref().map(seen);
-            assert_ne!(found, Some(None), "{id}: {see:?} is not there");
+            assert_ne!(found, Some(None), "{id}: unknown demo {see:?}");
         }
     }
 
-    /// Real servers confirm what ours confirm, and the last that a client reads is the same.
+    /// The simulation must acknowledge the same operations as the real servers and return the same
+    /// final reads.
     #[test]
     fn runs_come_out_as_with_real_servers() {
-        /// It takes bad luck, which the real one did not have. The run says so.
+        /// This scenario depends on unlucky timing that did not occur on the real servers, as its
+        /// description notes.
         const LUCK: &str = "zab-sync-late";
         for (scenario, recorded) in RECORDED.iter().filter(|(_, it)| it.scenario != LUCK) {
-            let mut run = quorate_run::open(scenario).expect("it is in the catalogue");
+            let mut run = quorate_run::open(scenario).expect("built-in scenarios are valid");
             run.advance_to(Micros::from_millis(20_000));
             let seen = run.history(usize::MAX);
             for told in &recorded.saw {
                 let later = |other: &&Operation| {
                     (other.client, other.command) == (told.client, told.command)
                 };
-                // What was asked again and again until it changed: the last is what counts.
+                // Clients may repeat an operation until its result changes. Compare only the last
+                // attempt.
                 if recorded.saw.iter().rfind(later) != Some(told) {
                     continue;
                 }
-                let same =
-                    |seen: &&Seen| (seen.client, seen.command) == (told.client, told.command);
-                let ours = seen.iter().rfind(same).expect("it is in the plan");
+                let same = |op: &&Seen| (op.client, op.command) == (told.client, told.command);
+                let ours = seen
+                    .iter()
+                    .rfind(same)
+                    .expect("the scenario schedules every recorded operation");
                 let (outcome, value) = ours.outcome();
                 let is_done = told.outcome == Outcome::Done;
                 assert_eq!(

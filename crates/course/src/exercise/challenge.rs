@@ -1,4 +1,5 @@
-//! Something for the learner to bring about, judged by the run.
+//! Challenges: the learner takes control of a run and must reach a goal state using only the
+//! allowed actions.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Words;
@@ -9,72 +10,73 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::assertions::Facts;
 use serde::{Deserialize, Serialize};
 
-/// What is asked of the learner, who takes over a run.
+/// A goal to reach in a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Task {
     pub text: Words,
     pub run: Scenario,
-    /// Where the learner takes over.
+    /// The time at which the learner takes control.
     #[serde(default)]
     pub from: Micros,
-    /// What is to be so, at whatever moment; not before its own, if it has one.
+    /// The state to reach. If it specifies a time, the goal counts only from then on.
     pub goal: Facts,
-    /// What may be used. Requests are always allowed.
+    /// The allowed kinds of action. Client requests are always allowed.
     pub tools: Vec<Tool>,
-    /// The fewest actions it can be done with; requests do not count.
+    /// The minimum number of actions needed, not counting client requests.
     #[serde(default)]
     pub par: usize,
-    /// One way to do it so, which also proves that there is one. Without it the task cannot be done, and the
-    /// search is there to show it.
+    /// A solution with `par` actions, which proves that the goal is reachable. Empty if the goal is
+    /// meant to be unreachable, which the learner can confirm with the model checker.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub solution: Vec<Intervention>,
-    /// What is asked after it.
+    /// The next challenge.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub then: Option<Box<Task>>,
 }
 
-/// Kinds of actions, as a lesson allows them.
+/// A category of actions that a challenge can allow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Tool {
-    /// Kill and restart nodes.
+    /// Crash and restart nodes.
     Kill,
-    /// Lose disks.
+    /// Wipe disks.
     Disks,
-    /// Pause and resume nodes.
     Pause,
-    /// Cut, slow down and mend links.
+    /// Cut, degrade and heal links, including partitions.
     Links,
-    /// Drop, copy, delay and hurry single messages.
+    /// Drop, duplicate, delay or immediately deliver individual messages.
     Messages,
-    /// Have clocks run fast or slow, and timers go off.
+    /// Skew clocks and fire timers.
     Clocks,
-    /// Tell nodes what an administrator can.
+    /// Issue admin commands.
     Orders,
-    /// Make nodes lie.
+    /// Make nodes Byzantine.
     Lies,
 }
 
-/// How far the learner has come.
+/// The learner's progress on a challenge.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Judgement {
     #[default]
     NotYet,
-    /// Something was done that the task does not allow.
+    /// The learner used a kind of action that the challenge does not allow.
     Foul(Tool),
-    /// Done, with so many actions. More than par is done as well.
+    /// The goal was reached with this many actions, possibly more than par.
     Done { actions: usize },
 }
 
 impl Task {
-    /// Nobody can bring it about.
+    /// Returns whether the goal is meant to be unreachable.
     pub fn is_in_vain(&self) -> bool {
         self.solution.is_empty()
     }
 
-    /// Judges the branch shown at the moment shown. It looks at the future as well, which takes a few
-    /// milliseconds: ask after an event, not for each frame.
+    /// Evaluates the run's current branch at the cursor.
+    ///
+    /// This may simulate ahead, which takes a few milliseconds. Call it after an event, not on
+    /// every frame.
     pub fn judge(&self, player: &Run) -> Judgement {
         let now = player.moment().at;
         let mut planned = self.run.plan.clone();
@@ -89,7 +91,7 @@ impl Task {
         if let Some(foul) = used.iter().find(|tool| !self.tools.contains(tool)) {
             return Judgement::Foul(*foul);
         }
-        let in_time = self.goal.at.is_none_or(|at| now >= at);
+        let in_time = self.goal.at.is_none_or(|start| now >= start);
         if in_time && untrue_now(player, &self.goal).is_empty() {
             let actions = used.len();
             return Judgement::Done { actions };
@@ -98,7 +100,7 @@ impl Task {
     }
 }
 
-/// What an action is a use of; `None` for a request.
+/// Returns the category of an action, or `None` for a client request.
 fn tool_of(action: Action) -> Option<Tool> {
     Some(match action {
         Action::Request { .. } => return None,

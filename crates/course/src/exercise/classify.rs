@@ -1,4 +1,4 @@
-//! Things to tell apart by one question that is asked of each.
+//! Classification exercises: the learner assigns each item to a category.
 
 use quorate_core::localized::Words;
 use serde::{Deserialize, Serialize};
@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 #[serde(deny_unknown_fields)]
 pub struct Sort {
     pub text: Words,
-    /// The answers, the same for each thing.
+    /// The categories, which are the same for every item.
     pub kinds: Vec<Words>,
     pub things: Vec<Thing>,
 }
@@ -16,6 +16,6 @@ pub struct Sort {
 #[serde(deny_unknown_fields)]
 pub struct Thing {
     pub name: Words,
-    /// Which of the answers is right, from 1.
+    /// The one-based index of the correct category.
     pub kind: usize,
 }

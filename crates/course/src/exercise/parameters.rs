@@ -1,4 +1,5 @@
-//! Settings for the learner to choose, tried by runs: how many votes, how many replicas, how many nodes.
+//! Parameter exercises: the learner picks values such as cluster and quorum sizes, which are then
+//! tested by simulation.
 
 use std::rc::Rc;
 
@@ -14,18 +15,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::formulas::quorums::exactly;
 
-/// What is to be chosen, and what has to come of it.
+/// The parameters to choose and the trials that the choice must pass.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Choose {
     pub text: Words,
     pub settings: Vec<Setting>,
     pub trials: Vec<Trial>,
-    /// The smallest values with which every trial comes out well; the first setting counts most.
+    /// The lexicographically smallest values that pass every trial.
     pub best: Vec<u32>,
 }
 
-/// A parameter of the runs, and what it may be set to.
+/// A protocol parameter and its inclusive range.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Setting {
@@ -35,45 +36,45 @@ pub struct Setting {
     pub max: u32,
 }
 
-/// A run that the values must stand.
+/// A scenario that must reach its goal with the chosen values.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Trial {
-    /// What must be so.
+    /// The requirement, as shown to the learner.
     pub text: Words,
     pub run: Scenario,
     pub until: Micros,
     pub goal: Facts,
-    /// Nodes fail by chance: the goal must hold often enough, whoever is down.
+    /// If set, nodes fail at random, and the goal must hold with the given probability.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub up: Option<Up>,
 }
 
-/// Shares of time, in thousandths.
+/// An availability requirement, in thousandths.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Up {
-    /// Each node is up so much of the time, independently of the others.
+    /// The probability that a node is up, independently of the others.
     pub node: u32,
-    /// And the cluster must be.
+    /// The required probability that the goal holds.
     pub cluster: u32,
 }
 
-/// What came of a trial.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tried {
+    /// A scenario that demonstrates the result.
     pub passed: bool,
-    /// The run that shows it.
     pub run: Rc<Scenario>,
-    /// How much of the time the cluster is up, in hundredths of a percent.
+    /// The cluster's availability in hundredths of a percent, if the trial measures it.
     pub up: Option<u32>,
 }
 
-/// Each number of nodes that are down is a run of its own.
+/// The maximum cluster size. An availability trial simulates one run for each number of failed
+/// nodes.
 pub const NODES_MAX: u32 = 9;
 
 impl Choose {
-    /// Tries values, one for each setting.
+    /// Runs every trial with `values`, which has one entry per setting.
     pub fn tried(&self, values: &[u32]) -> Vec<Tried> {
         let trial = |trial: &Trial| {
             let mut run = trial.run.clone();
@@ -106,8 +107,8 @@ impl Trial {
         player.run_on(self.until) && untrue_now(&player, &self.goal).is_empty()
     }
 
-    /// Plays the run with none of the nodes down, with one, and so on, and weighs each by how often so many
-    /// are down at a time.
+    /// Simulates the scenario with 0, 1, 2, ... nodes down and sums the binomial probabilities of
+    /// the cases in which the goal holds.
     fn weighed(&self, run: &Scenario, up: Up) -> Tried {
         let nodes = match run.params.get("nodes") {
             Some(ParamValue::Number(nodes)) => (*nodes).min(NODES_MAX),

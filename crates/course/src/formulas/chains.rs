@@ -1,10 +1,11 @@
-//! What somebody can do to a chain of blocks who has a share of the work.
+//! Attacks on a proof-of-work chain by a miner with a given share of the hash rate.
 
-/// The chance that a payment is undone after so many blocks, its own included. The attacker has found `lead`
-/// blocks before it pays, and never gives up.
+/// Returns the probability that a payment with `depth` confirmations, counting its own block, is
+/// reversed (Rosenfeld, 2014). The attacker pre-mines `lead` blocks and never gives up.
 ///
-/// While the others find `depth` blocks, it finds some: each block is its own with a chance of `share`. It
-/// then needs one more than they have, and makes up for each block with a chance of share / rest.
+/// The number of blocks that the attacker finds while the honest miners find `depth` has a negative
+/// binomial distribution. The attacker must then get one block ahead, and recovers each block of
+/// the deficit with probability `share / (1 - share)`.
 pub fn double_spend(share: f64, depth: u32, lead: u32) -> f64 {
     let rest = 1.0 - share;
     if share >= rest {
@@ -20,7 +21,8 @@ pub fn double_spend(share: f64, depth: u32, lead: u32) -> f64 {
     (1.0 - fails).max(0.0)
 }
 
-/// The same as the white paper has it: the others take exactly as long as they do on average.
+/// Returns the double-spend probability as approximated in the Bitcoin white paper (Nakamoto,
+/// 2008), which assumes that the honest blocks take exactly their expected time.
 pub fn double_spend_by_poisson(share: f64, depth: u32) -> f64 {
     let rest = 1.0 - share;
     if share >= rest {
@@ -37,8 +39,9 @@ pub fn double_spend_by_poisson(share: f64, depth: u32) -> f64 {
     (1.0 - fails).max(0.0)
 }
 
-/// The part of all blocks that somebody gets who withholds his own. When both chains are as long, so many
-/// (`connected`) of the others work on his.
+/// Returns a selfish miner's share of the main chain's blocks (Eyal and Sirer, 2014).
+///
+/// `connected` is the fraction of honest miners that build on the attacker's block during a tie.
 pub fn selfish_mining(share: f64, connected: f64) -> f64 {
     let rest = 1.0 - share;
     if share >= rest {

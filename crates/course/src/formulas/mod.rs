@@ -1,7 +1,8 @@
-//! Formulas: exact answers, each with what it assumes and where it comes from.
+//! Closed-form results on quorum systems and proof-of-work chains, with their assumptions and
+//! sources.
 //!
-//! They are plain functions of numbers and know no protocol; what runs of a protocol come to is held
-//! against them by tests. [`FORMULAS`] has them all by name, for whoever lets people choose.
+//! The formulas are pure functions that do not depend on any protocol implementation; tests compare
+//! them with simulations. [`FORMULAS`] lists them by id for user interfaces.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
@@ -9,36 +10,38 @@ use quorate_core::key;
 pub mod chains;
 pub mod quorums;
 
-/// A formula with everything that is to be said of it.
+/// A formula with its description, source and parameters.
 pub struct Formula {
     pub id: &'static str,
-    /// Key of a sentence on what its value is.
+    /// Describes the quantity computed.
     pub says: TextKey,
-    /// Key of a sentence on what it takes for granted, and where it stops being true.
+    /// Describes the assumptions and where they stop holding.
     pub assumes: TextKey,
     pub source: &'static str,
     pub settings: &'static [Setting],
-    /// From values in the order of the settings.
+    /// Computes the result from values in the order of `settings`.
     of: fn(&[f64]) -> f64,
 }
 
+/// A formula parameter. The bounds are inclusive.
 pub struct Setting {
     pub id: &'static str,
     pub from: f64,
     pub to: f64,
     pub usual: f64,
     pub whole: bool,
-    /// What its numbers stand for, if it is a choice.
+    /// For an enumerated parameter, the names of the values 0, 1, and so on. Otherwise empty.
     pub choices: &'static [&'static str],
 }
 
-/// Why there is no value.
+/// An invalid argument to a formula.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Wrong {
+    /// The formula has no parameter with this id.
     Unknown(String),
-    /// It has to be in the range of this setting.
+    /// The parameter is out of range, or is not an integer where one is required.
     Range(&'static str),
-    /// More than there are.
+    /// The parameter exceeds the number of nodes.
     TooMany(&'static str),
 }
 
@@ -53,7 +56,7 @@ const fn whole(id: &'static str, from: u32, to: u32, usual: u32) -> Setting {
     }
 }
 
-/// The first is usual.
+/// Defines an enumerated parameter that defaults to its first choice.
 const fn choice(id: &'static str, choices: &'static [&'static str]) -> Setting {
     Setting {
         choices,
@@ -74,7 +77,7 @@ const fn part(id: &'static str, usual: f64) -> Setting {
 
 const NODES_MAX: u32 = quorate_core::ids::NODES_MAX as u32;
 const NODES: Setting = whole("nodes", 1, NODES_MAX, 5);
-/// 0 stands for a majority.
+/// The quorum size, where 0 means a majority.
 const NEED: Setting = whole("need", 0, NODES_MAX, 0);
 
 pub const FORMULAS: [Formula; 9] = [
@@ -183,7 +186,7 @@ pub const FORMULAS: [Formula; 9] = [
     },
 ];
 
-/// A setting of a whole number is one.
+/// Converts an argument that has been validated as an integer.
 fn number(value: f64) -> u32 {
     value as u32
 }
@@ -200,7 +203,7 @@ impl Formula {
         FORMULAS.iter().find(|formula| formula.id == id)
     }
 
-    /// Its value with these settings; the others are as usual.
+    /// Evaluates the formula. Parameters missing from `set` take their defaults.
     pub fn value(&self, set: &[(String, f64)]) -> Result<f64, Wrong> {
         let mut values: Vec<f64> = self.settings.iter().map(|setting| setting.usual).collect();
         for (id, value) in set {
@@ -213,7 +216,7 @@ impl Formula {
             }
             values[place] = *value;
         }
-        // Nobody can ask more nodes than there are.
+        // Quorum sizes and failure counts cannot exceed the cluster size.
         let nodes = self
             .settings
             .iter()
@@ -232,14 +235,14 @@ impl Formula {
 mod tests {
     use super::*;
 
-    /// To as many digits as are written down.
+    /// Asserts that the result equals `expected` when rounded to the same number of decimals.
     fn check(formula: &str, set: &[(&str, f64)], expected: &str) {
-        let known = Formula::find(formula).expect("it is there");
+        let known = Formula::find(formula).expect("the formula exists");
         let set: Vec<_> = set
             .iter()
             .map(|(id, value)| (id.to_string(), *value))
             .collect();
-        let value = known.value(&set).expect("the settings fit");
+        let value = known.value(&set).expect("the arguments are valid");
         let digits = expected
             .split_once('.')
             .map_or(0, |(_, digits)| digits.len());
@@ -261,13 +264,14 @@ mod tests {
         check("staleness", &[("versions", 10.0)], "0.9827");
         check("messages", &[("nodes", 5.0)], "14");
         check("messages", &[("nodes", 9.0), ("protocol", 1.0)], "74");
-        // Two nodes, whose time-outs are less than a message apart: 1 - (1 - 1/4)².
+        // The timeouts of two nodes are less than one message delay apart with probability 1 - (1 -
+        // 1/4)².
         let two = [("nodes", 2.0), ("down", 0.0), ("spread", 4.0)];
         check("split-vote", &two, "0.4375");
         check("split-vote", &[("nodes", 1.0), ("down", 0.0)], "0");
         check("split-vote", &[("down", 3.0)], "1");
         check("selfish-mining", &[("share", 0.4)], "0.48372");
-        // A third is where it begins to pay if nobody else helps, a quarter if half of the others do.
+        // Selfish mining breaks even at a share of 1/3 for γ = 0, and at 1/4 for γ = 1/2.
         check("selfish-mining", &[("share", 1.0 / 3.0)], "0.333333333");
         check(
             "selfish-mining",
@@ -276,7 +280,8 @@ mod tests {
         );
     }
 
-    /// From the tables of the two papers, and the depths at which the chance falls below a thousandth.
+    /// Values from the tables in Rosenfeld (2014) and Nakamoto (2008), and the depths at which the
+    /// risk falls below 0.1 %.
     #[test]
     fn known_risks_of_a_double_spend() {
         let exact = |share, depth, value| {
@@ -308,7 +313,7 @@ mod tests {
         );
     }
 
-    /// Every set of nodes that can be up, weighed by its chance.
+    /// Computes availability by brute force, summing over every bit mask of live nodes.
     fn counted(nodes: u32, up: f64, serves: impl Fn(u32) -> bool) -> f64 {
         let chance = |set: u32| {
             let there = set.count_ones();
@@ -336,7 +341,7 @@ mod tests {
 
     #[test]
     fn what_makes_no_sense_is_refused() {
-        let wait = Formula::find("wait").expect("it is there");
+        let wait = Formula::find("wait").expect("the formula exists");
         let value = |id: &str, value| wait.value(&[(id.to_owned(), value)]);
         assert_eq!(value("need", 6.0), Err(Wrong::TooMany("need")));
         assert_eq!(value("nodes", 2.5), Err(Wrong::Range("nodes")));

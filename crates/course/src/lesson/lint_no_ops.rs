@@ -1,4 +1,4 @@
-//! What of a lesson's runs, or a lecture's, has no effect, with its place in the file.
+//! Lints lessons and lectures for scheduled actions and captions that have no effect.
 
 use quorate_core::localized::Say;
 use quorate_sim::scenario::Scenario;
@@ -9,6 +9,7 @@ use super::{Lesson, Task};
 use crate::lecture::{Lecture, Shows};
 
 impl Lesson {
+    /// Returns a warning, with its JSON path, for each entry that has no effect.
     pub fn idle(&self) -> Vec<Say> {
         let beats = self.beats.iter().enumerate();
         let mut told: Vec<Say> = beats
@@ -24,6 +25,7 @@ impl Lesson {
 }
 
 impl Lecture {
+    /// Returns a warning, with its JSON path, for each entry that has no effect.
     pub fn idle(&self) -> Vec<Say> {
         let mut told = Vec::new();
         for (number, moment) in self.moments.iter().enumerate() {

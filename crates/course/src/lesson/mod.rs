@@ -1,8 +1,9 @@
-//! Lessons are data: a run that stands still and asks, what the learner can answer, and what came of it.
-//! Whether a text is true is for the run to say: each beat names facts, and `play` holds the run against
-//! them, so that a lesson cannot drift away from the protocol it teaches.
+//! Lessons: sequences of steps that pause a run, ask the learner for a prediction and explain the
+//! outcome.
 //!
-//! The format is described in `docs/lesson-format.md`.
+//! Each step carries assertions that back its text. [`verify`] checks them by simulation, so a
+//! lesson cannot silently diverge from the protocol it teaches. The file format is described in
+//! `docs/lesson-format.md`.
 
 pub mod lint_no_ops;
 pub mod validate;
@@ -28,42 +29,42 @@ pub use crate::exercise::parameters::Choose;
 use crate::experiments::QUESTIONS;
 pub use crate::file_kind::{Kind, kind_of};
 
-/// A few beats on one idea.
+/// A few steps on one topic, optionally followed by an exercise.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
     pub version: u16,
-    /// Its name in addresses.
+    /// The identifier used in URLs.
     pub id: String,
-    /// Its place in the course, from 1.
+    /// The one-based position in the course.
     pub number: u8,
     pub title: Words,
-    /// What one can do after it.
+    /// The learning objective.
     #[serde(default, skip_serializing_if = "Words::is_empty")]
     pub aim: Words,
-    /// None for a lesson that is still to come.
+    /// Empty for a lesson that is planned but not yet written.
     #[serde(default)]
     pub beats: Vec<Beat>,
+    /// The closing exercise. `choose` and `sort` are alternatives to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task: Option<Task>,
-    /// Or settings to choose, or things to sort.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub choose: Option<Choose>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sort: Option<Sort>,
-    /// Systems that do so.
+    /// Real systems that use the technique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seen_in: Option<Words>,
-    /// The file of the lesson that comes after one's own, as seen from its own file, or the name of one that comes
-    /// with the page.
+    /// The next lesson: a path relative to this lesson's file, or the id of a built-in lesson.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
-    /// What is still to be added to it.
+    /// Describes content that is planned but not yet written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub coming: Option<Words>,
 }
 
-/// A beat of a built-in lesson, both counted from 0. After the last beat of a lesson comes its end.
+/// The zero-based position of a step among the built-in lessons. One past a lesson's last step
+/// denotes its end screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Place {
     pub lesson: usize,
@@ -71,7 +72,7 @@ pub struct Place {
 }
 
 impl Place {
-    /// The beat of a name such as `split/1`, which counts from 1.
+    /// Resolves a name such as `split/1`, in which the step number is one-based.
     pub fn named(name: &str) -> Option<Place> {
         let (id, beat) = name.split_once('/')?;
         let beat = beat.parse::<usize>().ok()?.checked_sub(1)?;
@@ -80,7 +81,7 @@ impl Place {
         place.beat().map(|_| place)
     }
 
-    /// Its name, where it comes with the page.
+    /// Returns a name such as `split/1`, or `None` if there is no such built-in lesson.
     pub fn name(self) -> Option<String> {
         let lesson = all().get(self.lesson)?;
         Some(format!("{}/{}", lesson.id, self.beat + 1))
@@ -92,12 +93,12 @@ impl Place {
 }
 
 impl Lesson {
-    /// Its tasks, each of which follows on the one before.
+    /// Iterates over the lesson's chain of challenges.
     pub fn tasks(&self) -> impl Iterator<Item = &Task> {
         successors(self.task.as_ref(), |task| task.then.as_deref())
     }
 
-    /// Names the next lesson as the address has to, if this one comes from a folder. That ends with a slash.
+    /// Resolves a relative `next` path against the lesson's folder, which must end with a slash.
     pub fn in_folder(mut self, folder: &str) -> Lesson {
         let next = self.next.as_mut();
         if let Some(next) = next.filter(|next| !is_built_in(next) && !next.starts_with('/')) {
@@ -106,7 +107,7 @@ impl Lesson {
         self
     }
 
-    /// Runs that name no version have that of the lesson.
+    /// Assigns the lesson's format version to scenarios that do not specify one.
     fn with_versions(mut self) -> Lesson {
         let beats = self.beats.iter_mut().map(|beat| &mut beat.run);
         let trials = self.choose.iter_mut().flat_map(|choose| &mut choose.trials);
@@ -125,7 +126,7 @@ impl Lesson {
         self
     }
 
-    /// All that it says, in both languages, for a search.
+    /// Returns the text to match search queries against, in both languages.
     pub fn words(&self) -> String {
         let of_beats = self
             .beats
@@ -140,51 +141,56 @@ impl Lesson {
     }
 }
 
-/// One question, and a run that answers it.
+/// A question and the run that answers it.
+///
+/// The texts, options and assertions may be empty only in a lecture's custom step.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Beat {
     pub run: Scenario,
-    /// Where the run stands still and asks.
+    /// The time at which the run pauses for the question.
     pub ask_at: Micros,
-    /// It plays on to here after the guess.
+    /// The time up to which the run plays after the learner answers.
     pub until: Micros,
-    /// What is to be seen when it asks. This and all below only a lecture's own beat may leave out.
+    /// Describes the situation when the question is asked.
     #[serde(default, skip_serializing_if = "Words::is_empty")]
     pub card: Words,
+    /// The question.
     #[serde(default, skip_serializing_if = "Words::is_empty")]
     pub ask: Words,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<Choice>,
-    /// What came of it, and why.
+    /// Describes the outcome.
     #[serde(default, skip_serializing_if = "Words::is_empty")]
     pub happened: Words,
+    /// Explains the outcome.
     #[serde(default, skip_serializing_if = "Words::is_empty")]
     pub why: Words,
-    /// For whoever teaches.
+    /// Speaker notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<Words>,
-    /// The question of the sheet "Numbers" that goes further.
+    /// The id of a related experiment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub numbers: Option<String>,
-    /// What must be so for the texts to be true.
+    /// Assertions on the run that back the texts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub truth: Vec<Facts>,
 }
 
 impl Beat {
-    /// The place of its question among those of "Numbers".
+    /// Returns the index of the related experiment in [`QUESTIONS`].
     pub fn numbers(&self) -> Option<usize> {
         let id = self.numbers.as_ref()?;
         QUESTIONS.iter().position(|question| question.id == id)
     }
 
-    /// Whether the run is to wait for an answer, and nothing may give it away.
+    /// Returns whether the step has a question, in which case the run pauses and its outcome stays
+    /// hidden until the learner answers.
     pub fn asks(&self) -> bool {
         !self.ask.is_empty() || !self.options.is_empty()
     }
 
-    /// What it asks, for a link.
+    /// Returns the question without its assertions, for embedding in a link.
     pub(crate) fn question(&self) -> Question {
         let without_proof = |option: &Choice| Choice {
             holds: None,
@@ -201,9 +207,11 @@ impl Beat {
     }
 }
 
-/// The texts of `static/lessons`, by the names of their files.
+/// The files of `static/lessons`, sorted by name.
 const FILES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
 
+/// A JSON file embedded by the build script, which generates code that names this type and its
+/// fields.
 pub(crate) struct Entry {
     pub id: &'static str,
     pub text: &'static str,
@@ -226,7 +234,7 @@ pub fn open(lesson: Lesson) -> Result<Content<Lesson>, Say> {
     Ok(Content::Loaded(Rc::new(lesson)))
 }
 
-/// The question that a scenario asks, as a lesson of its own, without a place in the course.
+/// Wraps a scenario's quiz in a one-step lesson that is not part of the course.
 pub fn of_question(file: &ScenarioFile) -> Option<Lesson> {
     let question = file.question.clone()?;
     let title = file.title.clone().unwrap_or_default();
@@ -258,7 +266,8 @@ pub fn of_question(file: &ScenarioFile) -> Option<Lesson> {
     })
 }
 
-/// And the other way round: the question of a beat, for a link to whoever does not have the lesson.
+/// Converts a step to narration that can be embedded in a link, for recipients who do not have the
+/// lesson.
 pub fn story_of(lesson: &Lesson, beat_index: usize) -> Option<Story> {
     let beat = lesson.beats.get(beat_index)?;
     Some(Story {
@@ -269,7 +278,7 @@ pub fn story_of(lesson: &Lesson, beat_index: usize) -> Option<Story> {
     })
 }
 
-/// The lessons that come with the page, in order.
+/// Returns the built-in lessons in course order.
 pub fn all() -> &'static [Lesson] {
     &BUILT_IN.0
 }
@@ -278,11 +287,12 @@ pub fn is_built_in(id: &str) -> bool {
     all().iter().any(|lesson| lesson.id == id)
 }
 
-/// Those that are still to come: a title and an aim, but nothing to play yet.
+/// Returns the planned lessons, which have a title and an objective but no steps.
 pub fn coming() -> &'static [Lesson] {
     &BUILT_IN.1
 }
 
+/// The built-in lessons, partitioned into available and planned ones.
 static BUILT_IN: LazyLock<(Vec<Lesson>, Vec<Lesson>)> = LazyLock::new(|| {
     let lessons = FILES.iter().map(|entry| {
         let lesson: Lesson = parse::built_in(entry.id, entry.text);
@@ -291,7 +301,8 @@ static BUILT_IN: LazyLock<(Vec<Lesson>, Vec<Lesson>)> = LazyLock::new(|| {
     lessons.partition(|lesson: &Lesson| !lesson.beats.is_empty())
 });
 
-/// A lesson from a file, which may come from anyone. What is wrong is named by its place.
+/// Parses and validates an untrusted lesson file. Errors include the JSON path of the invalid
+/// field.
 pub fn parse(text: &str) -> Result<Lesson, Say> {
     let lesson: Lesson = parse::fields_of(text.as_bytes())?;
     let lesson = lesson.with_versions();

@@ -1,4 +1,5 @@
-//! Whether a lesson makes sense, as far as one can tell without playing it.
+//! Static validation of lessons and lectures. Checks that need a simulation are in
+//! [`verify`](super::verify).
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{Arg, Say, Words};
@@ -14,10 +15,11 @@ use crate::exercise::parameters::{Choose, NODES_MAX};
 use crate::experiments::QUESTIONS;
 use crate::lecture::{CLOSING_MAX, Lecture, MOMENTS_MAX, Moment, Shows};
 
-/// A card holds a few sentences, a button a few words.
+/// The maximum length of the text on a card.
 pub const CARD_MAX: usize = 400;
+/// The maximum length of a title, question or answer.
 pub const LINE_MAX: usize = 120;
-/// In the speaker's window there is room for more.
+/// The maximum length of a slide's speaker notes.
 pub const NOTES_MAX: usize = 2_000;
 
 impl Lesson {
@@ -86,7 +88,7 @@ impl Moment {
 }
 
 impl Beat {
-    /// Of a lecturer's own beat all may be left out but the run, and one language is enough.
+    /// Validates a lecture's custom step, in which the texts, options and assertions are optional.
     fn check_own(&self) -> Result<(), Say> {
         check_run(&self.run)?;
         span("/until", self.until, Micros::ZERO, TIME_MAX)?;
@@ -226,7 +228,7 @@ impl Sort {
     }
 }
 
-/// A name that can stand in an address.
+/// Checks that an id is safe to use in a URL.
 pub(crate) fn check_id(id: &str) -> Result<(), Say> {
     let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     let named = (1..=40).contains(&id.len()) && id.chars().all(plain);
@@ -237,7 +239,7 @@ pub(crate) fn check_run(run: &Scenario) -> Result<(), Say> {
     run.check().map_err(|why| within(why, "/run"))
 }
 
-/// What a lecturer wrote, or left out, in one language or both. Notes have lines.
+/// Validates text that may be empty and may contain line breaks.
 fn some(place: &str, words: &Words, most: usize) -> Result<(), Say> {
     if words.is_empty() {
         return Ok(());
@@ -246,17 +248,17 @@ fn some(place: &str, words: &Words, most: usize) -> Result<(), Say> {
     check_words(place, &en, &zh, most)
 }
 
-/// A title, a question or an answer, which is shown as it is.
+/// Validates a title, question or answer, which must not contain bold markup.
 pub(crate) fn line(place: &str, words: &Words) -> Result<(), Say> {
     marked(place, words, LINE_MAX)?;
     let plain = !words.en.contains("**") && !words.zh.contains("**");
     field(place, plain, || say!("lesson.plain"))
 }
 
-/// Words in one language or both, which mark what is strong with `**` on either side.
+/// Validates text with inline markup: `**` and backticks must be balanced.
 pub(crate) fn marked(place: &str, words: &Words, most: usize) -> Result<(), Say> {
     check_words(place, &words.en, &words.zh, most)?;
-    // What is in backticks is code, where two stars may be a power.
+    // Skip code spans, where `**` may be the power operator.
     let paired = |text: &str| {
         let stars =
             |part: &str| part.matches("**").count().is_multiple_of(2) && !part.contains("****");
@@ -266,7 +268,7 @@ pub(crate) fn marked(place: &str, words: &Words, most: usize) -> Result<(), Say>
     field(place, sound, || say!("lesson.marks"))
 }
 
-/// The same, with the place of what it is a part of before its own.
+/// Prepends `place` to the JSON path in an error, if its first argument is one.
 pub(crate) fn within(mut why: Say, place: &str) -> Say {
     if let Some((_, Arg::Word(field))) = why.args.first_mut()
         && field.starts_with('/')

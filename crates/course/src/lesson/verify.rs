@@ -1,4 +1,5 @@
-//! Plays a lesson and holds it against its own texts.
+//! Verifies a lesson by simulation: its assertions must hold and its exercises must have the stated
+//! solutions.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
@@ -11,34 +12,35 @@ use quorate_sim::scenario::Scenario;
 use super::{Beat, Choose, Lesson, Task};
 use crate::exercise::challenge::Judgement;
 
-/// A solution must have shown itself so long after its last action, looked at so often.
+/// A solution must reach the goal within this time after its last action.
 const SHOWS_WITHIN: Micros = Micros::from_millis(10_000);
 const LOOK_EVERY: Micros = Micros::from_millis(100);
 
-/// Plays a run until a time; false where that takes too long. The page has `Run::run_on` for it.
+/// Advances a run to the given time, and returns `false` if it gave up because that took too long.
+/// The web app uses `Run::run_on`.
 pub type Plays = fn(&mut Run, Micros) -> bool;
 
-/// However long it takes.
+/// Advances a run with no limit on the work done.
 pub fn to_the_end(run: &mut Run, until: Micros) -> bool {
     run.advance_to(until);
     true
 }
 
-/// Everything in a lesson that its runs do not bear out, with the number of the beat.
+/// Returns a message for each assertion or exercise of the lesson that fails verification.
 pub fn unproven(lesson: &Lesson) -> Vec<Say> {
     let mut wrong = unproven_beats(lesson, to_the_end);
     let tasks = lesson.tasks().filter_map(|task| unsolved(task).err());
-    let choose = lesson.choose.as_ref().filter(|choose| !is_best(choose));
-    let choose = choose.map(|_| say!("lesson.not_best"));
+    let suboptimal = lesson.choose.as_ref().filter(|choose| !is_best(choose));
+    let parameter_error = suboptimal.map(|_| say!("lesson.not_best"));
     wrong.extend(
         tasks
-            .chain(choose)
+            .chain(parameter_error)
             .map(|why| say!("lesson.task", why = why)),
     );
     wrong
 }
 
-/// The same without what there is to do at the end.
+/// Verifies the steps but not the exercises. Each message includes the step number.
 pub fn unproven_beats(lesson: &Lesson, plays: Plays) -> Vec<Say> {
     let mut wrong = Vec::new();
     for (number, beat) in lesson.beats.iter().enumerate() {
@@ -49,11 +51,12 @@ pub fn unproven_beats(lesson: &Lesson, plays: Plays) -> Vec<Say> {
     wrong
 }
 
-/// Whether the best choice is the first that passes every trial, of all that there are.
+/// Returns whether `best` is the lexicographically first combination of values that passes every
+/// trial.
 fn is_best(choose: &Choose) -> bool {
     let mut values: Vec<u32> = choose.settings.iter().map(|it| it.min).collect();
     while choose.tried(&values).iter().any(|tried| !tried.passed) {
-        // The next, as one counts: the last setting first.
+        // Advance to the next combination, with the last setting varying fastest.
         let mut room = choose.settings.iter().zip(&values);
         let Some(up) = room.rposition(|(it, value)| *value < it.max) else {
             return false;
@@ -66,8 +69,8 @@ fn is_best(choose: &Choose) -> bool {
     values == choose.best
 }
 
-/// Whether a task is still to be done when the learner takes over, and its solution does it at par, which is the
-/// fewest actions: none of them can be left out.
+/// Checks that a challenge starts unsolved, that its solution reaches the goal at par, and that no
+/// action of the solution is redundant.
 fn unsolved(task: &Task) -> Result<(), Say> {
     let mut player = open(&task.run)?;
     player.advance_to(task.from);
@@ -94,7 +97,7 @@ fn unsolved(task: &Task) -> Result<(), Say> {
     Ok(())
 }
 
-/// What comes of a task when somebody does this.
+/// Returns the status of a challenge after the given actions.
 fn judged(task: &Task, done: &[Intervention]) -> Result<Judgement, Say> {
     let mut plan = task.run.plan.clone();
     plan.extend(done);
@@ -112,6 +115,7 @@ fn judged(task: &Task, done: &[Intervention]) -> Result<Judgement, Say> {
     Ok(judged)
 }
 
+/// Checks a step's assertions and answer options. Skips them if the run cannot be completed.
 pub(crate) fn unproven_beat(beat: &Beat, plays: Plays) -> Vec<Say> {
     let mut player = match open(&beat.run) {
         Ok(player) => player,
@@ -124,7 +128,7 @@ pub(crate) fn unproven_beat(beat: &Beat, plays: Plays) -> Vec<Say> {
     for facts in &beat.truth {
         wrong.extend(untrue(&mut player, facts, beat.until));
     }
-    // Of the answers that a run can tell apart, exactly the marked one must be true.
+    // Among the options that have assertions, exactly those marked as correct must hold.
     for (number, option) in beat.options.iter().enumerate() {
         let Some(facts) = &option.holds else {
             continue;

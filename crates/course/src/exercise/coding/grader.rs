@@ -1,4 +1,4 @@
-//! Whether a program does what its task asks.
+//! Grades a program against a coding task: compiles it, simulates it, then model checks it.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
@@ -16,36 +16,36 @@ use quorate_sim::scenario::{Scenario, permalink};
 
 use super::{Attempt, ProgramTask, Search};
 
-/// Each search has so many states: a few seconds.
+/// The state limit per search, which takes a few seconds to reach.
 const STATES: u32 = 300_000;
 const BYTES: u64 = 300 * MEGABYTE;
 
-/// So many at a time, when nobody waits in between.
+/// The amount of search work done between checks for a counterexample.
 const SLICE: u64 = 1_000;
 
-/// So often one looks how long nodes wait.
+/// The interval at which pending timers are sampled.
 const STRIDE: Micros = Micros::from_millis(50);
 
-/// The setting that has clients ask again.
+/// The scenario parameter that makes clients retry.
 const REPEAT: &str = "repeat";
 
-/// What came of a program.
+/// The result of grading a program.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Outcome {
-    /// The run comes out as it should, and no search has found anything.
+    /// The scenario met its expectations and no search found a counterexample.
     Solved,
-    /// It cannot run: why, and which line is to blame.
+    /// The program cannot be compiled or started.
     Mistake { line: u32, why: Say },
-    /// The run breaks a promise; or if none is named, it does not come out as the task wants.
+    /// The scenario violated a property or, if `promise` is `None`, missed the task's expectations.
     Fails {
         promise: Option<PropertyId>,
         why: Say,
-        /// The line that led to it.
+        /// The source line responsible for the failure.
         line: Option<u32>,
-        /// So long each message takes, if it shows only when they are slower than in the task.
+        /// The message delay, if the failure appears only on a slower network than the task's.
         delay: Option<Micros>,
     },
-    /// A search, counted from 0, has found a way to break a promise. `why` is what comes of it.
+    /// The search with this zero-based index found a counterexample.
     Breaks {
         search: usize,
         finding: Finding,
@@ -54,8 +54,8 @@ pub enum Outcome {
 }
 
 impl ProgramTask {
-    /// Judges a program, which takes some seconds. Whoever cannot wait does the same in parts: first
-    /// `judge_run`, and if that finds nothing, the `jobs`.
+    /// Grades a program, which takes a few seconds. Callers that cannot block should call
+    /// `judge_run` and, if that passes, run the `jobs` incrementally.
     pub fn judge(&self, program: &str) -> Outcome {
         if let Some(wrong) = self.judge_run(program) {
             return wrong;
@@ -76,7 +76,7 @@ impl ProgramTask {
         Outcome::Solved
     }
 
-    /// What is wrong with a program as far as the run shows it, in no time.
+    /// Compiles and simulates a program without model checking it. Returns `None` if it passes.
     pub fn judge_run(&self, program: &str) -> Option<Outcome> {
         let compiled = match compile(program) {
             Ok(compiled) => compiled,
@@ -92,7 +92,7 @@ impl ProgramTask {
             line: None,
             delay: None,
         };
-        // Whoever decides nothing breaks nothing.
+        // A program that never decides would satisfy agreement vacuously.
         if self
             .expect
             .promises
@@ -118,15 +118,16 @@ impl ProgramTask {
                 delay: None,
             });
         }
-        // Chance is excused: it may take long.
+        // Randomized protocols are exempt from the slow network check, because they may need many
+        // rounds.
         if unmet.is_some() || !self.slower || compiled.uses("random") {
             return unmet.map(fails);
         }
         self.judge_slower(program)
     }
 
-    /// The run with messages slower than any pause that the program makes in it. Whoever counts on time gets
-    /// nowhere then.
+    /// Reruns the scenario with a message delay longer than any of the program's timeouts. A
+    /// program that relies on timing for liveness then answers no request.
     fn judge_slower(&self, program: &str) -> Option<Outcome> {
         let pause = longest_pause(&self.scenario(program), self.expect.until)?;
         let delay = pause.plus(STRIDE);
@@ -144,7 +145,7 @@ impl ProgramTask {
         })
     }
 
-    /// The run of the task with messages that take so long, and clients that wait for them.
+    /// Returns the task's scenario with a fixed message delay and the maximum client timeout.
     pub fn slowed(&self, program: &str, delay: Micros) -> Scenario {
         let mut scenario = self.scenario(program);
         scenario.network.delay = Delay::Fixed(delay);
@@ -152,8 +153,7 @@ impl ProgramTask {
         scenario
     }
 
-    /// The searches for a program. It does what is asked if the run shows nothing, and none of these finds
-    /// anything.
+    /// Returns the counterexample searches for a program.
     pub fn jobs(&self, program: &str) -> Vec<Job> {
         let searches = self.searches.iter();
         searches
@@ -161,7 +161,8 @@ impl ProgramTask {
             .collect()
     }
 
-    /// Everything in the file that its programs do not bear out.
+    /// Grades the task's own programs and returns a message for each whose grade differs from what
+    /// the file declares.
     pub fn unproven(&self) -> Vec<Say> {
         let mut programs = vec![
             ("/solution".to_owned(), &self.solution, "solved".to_owned()),
@@ -195,8 +196,8 @@ impl ProgramTask {
     }
 }
 
-/// How long a node waits at most, by itself or for answers; `None` if none ever does. What goes on for longer than
-/// the run is no pause in it.
+/// Returns the longest remaining time of any node's timer, or `None` if no timer is ever pending.
+/// Timers longer than the whole run are ignored.
 fn longest_pause(scenario: &Scenario, until: Micros) -> Option<Micros> {
     let mut run = open(scenario).ok()?;
     let mut longest = None;
@@ -222,7 +223,7 @@ impl Attempt {
 }
 
 impl Outcome {
-    /// The line to be changed, where the run shows it.
+    /// Returns the source line responsible for the failure, if known.
     pub fn line(&self) -> Option<u32> {
         match self {
             Outcome::Mistake { line, .. } => Some(*line),
@@ -231,7 +232,7 @@ impl Outcome {
         }
     }
 
-    /// How slow messages must be for it to show, if not as in the task.
+    /// Returns the message delay needed to reproduce the failure, if it differs from the task's.
     pub fn delay(&self) -> Option<Micros> {
         match self {
             Outcome::Fails { delay, .. } => *delay,
@@ -239,7 +240,7 @@ impl Outcome {
         }
     }
 
-    /// What goes wrong, in a sentence.
+    /// Returns a description of the failure, or `None` if the task is solved.
     pub fn why(&self) -> Option<Say> {
         match self {
             Outcome::Solved => None,
@@ -262,7 +263,8 @@ impl Outcome {
     }
 }
 
-/// What shows a mistake, in the words of the file.
+/// Describes how a program fails in the terms of the task file, so that expected and actual
+/// failures can be compared.
 fn shown(search: Option<usize>, promise: Option<&str>) -> String {
     let promise = promise.unwrap_or("expect");
     match search {
@@ -271,7 +273,8 @@ fn shown(search: Option<usize>, promise: Option<&str>) -> String {
     }
 }
 
-/// What a search finds first, and what comes of it.
+/// Runs a search until its first counterexample, and returns that with a description of the
+/// violation.
 fn found(job: Job) -> Result<Option<(Finding, Say)>, Say> {
     let scenario = job.scenario()?;
     let mut hunt = Hunt::new(job)?;
@@ -299,7 +302,7 @@ impl Search {
             .iter()
             .filter_map(|name| name.parse().ok())
             .collect();
-        // Only whoever asks again notices that nobody answers.
+        // Liveness violations are visible only to clients that retry.
         let ahead = about.contains(&PropertyId::Answered);
         if ahead {
             let again = ParamValue::switch(true);

@@ -1,5 +1,8 @@
-//! Tasks in which somebody writes a protocol. What is written is played first, and must come out as the task
-//! wants. Then searches try to break it. The format is described in `docs/task-format.md`.
+//! Coding tasks, in which the learner implements a protocol in Python.
+//!
+//! A submission is first simulated in the task's scenario and checked against its expectations. The
+//! model checker then searches for counterexamples. The file format is described in
+//! `docs/task-format.md`.
 
 pub mod grader;
 
@@ -24,83 +27,87 @@ use crate::lesson::Entry;
 use crate::lesson::validate::{CARD_MAX, check_id, check_run, line, marked, within};
 pub use grader::Outcome;
 
-/// The setting that has the program.
+/// The scenario parameter that holds the program's source.
 const PROGRAM: &str = "program";
 
-/// A protocol to be written.
+/// The contents of a task file.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ProgramTask {
     pub version: u16,
-    /// Its name in addresses.
+    /// The identifier used in URLs.
     pub id: String,
     pub title: Words,
-    /// What goes wrong as long as nobody has done it.
+    /// The motivation: what goes wrong with the starter program.
     pub story: Words,
-    /// What is asked.
+    /// The assignment.
     pub text: Words,
-    /// What one has understood then. It gives the solution away.
+    /// The lesson to be learned. It reveals the solution.
     pub idea: Words,
-    /// What the program is tried with first, and what is to come of it.
+    /// The scenario in which a submission is simulated first.
     pub run: Scenario,
+    /// The expected outcome of that scenario.
     pub expect: Expect,
-    /// Somebody has to be answered, however slow messages are.
+    /// Also requires that some request is answered when messages take longer than the program's
+    /// timeouts.
     #[serde(default)]
     pub slower: bool,
-    /// What tries to break it then, one after the other.
+    /// The counterexample searches to run, in order, once the scenario passes.
     pub searches: Vec<Search>,
-    /// What is there before somebody writes something else.
+    /// The starter program, which must fail.
     pub begin: Attempt,
-    /// From a gentle one to nearly the solution.
+    /// Hints, from the gentlest to the most revealing.
     pub hints: Vec<Words>,
-    /// One good program of several. Links leave it out.
+    /// The reference solution. Omitted from links.
     #[serde(default, deserialize_with = "lines")]
     pub solution: String,
-    /// Mistakes that people make. Each must be found out.
+    /// Typical incorrect programs. The grader must reject each one.
     #[serde(default)]
     pub wrong: Vec<Attempt>,
-    /// If it is from a file: the same without answers, as it goes into links.
+    /// For a task loaded from a file, its link encoding, which excludes the answers.
     #[serde(skip)]
     packed: Option<String>,
 }
 
-/// A program that does not do what is asked, and what shows it.
+/// An incorrect program and the way in which it is expected to fail.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Attempt {
     #[serde(deserialize_with = "lines")]
     pub program: String,
-    /// The search that finds the mistake, from 1. If there is none, the run shows it.
+    /// The one-based index of the search that finds the bug, or `None` if the scenario itself
+    /// exposes it.
     #[serde(default)]
     pub search: Option<usize>,
-    /// The promise that is broken. If there is none, the run does not come out as expected.
+    /// The violated property, or `None` if the scenario merely misses its expectations.
     #[serde(default)]
     pub promise: Option<String>,
     pub why: Words,
 }
 
-/// A search for a way to break some promises.
+/// A counterexample search.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Search {
+    /// The ids of the properties to check.
     pub about: Vec<String>,
-    /// How often something may go wrong, by the names that `quorate explore` has for it.
+    /// The maximum number of faults of each kind, keyed by the budget names of `quorate explore`.
     #[serde(default)]
     pub budgets: BTreeMap<String, u8>,
     #[serde(default)]
     pub way: Way,
-    /// What clients ask for, if not the same as in the run.
+    /// Client requests that replace the scenario's schedule.
     #[serde(default)]
     pub plan: Option<Vec<Intervention>>,
 }
 
-/// A program, line by line.
+/// Deserializes a program from a list of lines.
 fn lines<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
     let lines = Vec::<String>::deserialize(from)?;
     Ok(lines.join("\n") + "\n")
 }
 
-/// The tasks that come with the page, in order.
+/// Returns the built-in tasks in course order.
 pub fn all() -> &'static [ProgramTask] {
     &BUILT_IN
 }
@@ -143,7 +150,7 @@ pub fn of_link(text: &str) -> Result<Content<ProgramTask>, Say> {
     }
 }
 
-/// The texts of `static/tasks`, by the names of their files.
+/// The files of `static/tasks`, sorted by name.
 const FILES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/tasks.rs"));
 
 static BUILT_IN: LazyLock<Vec<ProgramTask>> = LazyLock::new(|| {
@@ -154,7 +161,7 @@ static BUILT_IN: LazyLock<Vec<ProgramTask>> = LazyLock::new(|| {
     tasks.collect()
 });
 
-/// A task from a file, which may come from anyone. What is wrong is named by its place.
+/// Parses and validates an untrusted task file. Errors include the JSON path of the invalid field.
 pub fn parse(file: &[u8]) -> Result<ProgramTask, Say> {
     let task: ProgramTask = parse::fields_of(file)?;
     let task = task.with_version();
@@ -162,7 +169,8 @@ pub fn parse(file: &[u8]) -> Result<ProgramTask, Say> {
     Ok(task)
 }
 
-/// What students are sent: nothing that they should find out.
+/// Encodes a task file for a link to students, without the solution and the known incorrect
+/// programs.
 fn packed(file: &[u8]) -> Option<String> {
     let mut json: serde_json::Value = serde_json::from_slice(file).ok()?;
     for answers in ["solution", "wrong"] {
@@ -172,7 +180,7 @@ fn packed(file: &[u8]) -> Option<String> {
 }
 
 impl ProgramTask {
-    /// The run has the version of the task, unless it names its own.
+    /// Assigns the task's format version to its scenario if that does not specify one.
     fn with_version(mut self) -> ProgramTask {
         if self.run.version == 0 {
             self.run.version = self.version;
@@ -180,7 +188,7 @@ impl ProgramTask {
         self
     }
 
-    /// The run of the task with this program.
+    /// Returns the task's scenario with `program` installed.
     pub fn scenario(&self, program: &str) -> Scenario {
         let mut scenario = self.run.clone();
         let program = ParamValue::Word(program.to_owned());
@@ -219,7 +227,8 @@ impl ProgramTask {
             .collect();
         for (at, search) in self.searches.iter().enumerate() {
             let place = format!("/searches/{at}");
-            // Which guarantees there are only a good program shows.
+            // A program's properties depend on the built-ins it uses, so only the solution gives
+            // the full list.
             let known = (!self.solution.is_empty()).then_some(&known[..]);
             search.check(known).map_err(|why| within(why, &place))?;
         }
@@ -234,14 +243,14 @@ impl ProgramTask {
 
 impl Search {
     fn budgets(&self) -> Budgets {
-        let most = self.budgets.iter();
-        let most = most.filter_map(|(name, most)| Some((Cost::named(name)?, *most)));
-        most.fold(Budgets::NONE, |budgets, (cost, most)| {
+        let limits = self.budgets.iter();
+        let limits = limits.filter_map(|(name, most)| Some((Cost::named(name)?, *most)));
+        limits.fold(Budgets::NONE, |budgets, (cost, most)| {
             budgets.with(cost, most)
         })
     }
 
-    /// Whether it is about promises that a good program makes, and costs that there are.
+    /// Checks the budget names and, if the available properties are known, the property ids.
     fn check(&self, promises: Option<&[&str]>) -> Result<(), Say> {
         let costs = Cost::ALL.map(Cost::name);
         let budgets: Vec<&String> = self.budgets.keys().collect();
@@ -252,6 +261,7 @@ impl Search {
     }
 }
 
+/// Fails on the first name that is not in `known`.
 fn all_known(place: &str, words: &[&String], known: &[&str]) -> Result<(), Say> {
     let unknown = words.iter().find(|word| !known.contains(&word.as_str()));
     let Some(unknown) = unknown else {
