@@ -1,4 +1,4 @@
-//! Reliable broadcast, for people.
+//! Parameters, metadata and view model of Bracha's reliable broadcast.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -15,7 +15,7 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 
-/// Builds a cluster from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let f = form.nodes(param!(broadcast, f), 1..=3, 1)?;
     let all = &[
@@ -45,7 +45,7 @@ const ECHO: usize = 2;
 const READY: usize = 3;
 
 impl Teach for Broadcast {
-    /// Who says this of a slot? What the sender sends is an echo.
+    /// The kind, slot and value of the votes being counted. The initial message counts as an echo.
     type Question = (Word, Slot, Decree);
 
     fn spec(&self) -> Spec {
@@ -142,7 +142,8 @@ impl DecisionLabels for Broadcast {
 }
 
 impl Broadcast {
-    /// Who says the same as this node, or as anybody if it has said nothing itself.
+    /// Counts the votes that match this node's own or, if it has not voted, those of the
+    /// lowest-numbered voter.
     fn count(&self, me: NodeId, slot: Slot, tally: &Tally) -> Option<Count<(Word, Slot, Decree)>> {
         let (word, phase, votes) = match tally.ready {
             None => (Word::Echo, ECHO, &tally.echoes),

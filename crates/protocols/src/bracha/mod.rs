@@ -1,18 +1,25 @@
-//! Reliable broadcast among liars, without signatures (Bracha, 1987): one node has something to say to all.
+//! Byzantine reliable broadcast without signatures (Bracha, "Asynchronous Byzantine Agreement
+//! Protocols", 1987).
 //!
-//! - *Echo*. The sender sends its value to all. Everybody tells everybody the first that it hears from the
-//!   sender, and never another.
-//! - *Ready*. With n − f equal echoes a node says that it is ready to deliver the value. Two groups of n − f
-//!   share an honest node if n > 3f, so no two honest nodes are ready for different values. Who hears it from
-//!   f + 1 is ready, too: one of them is honest.
-//! - *Deliver*. With n − f who are ready a node delivers. At least f + 1 of them are honest, and what they say
-//!   reaches everybody: so all others deliver, too.
+//! The cluster has n = 3f + 1 nodes, of which at most f are Byzantine. Links are authenticated and
+//! there are no timing assumptions. Each broadcast has three steps:
 //!
-//! If the sender is honest, all honest nodes deliver its value. If it lies, they deliver the same or nothing,
-//! and nobody takes over.
+//! - *Echo*. The sender sends its value to every node. Each node echoes the first value that it
+//!   receives from the sender, and never a second one.
+//! - *Ready*. A node sends Ready after n − f matching echoes. For n > 3f, any two sets of n − f
+//!   nodes share an honest node, so honest nodes cannot be ready for different values. A node also
+//!   sends Ready after f + 1 matching Ready messages, since at least one of those is from an honest
+//!   node.
+//! - *Deliver*. A node delivers after n − f matching Ready messages. At least f + 1 of them come
+//!   from honest nodes and eventually reach every node, so all honest nodes deliver.
 //!
-//! Whoever is asked by a client is the sender. As links lose messages, each node says now and then what it has
-//! delivered, to one other after the other, and is told again what it misses.
+//! If the sender is honest, all honest nodes deliver its value. If it is Byzantine, they all
+//! deliver the same value or none does, and no other node takes over. Different broadcasts are not
+//! ordered.
+//!
+//! The node that receives a client request acts as its sender. The paper assumes reliable links,
+//! but these can lose messages, so each node periodically reports its delivered slots to one peer
+//! in round-robin order, and the peer retransmits what is missing.
 
 pub mod inspect;
 
@@ -24,31 +31,32 @@ use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
+/// The configuration of a reliable broadcast cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Broadcast {
-    /// So many may lie.
+    /// The number of Byzantine nodes tolerated.
     pub f: u8,
     pub broken: Broken,
-    /// This node lies: it repeats the first value that it hears of, from whomever, is ready for it at once,
-    /// and leaves its client waiting.
+    /// Selects the Byzantine behavior: echo the first value received from any node, send Ready for
+    /// it immediately, and never answer the client.
     pub lies: bool,
 }
 
-/// Rules that can be switched off.
+/// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// There are 3f nodes only, and n − f of them are still enough.
+    /// Uses 3f nodes instead of 3f + 1, still with quorums of n − f.
     pub too_few: bool,
-    /// f + 1 are enough for everything, since one of them is honest.
+    /// Uses quorums of f + 1, which contain an honest node but need not intersect.
     pub one_honest: bool,
-    /// A value is delivered after n − f echoes.
+    /// Delivers after n − f echoes, skipping the Ready step.
     pub no_ready: bool,
 }
 
-/// What is said of a value.
+/// The step of a broadcast that a message belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Word {
-    /// The sender's own: it is its echo as well.
+    /// The sender's initial message, which also counts as its echo.
     Send,
     Echo,
     Ready,
@@ -56,50 +64,56 @@ pub enum Word {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
+    /// An initial, Echo or Ready message for a value.
     Says {
         word: Word,
         slot: Slot,
         decree: Decree,
     },
-    /// These are delivered here: what did you say of others?
+    /// Lists the slots that the sending node has delivered, and requests retransmission of all
+    /// others.
     Have(Vec<Slot>),
 }
 
-/// The first that each node said.
+/// The first value received from each node.
 type Votes = BTreeMap<NodeId, Decree>;
 
-/// One broadcast at one node: what the node itself has said, and what all have until that was enough.
+/// One node's state for a single broadcast.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Tally {
+    /// The value that this node echoed.
     pub echo: Option<Decree>,
+    /// The value for which this node sent Ready.
     pub ready: Option<Decree>,
     pub delivered: Option<Decree>,
+    /// Received echoes. Cleared once they are no longer needed, as are `readies`.
     pub echoes: Votes,
     pub readies: Votes,
 }
 
-/// All of it: a node that forgot its echo could echo something else.
+/// Durable state. Every broadcast is persisted, because a node that forgot its echo could echo a
+/// different value.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
     pub tallies: BTreeMap<Slot, Tally>,
-    /// Older broadcasts are forgotten.
+    /// Broadcasts in lower slots have been discarded.
     base: Slot,
-    /// What was delivered for each key in its latest broadcast.
+    /// For each key, the highest delivered slot that wrote it and the value written.
     values: BTreeMap<Key, (Slot, u32)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Time to ask the next node for what is missing.
+    /// Requests missing messages from the next peer.
     Ask,
 }
 
 const ASK: Wait = Wait::Exactly(Micros::from_millis(400));
-/// So many broadcasts are kept.
+/// The number of broadcasts that a node retains.
 const KEPT: usize = 64;
 
 impl Broadcast {
-    /// As many as one can wait for.
+    /// Returns the number of matching messages needed to proceed, normally n − f.
     pub fn quorum(&self) -> u8 {
         match self.broken.one_honest {
             _ if self.lies => 1,
@@ -108,12 +122,13 @@ impl Broadcast {
         }
     }
 
-    /// Each node has every n-th slot to itself.
+    /// Returns the node that owns a slot. Slots are assigned round-robin.
     pub fn sender(&self, slot: Slot) -> NodeId {
         NodeId((slot % u32::from(self.size())) as u8)
     }
 
-    /// How a node first speaks of a value.
+    /// Returns the kind of a node's first message for a slot: the initial message for its sender,
+    /// otherwise Echo.
     pub fn first_word(&self, me: NodeId, slot: Slot) -> Word {
         match self.sender(slot) == me {
             true => Word::Send,
@@ -121,18 +136,18 @@ impl Broadcast {
         }
     }
 
-    /// A node's next slot after all that it has heard of.
+    /// Returns the first slot owned by `me` above all slots that it has seen.
     fn next_slot(&self, me: NodeId, durable: &Durable) -> Slot {
         let last = durable.tallies.last_key_value();
         let end = last.map_or(0, |(slot, _)| slot + 1);
         let next = (end..).find(|slot| self.sender(*slot) == me);
-        next.expect("every n-th slot is its own")
+        next.expect("each node owns every n-th slot")
     }
 }
 
 impl Protocol for Broadcast {
     type Durable = Durable;
-    /// Whom it asked last for what it misses.
+    /// The peer most recently asked for missing messages.
     type Volatile = NodeId;
     type Message = Message;
     type Timer = Timer;
@@ -194,7 +209,7 @@ impl Protocol for Broadcast {
         }
     }
 
-    /// Another node would say it once more, as its own.
+    /// A retry at another node would be broadcast again in that node's own slot.
     fn may_repeat(&self, _: Command) -> bool {
         false
     }
@@ -209,7 +224,7 @@ impl Protocol for Broadcast {
     }
 }
 
-/// The value that so many say, if there is one.
+/// Returns a value that has at least `enough` votes, if any.
 fn said_by(enough: u8, votes: &Votes) -> Option<Decree> {
     let count = |value: &Decree| votes.values().filter(|said| *said == value).count();
     let mut values = votes.values();
@@ -217,7 +232,7 @@ fn said_by(enough: u8, votes: &Votes) -> Option<Decree> {
 }
 
 impl Turn<'_, Broadcast> {
-    /// A client has a value for all. Its request may come twice, as any message.
+    /// Starts a broadcast for a client request, unless the request is a duplicate.
     fn on_request(&mut self, id: RequestId, command: Command) {
         let request = Some(id);
         let decree = Decree { request, command };
@@ -233,10 +248,11 @@ impl Turn<'_, Broadcast> {
         }
     }
 
-    /// Of each node only the first echo counts, and the first time that it is ready.
+    /// Records a vote. Only the first Echo and the first Ready from each node count.
     fn on_word(&mut self, from: NodeId, word: Word, slot: Slot, decree: Decree) {
         if word != Word::Ready && word != self.config.first_word(from, slot) {
-            return; // only the sender sends, and that is its echo
+            // The initial message must come from the slot's sender, and echoes from other nodes.
+            return;
         }
         let (me, lies) = (self.me, self.config.lies);
         let Some(tally) = self.tally(slot) else {
@@ -256,7 +272,7 @@ impl Turn<'_, Broadcast> {
         self.check(slot);
     }
 
-    /// Tells all, itself included, once it is on disk.
+    /// Persists the state, then sends a vote to all nodes, including this one.
     fn say(&mut self, word: Word, slot: Slot, decree: Decree) {
         self.out.persist();
         if let Held::Value(decree) = self.config.held(self.durable, slot) {
@@ -267,7 +283,7 @@ impl Turn<'_, Broadcast> {
         self.on_word(self.me, word, slot, decree);
     }
 
-    /// Enough may have been said to be ready, or to deliver.
+    /// Sends Ready or delivers, if the threshold for either has been reached.
     fn check(&mut self, slot: Slot) {
         let (quorum, f) = (self.config.quorum(), self.config.f);
         let no_ready = self.config.broken.no_ready;
@@ -306,7 +322,8 @@ impl Turn<'_, Broadcast> {
         }
     }
 
-    /// What is known of a broadcast, unless it is too old. The oldest makes room for a new one.
+    /// Returns the state of a broadcast, or `None` if it was discarded. Creating a new one may
+    /// evict the oldest.
     fn tally(&mut self, slot: Slot) -> Option<&mut Tally> {
         let Durable { tallies, base, .. } = &mut *self.durable;
         if slot < *base {
@@ -331,7 +348,7 @@ impl Turn<'_, Broadcast> {
         self.out.set_timer(Timer::Ask, ASK);
     }
 
-    /// Says again what it said of all that somebody misses.
+    /// Retransmits this node's votes for every slot that `from` has not delivered.
     fn on_have(&mut self, from: NodeId, delivered: &[Slot]) {
         let tallies = self.durable.tallies.iter();
         for (&slot, tally) in tallies.filter(|(slot, _)| !delivered.contains(slot)) {

@@ -1,4 +1,4 @@
-//! The lock and its store, for people.
+//! Parameters, metadata and view model of the fenced lock.
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::Say;
@@ -13,7 +13,7 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, param, phase, rule, spec};
 
-/// Builds a lock from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(lock, nodes), 1..=9, 3)?;
     let lease = form.millis(param!(lock, lease_ms), 500..=60_000, 2_000)?;
@@ -36,7 +36,7 @@ const LOCK: usize = 1;
 const WRITE: usize = 2;
 
 impl Teach for Lock {
-    /// Nothing is voted on.
+    /// This protocol has no votes to count.
     type Question = ();
 
     fn spec(&self) -> Spec {

@@ -1,14 +1,14 @@
-//! A lock that runs out, and a store that looks at its number (Kleppmann, How to do distributed locking,
+//! A distributed lock with leases and fencing tokens (Kleppmann, "How to do distributed locking",
 //! 2016).
 //!
-//! A program that wants to write asks the lock service first. The lock comes with a number, one more than the
-//! last, and is free again when it is given back or when its time is up. A program that was paused does not
-//! notice that, whatever it looks at before: it may be paused again right after. So it is the store that must
-//! refuse it: whoever writes shows the number of its lock, and a lower one than was seen before comes too late.
-//! Such a number is a fencing token, and none is given twice.
+//! A worker acquires the lock from the lock service before it writes to the store. The lock is
+//! freed when it is released or its lease expires. A paused worker cannot detect the expiry
+//! reliably, because it can be paused again between any check and its write. Safety therefore rests
+//! with the store: every grant carries a unique, increasing fencing token, and the store rejects a
+//! write whose token is lower than one it has already seen.
 //!
-//! The lock service and the store are a node each, the last two, and never fail: each would be a group that
-//! agrees by majority.
+//! There are no quorums here. The lock service and the store are the last two nodes and never fail;
+//! in a real system each would be a replicated group. Only writes are supported.
 
 pub mod inspect;
 
@@ -21,62 +21,71 @@ use crate::common::state_machine::Store;
 use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
+/// The configuration of the workers, the lock service and the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Lock {
-    /// Programs that want to write.
+    /// The number of workers.
     pub nodes: u8,
-    /// The lock is free again after so long.
+    /// The time after which a granted lock expires.
     pub lease: Micros,
-    /// The store does not look at the number.
+    /// Disables the store's check of the fencing token.
     pub no_fencing: bool,
 }
 
-/// Each node uses its own part.
+/// Durable state. The lock service and the store each use only their own fields.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
-    /// The lock service: the number of the last lock, and who has it.
+    /// Lock service: the most recently issued fencing token.
     pub number: u32,
+    /// Lock service: the current lock holder.
     pub holder: Option<NodeId>,
-    /// The store: the highest number that it has seen, what it holds, and its last write.
+    /// Store: the highest fencing token seen.
     pub seen: u32,
+    /// Store: the data.
     pub store: Store,
+    /// Store: the most recent write.
     pub last: Option<(Slot, Decree)>,
-    /// A write that it took though its lock had run out and another had written since.
+    /// Store: a write that was accepted despite a stale token, which violates the fencing
+    /// invariant.
     pub late: Option<Command>,
 }
 
+/// Volatile state, lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// The lock service: who wants the lock, in the order they asked.
+    /// Lock service: the workers waiting for the lock, in FIFO order.
     pub waiting: Vec<NodeId>,
-    /// A program: what it is to write, one thing for each client, in the order they asked.
+    /// Worker: pending writes in FIFO order, at most one per client.
     pub jobs: Vec<(RequestId, Command)>,
-    /// The number of the lock that it has, it thinks, and whether it has everything ready to write.
+    /// Worker: the token of the lock that it believes it holds.
     pub lock: Option<u32>,
+    /// Worker: whether it has finished preparing the write.
     pub ready: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     Ask,
+    /// Grants the lock with a fencing token.
     Granted(u32),
+    /// Releases the lock that was granted with this token.
     Release(u32),
     Write {
         lock: u32,
         id: RequestId,
         command: Command,
     },
-    /// The store's answer: it has failed where somebody with a later lock has written since.
+    /// The store's response to a write. It is `Response::Failed` if the token was stale.
     Settled(RequestId, Response),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// The time of the lock is up.
+    /// The lease expires.
     Lease,
-    /// The program has prepared what it writes.
+    /// The worker finishes preparing its write.
     Ready,
-    /// Nobody has answered.
+    /// The worker resends an unanswered message.
     Again,
 }
 
@@ -155,7 +164,7 @@ impl Protocol for Lock {
         Some(say!("broken.fenced", what = late))
     }
 
-    /// The store is always there.
+    /// The store never fails, so its data cannot be lost.
     fn could_go_on_without(&self, _: NodeSet) -> Option<NodeSet> {
         None
     }
@@ -179,8 +188,10 @@ impl Turn<'_, Lock> {
         }
     }
 
-    /// Whoever has the lock and asks for it does not know of it: it has not heard of it yet, or has started
-    /// again since. It gets a new number, as something may still be on its way under the old one.
+    /// Queues a request for the lock.
+    ///
+    /// A request from the current holder means that it missed the grant or has restarted. It
+    /// receives a new token, because a write with the old one may still be in flight.
     fn on_ask(&mut self, from: NodeId) {
         let waiting = &mut self.volatile.waiting;
         if self.durable.holder == Some(from) {
@@ -192,7 +203,7 @@ impl Turn<'_, Lock> {
         self.grant();
     }
 
-    /// The lock is given back, or its time is up.
+    /// Frees the lock after a release or a lease expiry, and grants it to the next waiter.
     fn free(&mut self) {
         self.durable.holder = None;
         self.out.persist();
@@ -230,7 +241,8 @@ impl Turn<'_, Lock> {
         }
     }
 
-    /// Asks for the lock, or writes under it. Whatever gets no answer is said again.
+    /// Requests the lock or, once it is held and the write is prepared, sends the write. Retries
+    /// until answered.
     fn go_on(&mut self) {
         let Some(&(id, command)) = self.volatile.jobs.first() else {
             return;
@@ -260,7 +272,7 @@ impl Turn<'_, Lock> {
     fn on_write(&mut self, from: NodeId, lock: u32, id: RequestId, command: Command) {
         let store = &mut self.durable.store;
         if store.is_past(id) {
-            // Its client has gone on.
+            // The client has already issued a later request.
             return self.out.send(from, Message::Settled(id, Response::Unsure));
         }
         if let Some(response) = store.answered(id) {
@@ -268,7 +280,8 @@ impl Turn<'_, Lock> {
         }
         if lock < self.durable.seen {
             if !self.config.no_fencing {
-                // For good: another program may have been asked for the same.
+                // Record the failure, since the client may have sent the same request to another
+                // worker.
                 store.settle(id, Response::Failed);
                 self.out.persist();
                 return self.out.send(from, Message::Settled(id, Response::Failed));
@@ -289,8 +302,8 @@ impl Turn<'_, Lock> {
         }
     }
 
-    /// The store has answered. The lock is given back each time, so that others get their turn; an old one is
-    /// worth nothing.
+    /// Relays the store's response to the client and releases the lock so that other workers get a
+    /// turn. A stale lock needs no release.
     fn on_settled(&mut self, id: RequestId, response: Response) {
         let jobs = &mut self.volatile.jobs;
         let Some(at) = jobs.iter().position(|(job, _)| *job == id) else {

@@ -1,4 +1,5 @@
-//! The controller, which names the leader and keeps the list, and what nodes do at its word.
+//! The controller, which elects leaders and stores the ISR, and the brokers' handling of its
+//! updates.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
@@ -6,7 +7,7 @@ use super::{ALIVE, FETCH, GONE, InSync, Message, POLL, Peer, Plan, Role, Timer, 
 use crate::{Note, Wait};
 
 impl Turn<'_, InSync> {
-    /// The controller begins: everybody counts as there until it has been silent for a while.
+    /// Starts the controller. Every broker counts as alive until its session expires.
     pub(super) fn watch_all(&mut self) {
         let alive = NodeSet::all(self.config.nodes);
         self.volatile.role = Role::Controller { alive };
@@ -30,7 +31,7 @@ impl Turn<'_, InSync> {
     pub(super) fn on_alive(&mut self, from: NodeId, version: u32, anew: bool, blank: bool) {
         let plan = self.durable.plan;
         if blank && plan.list.contains(from) {
-            // Nothing is left of what it was on the list for.
+            // The replica has lost the records that qualified it for the ISR.
             self.durable.plan.list.remove(from);
             match plan.leader == Some(from) {
                 true => self.on_gone(from),
@@ -63,7 +64,8 @@ impl Turn<'_, InSync> {
         }
     }
 
-    /// The next leader comes from the list. The last on the list is never struck off: only it has all.
+    /// Elects a live ISR member. If there is none, the ISR is left unchanged, because only its
+    /// members are known to have every committed record.
     fn name_leader(&mut self) {
         let Role::Controller { alive } = self.volatile.role else {
             return;
@@ -98,7 +100,8 @@ impl Turn<'_, InSync> {
         }
     }
 
-    /// The leader wants another list. One that knows an older plan is told of the new one.
+    /// Accepts an ISR change from the current leader. A sender with a stale version receives the
+    /// current state instead.
     pub(super) fn on_change(&mut self, from: NodeId, version: u32, list: NodeSet) {
         let plan = self.durable.plan;
         if plan.leader == Some(from) && plan.version == version {
@@ -108,6 +111,7 @@ impl Turn<'_, InSync> {
         }
     }
 
+    /// Persists a new leader and ISR under the next version and announces it to all brokers.
     fn decree(&mut self, plan: Plan) {
         let version = plan.version + 1;
         self.durable.plan = Plan { version, ..plan };
@@ -117,7 +121,7 @@ impl Turn<'_, InSync> {
             .broadcast(self.me, everybody, &Message::Follow(self.durable.plan));
     }
 
-    /// A node hears who leads and who is on the list.
+    /// Applies an update from the controller, unless it is stale.
     pub(super) fn on_follow(&mut self, plan: Plan) {
         let known = self.durable.plan;
         if plan.version <= known.version {
@@ -134,7 +138,8 @@ impl Turn<'_, InSync> {
         } = &mut self.volatile.role
         {
             *asked_for = NodeSet::EMPTY;
-            // Who is struck off though it kept up has lost its disk: what it had counts no longer.
+            // A replica that was removed without lagging has lost its disk, so its recorded offset
+            // is invalid.
             for node in known.list.difference(plan.list).iter() {
                 let peer = &mut peers[node.index()];
                 peer.end = peer.end.filter(|_| peer.late);
@@ -143,7 +148,8 @@ impl Turn<'_, InSync> {
         }
     }
 
-    /// Leads or follows, as the plan says.
+    /// Becomes leader or follower according to the stored leader and ISR. A leader that has
+    /// restarted or lost its disk waits for a new epoch instead.
     pub(super) fn take_place(&mut self, again: bool) {
         let plan = self.durable.plan;
         if plan.leader == Some(self.me) && (again || self.durable.blank) {

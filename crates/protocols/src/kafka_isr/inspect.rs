@@ -1,4 +1,4 @@
-//! The list of those who keep up, for people.
+//! Parameters, metadata and view model of Kafka's ISR replication.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -17,7 +17,7 @@ use crate::{PropertyId, Slot, param, phase, rule, spec};
 
 const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
-/// Builds a cluster from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(insync, nodes), 1..=15, 3)?;
     let min = form.nodes(param!(insync, min), 1..=nodes, 1)?;
@@ -48,7 +48,7 @@ const LIST: usize = 0;
 const COPY: usize = 2;
 
 impl Teach for InSync {
-    /// Who has a copy of this slot?
+    /// The slot whose replicas are being counted.
     type Question = Slot;
 
     fn spec(&self) -> Spec {
@@ -82,7 +82,7 @@ impl Teach for InSync {
             }
             Role::Follower | Role::Back => (say!("insync.role.behind"), Tone::Wait),
         };
-        // As short as it can be: it has to fit beside a node.
+        // Use bare node numbers, because the caption must fit next to the node.
         let list: Vec<_> = plan
             .list
             .iter()
@@ -183,7 +183,7 @@ impl Teach for InSync {
     }
 }
 
-/// Who has the first slot that is not done: all on the list must.
+/// Counts the ISR members that have the first uncommitted record.
 fn copies(
     me: NodeId,
     durable: &Durable,

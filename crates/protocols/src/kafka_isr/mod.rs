@@ -1,18 +1,24 @@
-//! The log that Kafka keeps: a leader, and a list of the copies that keep up with it ("in-sync
-//! replicas"; Kafka's documentation on replication, KIP-101 for the epochs, KIP-497 for the list).
+//! Kafka's log replication, based on a set of in-sync replicas (ISR).
 //!
-//! - *Copying*. Followers fetch. A fetch from some place on says that everything before it is on the
-//!   follower's disk. If a log went on differently before that place, the leader says up to where they
-//!   agree, and the follower cuts off the rest.
-//! - *Done* is what **all on the list** have, however many that are. Nothing is a majority here.
-//! - *The list*. Who has not had all of the log for a while is struck off, and who has caught up is
-//!   added. The leader asks the controller for that, and until it is confirmed, needs both lists. A new
-//!   leader may not know yet how much is done, so a copy must have all that was there when it took the lead
-//!   (KAFKA-7128). With fewer than `min` on the list, writes are refused.
-//! - *Leaders*. The controller hears every node. When the leader falls silent, it names the next from
-//!   the list, in a new epoch. When nobody on the list is there, everything waits.
+//! Sources: Kafka's design documentation on replication, KIP-101 (leader epochs) and KIP-497 (ISR
+//! changes). Nodes may crash and lose their disks, but are not Byzantine.
 //!
-//! Left out: the controller's own replication. It is one node here, the last, which never fails.
+//! - *Replication*. Followers fetch from the leader. A fetch acknowledges that everything below its
+//!   offset is on the follower's disk. If the logs diverge, the leader replies with the offset to
+//!   truncate to.
+//! - *Commit rule*. A record is committed once **every** member of the ISR has it, whatever the
+//!   size of the ISR. Majorities play no role. The high watermark is the end of the committed
+//!   prefix. Writes are rejected while the ISR is smaller than `min`.
+//! - *ISR changes*. The leader asks the controller to remove replicas that lag and to add those
+//!   that have caught up. Until a change is confirmed, it waits for the members of both the old and
+//!   the proposed ISR. A new leader's high watermark may be stale, so a rejoining replica must also
+//!   have everything from before the current epoch (KAFKA-7128).
+//! - *Leader election*. Every broker sends heartbeats to the controller. When the leader's stop,
+//!   the controller appoints a live ISR member in a new epoch. If there is none, the partition is
+//!   unavailable.
+//!
+//! Simplifications: there is a single partition, and the controller is not replicated. It is the
+//! last node and never fails.
 
 pub mod controller;
 pub mod inspect;
@@ -26,138 +32,146 @@ use crate::common::state_machine::Store;
 use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
-/// A cluster that keeps its log like Kafka.
+/// The configuration of a Kafka partition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct InSync {
-    /// How many copies there are. The controller comes on top.
+    /// The number of replicas, not counting the controller.
     pub nodes: u8,
-    /// With fewer than so many on the list, writes are refused.
+    /// Writes are rejected while the ISR is smaller than this (`min.insync.replicas`).
     pub min: u8,
-    /// Who has not had all for so long is struck off the list.
+    /// A follower that has not caught up for this long leaves the ISR (`replica.lag.time.max.ms`).
     pub lag: Micros,
-    /// What a client asks for again takes effect once ("idempotent producer").
+    /// Deduplicates retried requests, like Kafka's idempotent producer.
     pub sessions: bool,
     pub broken: Broken,
 }
 
-/// Rules that can be switched off.
+/// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// When nobody on the list is there, anybody may lead ("unclean" election).
+    /// Elects a replica outside the ISR if no member is alive (unclean leader election).
     pub unclean: bool,
-    /// A follower of a new leader cuts its log off where it last knew of a commit, as before KIP-101.
+    /// Followers of a new leader truncate to their own high watermark, as before KIP-101.
     pub cut_at_commit: bool,
-    /// A copy is back on the list as soon as it has what its leader knows to be done, as before KAFKA-7128.
+    /// A replica rejoins the ISR as soon as it reaches the leader's high watermark, as before
+    /// KAFKA-7128.
     pub rejoin_at_commit: bool,
 }
 
-/// Who leads, and who keeps up: what the controller says.
+/// The partition's leader and ISR, as decided by the controller.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Plan {
-    /// Grows with every change.
+    /// Incremented on every change.
     pub version: u32,
-    /// Grows with every new leader.
+    /// Incremented whenever the leader changes.
     pub epoch: u32,
     pub leader: Option<NodeId>,
     pub list: NodeSet,
 }
 
+/// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The latest that this node has heard of.
+    /// The latest leader and ISR known to this node.
     pub plan: Plan,
     pub log: Log,
-    /// Its disk was lost, and the controller may still think that it has everything.
+    /// The disk was lost, and the controller may still consider this replica to be in sync.
     pub blank: bool,
 }
 
+/// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Volatile {
     pub role: Role,
-    /// All slots below are done: the "high watermark".
+    /// All slots below this one are committed.
     pub commit: Slot,
-    /// What they add up to.
+    /// The state machine, with all committed records applied.
     pub store: Store,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Role {
-    /// Hears from these.
+    /// The controller, with the set of brokers whose sessions have not expired.
     Controller {
         alive: NodeSet,
     },
     Follower,
-    /// Has started again, and waits for the controller's word.
+    /// A former leader that has restarted and is waiting for the controller to start a new epoch.
     Back,
     Leader {
-        /// One for each copy, its own unused.
+        /// Indexed by node. The leader's own entry is unused.
         peers: Vec<Peer>,
-        /// How long its log was when it took the lead.
+        /// The leader's log end offset when its epoch began.
         began: Slot,
-        /// Everybody on the lists that it has asked for since it heard the plan: one of them may hold.
+        /// The union of all ISRs proposed since the last update from the controller. Any of them
+        /// may have been accepted.
         asked_for: NodeSet,
     },
 }
 
-/// What a leader knows of a copy.
+/// The leader's view of one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Peer {
-    /// Everything below is on its disk; `None` until it has fetched in this epoch.
+    /// The follower's log end offset, or `None` until it has fetched in this epoch.
     pub end: Option<Slot>,
-    /// How long the leader's log was when it last fetched. To have that much by the next time is to
-    /// keep up: a log that is always written to is never caught up with altogether.
+    /// The leader's log end offset at the follower's previous fetch. Reaching it counts as caught
+    /// up, since a follower never reaches the current end under a continuous write load.
     pub aim: Slot,
-    /// It has not kept up for too long.
+    /// The follower has not caught up within the maximum lag time.
     pub late: bool,
-    /// It has asked for more, and there was none.
+    /// The follower has a long-polling fetch that has not been answered yet.
     pub waits: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// I have everything below this slot, the last of this epoch: send me more.
+    /// Requests records starting at `from`, and acknowledges all earlier ones. `last` is the epoch
+    /// of the follower's last record.
     Fetch { epoch: u32, from: Slot, last: u32 },
-    /// What follows, and how far all is done.
+    /// The records starting at `from`, and the leader's high watermark.
     Records {
         epoch: u32,
         from: Slot,
         entries: Vec<Entry>,
         commit: Slot,
     },
-    /// To the fetch from there: our logs agree only up to this slot.
+    /// Rejects the fetch identified by `from` and `last`: the follower must truncate its log to
+    /// `at`.
     Differs {
         epoch: u32,
         from: Slot,
         last: u32,
         at: Slot,
     },
-    /// What you miss is folded.
+    /// Replaces records that the leader has already compacted.
     Install { epoch: u32, snapshot: Box<Snapshot> },
-    /// A node tells the controller that it is there, which plan it knows, and whether it has started
-    /// since: a leader then no longer knows which lists it has asked for, and is replaced. One whose disk
-    /// is blank is struck off the list (KIP-966).
+    /// A broker's heartbeat to the controller.
     Alive {
+        /// The version of the leader and ISR known to the broker.
         version: u32,
+        /// The broker is a restarted leader. It has forgotten which ISRs it proposed, so its epoch
+        /// must end.
         anew: bool,
+        /// The broker lost its disk and must leave the ISR (KIP-966).
         blank: bool,
     },
-    /// The leader wants these on the list.
+    /// The leader proposes a new ISR.
     Change { version: u32, list: NodeSet },
-    /// The controller's word.
+    /// The controller announces the current leader and ISR.
     Follow(Plan),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Time to tell the controller that one is there.
+    /// A broker sends its next heartbeat.
     Alive,
-    /// Nothing came for a fetch.
+    /// A follower retries an unanswered fetch.
     Fetch,
-    /// Followers that wait are told that there is nothing.
+    /// The leader answers pending fetches, even with no new records.
     Poll,
-    /// This follower has not kept up for too long.
+    /// The given follower has exceeded the maximum lag time.
     Late(NodeId),
-    /// The controller has not heard of this node.
+    /// The controller has received no heartbeat from the given broker.
     Gone(NodeId),
 }
 
@@ -166,11 +180,11 @@ const GONE: Wait = Wait::Exactly(Micros::from_millis(600));
 const POLL: Wait = Wait::Exactly(Micros::from_millis(100));
 const FETCH: Wait = Wait::Exactly(Micros::from_millis(400));
 
-/// A leader takes on no more when so much is open.
+/// The leader rejects writes while this many records are uncommitted.
 const OPEN_MAX: Slot = 192;
 
 impl InSync {
-    /// The last node, which stands for a service of its own.
+    /// Returns the last node, which stands in for ZooKeeper or the KRaft quorum.
     pub fn controller(&self) -> NodeId {
         NodeId(self.nodes)
     }
@@ -215,7 +229,7 @@ impl Protocol for InSync {
         out: &mut Outbox<Self>,
     ) -> Volatile {
         if !again {
-            // Those who are there from the beginning know the first plan.
+            // On first boot, every node knows the initial leader and ISR.
             durable.blank = false;
             durable.plan = Plan {
                 version: 1,
@@ -278,7 +292,7 @@ impl Protocol for InSync {
         node != self.controller()
     }
 
-    /// Those who may lead have everything, so it takes the loss of all copies.
+    /// Every eligible leader has all committed records, so a record is lost only if every copy is.
     fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
         keepers.is_empty().then(|| NodeSet::all(self.nodes))
     }
@@ -338,7 +352,8 @@ impl Turn<'_, InSync> {
             return self.out.answer(id, response);
         }
         if self.volatile.store.is_past(id) || self.durable.log.slot_of(id).is_some() {
-            return; // its client has gone on, or it is being copied
+            // The request is obsolete or already being replicated.
+            return;
         }
         if plan.list.len() < self.config.min {
             return self.out.answer(id, Response::Failed);
@@ -357,7 +372,7 @@ impl Turn<'_, InSync> {
         self.commit_what_all_have();
     }
 
-    /// Writes an entry to the end of the log on disk.
+    /// Appends an entry to the log. The caller must persist it.
     fn write(&mut self, entry: Entry) {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         self.durable.log.push(entry);

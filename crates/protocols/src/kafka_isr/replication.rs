@@ -1,4 +1,4 @@
-//! The leader's log, its copies, and when something is done.
+//! Fetching, log truncation, ISR maintenance and the high watermark.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Response;
@@ -7,11 +7,11 @@ use super::{FETCH, InSync, Message, POLL, Role, Timer, Turn};
 use crate::common::log::{COMMITTED_MAX, Entry, Snapshot};
 use crate::{Note, Slot, Wait};
 
-/// So many records fit into one message.
+/// The maximum number of records in a fetch response.
 const BATCH: usize = 64;
 
 impl Turn<'_, InSync> {
-    /// A follower asks for what follows, and thereby says what it has.
+    /// Requests the next records from the leader, which also acknowledges the local log.
     pub(super) fn fetch(&mut self) {
         let Some(leader) = self.durable.plan.leader.filter(|leader| *leader != self.me) else {
             return;
@@ -32,14 +32,15 @@ impl Turn<'_, InSync> {
             return;
         };
         if epoch != self.durable.plan.epoch {
-            return; // one of us has missed the controller's word, and will hear it
+            // One side has missed a controller update. Its next heartbeat will fetch it.
+            return;
         }
         if from < log.base().end {
             let snapshot = Box::new(log.base().clone());
             return self.out.send(node, Message::Install { epoch, snapshot });
         }
         if log.term_before(from) != Some(last) {
-            // Back over all that was written here after the follower's last epoch.
+            // Skip back over the records from epochs later than the follower's last one.
             let mut at = from.saturating_sub(1).min(log.end());
             while log.term_before(at).is_some_and(|term| term > last) && at > log.base().end {
                 at -= 1;
@@ -67,12 +68,13 @@ impl Turn<'_, InSync> {
         self.hand_out();
     }
 
-    /// Sends what is new to those who wait for it.
+    /// Answers the pending fetches for which there are new records.
     pub(super) fn hand_out(&mut self) {
         let end = self.durable.log.end();
         self.serve(|has| has < end);
     }
 
+    /// Answers each pending fetch whose offset satisfies the predicate.
     fn serve(&mut self, whom: impl Fn(Slot) -> bool) {
         let (epoch, commit) = (self.durable.plan.epoch, self.volatile.commit);
         let Role::Leader { peers, .. } = &mut self.volatile.role else {
@@ -97,7 +99,8 @@ impl Turn<'_, InSync> {
         }
     }
 
-    /// Who waits is told that there is nothing, and comes again: so the leader knows that it is there.
+    /// Answers all pending fetches, even with no records. The followers then fetch again, which
+    /// shows that they are alive.
     pub(super) fn on_poll_due(&mut self) {
         self.serve(|_| true);
         self.look_at_the_list();
@@ -111,7 +114,8 @@ impl Turn<'_, InSync> {
         }
     }
 
-    /// Asks the controller to strike off who lags, and to add who has caught up.
+    /// Asks the controller to remove lagging replicas from the ISR and to add those that have
+    /// caught up.
     fn look_at_the_list(&mut self) {
         let plan = self.durable.plan;
         let Role::Leader {
@@ -141,7 +145,8 @@ impl Turn<'_, InSync> {
         }
     }
 
-    /// What all on the list have is done, and answered. Of two lists it takes both.
+    /// Advances the high watermark to the lowest log end offset in the union of the current and
+    /// pending ISRs.
     pub(super) fn commit_what_all_have(&mut self) {
         let list = self.durable.plan.list;
         let Role::Leader {
@@ -158,17 +163,23 @@ impl Turn<'_, InSync> {
         self.commit_up_to(to);
     }
 
+    /// Applies the records below `to`. A leader also answers their clients.
     fn commit_up_to(&mut self, to: Slot) {
         let leads = matches!(self.volatile.role, Role::Leader { .. });
         let enough = self.durable.plan.list.len() >= self.config.min;
         while self.volatile.commit < to {
             let slot = self.volatile.commit;
-            let decree = self.durable.log.get(slot).expect("it is there").decree;
+            let decree = self
+                .durable
+                .log
+                .get(slot)
+                .expect("committed slots are in the log")
+                .decree;
             self.out.note(Note::Decided { slot, decree });
             let response = self.volatile.store.apply(decree);
             self.volatile.commit += 1;
             if let (true, Some(id), Some(response)) = (leads, decree.request, response) {
-                // The list has become too short since it was taken.
+                // The ISR may have shrunk below the minimum since the write was accepted.
                 let response = if enough { response } else { Response::Unsure };
                 self.out.answer(id, response);
             }
@@ -179,7 +190,7 @@ impl Turn<'_, InSync> {
 
     pub(super) fn on_records(&mut self, epoch: u32, from: Slot, entries: Vec<Entry>, commit: Slot) {
         if epoch != self.durable.plan.epoch || from != self.durable.log.end() {
-            return; // late, or twice
+            return; // Stale or duplicate response.
         }
         if !entries.is_empty() {
             entries.into_iter().for_each(|entry| self.write(entry));
@@ -192,13 +203,13 @@ impl Turn<'_, InSync> {
     pub(super) fn on_differs(&mut self, epoch: u32, asked: (Slot, u32), at: Slot) {
         let log = &self.durable.log;
         if epoch != self.durable.plan.epoch || asked != (log.end(), log.last_term()) {
-            return; // late, or twice: the log has gone on since
+            return; // Stale or duplicate response: the log has changed since that fetch.
         }
         self.cut_off(at);
         self.fetch();
     }
 
-    /// Takes away what the leader does not have.
+    /// Removes the records from `from` on, except those already compacted.
     pub(super) fn cut_off(&mut self, from: Slot) {
         let log = &mut self.durable.log;
         let from = from.max(log.base().end);
@@ -208,7 +219,8 @@ impl Turn<'_, InSync> {
         log.truncate(from, self.out);
         self.out.persist();
         if from < self.volatile.commit {
-            // Only where a rule is broken: what was done is undone.
+            // Committed records were truncated, which requires a disabled safety rule. Rebuild the
+            // state machine.
             self.volatile.commit = log.base().end;
             self.volatile.store = log.base().store.clone();
         }

@@ -1,4 +1,4 @@
-//! What a node can do that has work to spend and keeps blocks to itself.
+//! Attacks by a miner that keeps a private fork: double spending and selfish mining.
 
 use std::rc::Rc;
 
@@ -8,31 +8,34 @@ use quorate_core::op::RequestId;
 use super::{Block, Chain, Message, Payment};
 use crate::Turn;
 
+/// The attacker's strategy.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Attack {
     None,
-    /// Lets a payment be made and builds a chain without it, in which the coin is its own. It shows it
-    /// once the payment counts as done and its own chain is longer.
+    /// Mines a private fork in which a payment's coin goes to the attacker instead, and publishes
+    /// it once the payment is confirmed and the fork is longer than the public chain.
     DoubleSpend,
-    /// Shows its blocks only when others catch up, so that their work is in vain (Eyal and Sirer, 2014).
+    /// Selfish mining: withholds blocks until the honest miners catch up, wasting their work (Eyal
+    /// and Sirer, 2014).
     Withhold,
 }
 
-/// A chain that the others do not know.
+/// A branch that the attacker mines in private.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Secret {
     pub tip: Rc<Block>,
-    /// The payment that is to go, and the one instead.
+    /// For a double spend, the request to revert and the conflicting payment that replaces it.
     pub theft: Option<(RequestId, Payment)>,
-    /// The others know it by now, and have one that is as long. The next block decides.
+    /// The fork has been published and ties with the honest chain. The next block breaks the tie.
     pub shown: bool,
 }
 
-/// An attacker that is so many blocks behind gives up.
+/// A double-spend attacker gives up when it falls this many blocks behind.
 pub const HOPELESS: u32 = 12;
 
 impl Turn<'_, Chain> {
-    /// A payment is about to be made: from here on there are to be two chains.
+    /// Starts a private fork that will conflict with `payment`, if this node is an idle
+    /// double-spend attacker.
     pub(super) fn begin_to_steal(&mut self, payment: Payment) {
         let steals = self.config.attack == Attack::DoubleSpend;
         let tip = &self.durable.tip;
@@ -41,6 +44,7 @@ impl Turn<'_, Chain> {
             return;
         }
         let mut instead = payment;
+        // Give the conflicting payment a request id that no real client can have.
         instead.id.client.0 += CLIENTS_MAX;
         instead.value = 0;
         self.volatile.secret = Some(Secret {
@@ -50,7 +54,8 @@ impl Turn<'_, Chain> {
         });
     }
 
-    /// Whether the block that was found is for a chain of its own.
+    /// Adds a newly found block to the private fork. Returns `false` if this node is mining on the
+    /// public chain.
     pub(super) fn found_in_secret(&mut self) -> bool {
         let withholds = self.config.attack == Attack::Withhold;
         let is_mine = self.config.attacker() == Some(self.me);
@@ -76,7 +81,8 @@ impl Turn<'_, Chain> {
         true
     }
 
-    /// The chain that all know has grown.
+    /// Reacts to the growth of the public chain by publishing, keeping or abandoning the private
+    /// fork.
     pub(super) fn others_found(&mut self) {
         let Some(secret) = &mut self.volatile.secret else {
             return;
@@ -101,7 +107,8 @@ impl Turn<'_, Chain> {
         }
     }
 
-    /// The goods are handed over, and the payment can go.
+    /// Publishes a double-spend fork once the victim's payment is confirmed and the fork is longer
+    /// than the public chain.
     fn show_if_ahead(&mut self) {
         let tip = &self.durable.tip;
         let ready = self.volatile.secret.take_if(|secret| {

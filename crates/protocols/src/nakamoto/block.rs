@@ -1,4 +1,4 @@
-//! Blocks. Each names the one before it, so who has the last one has the whole chain.
+//! Blocks and payments. Each block links to its parent, so a tip represents its whole chain.
 
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
@@ -10,13 +10,14 @@ use super::finality::{EPOCH, Finality};
 use crate::Slot;
 use crate::view_model::blocktree::{BlockFace, BlockName};
 
-/// A key is a coin, and who writes it spends it: what was written before can be replaced once.
+/// A write, modeled as a transaction. Each key is a coin, and a write spends the key's previous
+/// payment, which may happen only once.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Payment {
     pub id: RequestId,
     pub key: Key,
     pub value: u32,
-    /// The payment that it replaces; `None` for the first of a key.
+    /// The payment that this one spends, or `None` for a key's first payment.
     pub over: Option<RequestId>,
 }
 
@@ -27,7 +28,7 @@ impl Payment {
     }
 }
 
-/// Votes for a link from a justified checkpoint to a later one.
+/// The Casper FFG votes for a link from a justified checkpoint to a later one.
 struct Link<'a> {
     source: Slot,
     target: &'a Block,
@@ -35,30 +36,34 @@ struct Link<'a> {
 }
 
 impl Link<'_> {
+    /// The first slashing condition: different targets at the same height.
     fn is_twice(&self, other: &Link) -> bool {
         self.target.height == other.target.height && self.target != other.target
     }
 
+    /// The second slashing condition: this link strictly surrounds the other.
     fn is_around(&self, other: &Link) -> bool {
         self.source < other.source && other.target.height < self.target.height
     }
 }
 
+/// An immutable block. Equality and hashing use only the block hash.
 pub struct Block {
-    /// Made from everything in it, the name of the block before it included.
+    /// Derived from the parent's hash, the miner, the payment's request id and the votes.
     name: u64,
     before: Option<Rc<Block>>,
-    /// Its place in the chain, counted from 1. Each took the same work, so the highest has the most.
+    /// The distance from the genesis block. The difficulty is constant, so the highest chain has
+    /// the most work.
     pub height: Slot,
     pub miner: NodeId,
     pub payment: Option<Payment>,
     pub finality: Finality,
-    /// The last payment of each key, up to here.
+    /// The unspent payment of each key as of this block (the UTXO set).
     coins: [Option<Payment>; Key::COUNT as usize],
 }
 
 impl Block {
-    /// What every chain begins with.
+    /// Returns the genesis block.
     pub fn first() -> Rc<Block> {
         Rc::new(Block {
             name: 0,
@@ -71,6 +76,7 @@ impl Block {
         })
     }
 
+    /// Creates a child of `before`.
     pub fn on(
         before: &Rc<Block>,
         miner: NodeId,
@@ -96,47 +102,48 @@ impl Block {
         })
     }
 
-    /// The payment that a key's coin comes from.
+    /// Returns the unspent payment of a key.
     pub fn coin(&self, key: Key) -> Option<Payment> {
         self.coins[usize::from(key.0 % Key::COUNT)]
     }
 
-    /// This block and all before it, the first one included.
+    /// Iterates from this block back to the genesis block, inclusive.
     pub fn all(&self) -> impl Iterator<Item = &Block> {
         std::iter::successors(Some(self), |block| block.before.as_deref())
     }
 
-    /// This block and all before it, down to a height.
+    /// Iterates from this block back to `height`, exclusive.
     pub fn back_to(&self, height: Slot) -> impl Iterator<Item = &Block> {
         self.all().take_while(move |block| block.height > height)
     }
 
-    /// The block of this height up to here.
+    /// Returns the block at `height` in this chain. Never returns the genesis block.
     pub fn at(&self, height: Slot) -> Option<&Block> {
         let block = self.back_to(height.checked_sub(1)?).last();
         block.filter(|block| block.height == height)
     }
 
-    /// In which block of this chain a request is.
+    /// Returns the height of the block that contains a request.
     pub fn place_of(&self, id: RequestId) -> Option<Slot> {
         let mut blocks = self.back_to(0);
         let found = blocks.find(|block| block.payment.is_some_and(|payment| payment.id == id))?;
         Some(found.height)
     }
 
-    /// Whether a payment can follow: it is not there yet, and nobody has spent its coin.
+    /// Returns whether a payment is valid in the next block: it is not in the chain yet, and its
+    /// coin is unspent.
     pub fn takes(&self, payment: &Payment) -> bool {
         let coin = self.coin(payment.key).map(|coin| coin.id);
         coin == payment.over && self.place_of(payment.id).is_none()
     }
 
-    /// Its payment, if that could not follow what was there before.
+    /// Returns this block's payment if it was not valid on the parent chain.
     pub fn spent_twice(&self) -> Option<Payment> {
         let before = self.before.as_ref()?;
         self.payment.filter(|payment| !before.takes(payment))
     }
 
-    /// The last checkpoint of a chain.
+    /// Returns the latest checkpoint at or below this block.
     pub fn checkpoint(self: &Rc<Block>) -> &Rc<Block> {
         match &self.before {
             Some(before) if !self.height.is_multiple_of(EPOCH) => before.checkpoint(),
@@ -144,31 +151,31 @@ impl Block {
         }
     }
 
-    /// How many blocks two chains have in common.
+    /// Returns the height of the last common ancestor of two chains.
     pub fn shared_with(&self, other: &Block) -> Slot {
         let lower = self.height.min(other.height);
         let ours = self.back_to(0).skip_while(|block| block.height > lower);
         let theirs = other.back_to(0).skip_while(|block| block.height > lower);
-        let same = ours.zip(theirs).find(|(one, other)| one == other);
-        same.map_or(0, |(one, _)| one.height)
+        let common = ours.zip(theirs).find(|(left, right)| left == right);
+        common.map_or(0, |(ancestor, _)| ancestor.height)
     }
 
-    /// Who has broken a rule of voting, as two chains show: with two votes for targets of one height, or with
-    /// one around another.
+    /// Returns the validators whose votes in the two chains violate a slashing condition.
     pub fn caught_with(&self, other: &Block) -> NodeSet {
         let shared = self.shared_with(other);
         let (ours, theirs) = (self.links_above(shared), other.links_above(shared));
         let pairs = ours
             .iter()
-            .flat_map(|one| theirs.iter().map(move |it| (one, it)));
-        let caught =
-            pairs.filter(|(one, it)| one.is_twice(it) || one.is_around(it) || it.is_around(one));
-        caught.fold(NodeSet::EMPTY, |all, (one, it)| {
-            all.union(one.by.intersection(it.by))
+            .flat_map(|left| theirs.iter().map(move |right| (left, right)));
+        let conflicts = pairs.filter(|(left, right)| {
+            left.is_twice(right) || left.is_around(right) || right.is_around(left)
+        });
+        conflicts.fold(NodeSet::EMPTY, |slashable, (left, right)| {
+            slashable.union(left.by.intersection(right.by))
         })
     }
 
-    /// The votes in all blocks above a height.
+    /// Returns the links voted for in the blocks above `height`.
     fn links_above(&self, height: Slot) -> Vec<Link<'_>> {
         let blocks = self.back_to(height);
         let with_votes = blocks.filter(|block| !block.finality.votes.is_empty());
@@ -200,7 +207,8 @@ impl Block {
         }
     }
 
-    /// As people and promises see it.
+    /// Returns the block's payment as a log command for the UI and the property checkers. An empty
+    /// block is a no-op.
     pub fn decree(&self) -> Decree {
         self.payment.map_or(Decree::GAP, |payment| Decree {
             request: Some(payment.id),
@@ -209,7 +217,7 @@ impl Block {
     }
 }
 
-/// Stands for the hash that names a block in a real chain. Nobody here tries to forge one.
+/// Mixes a value into a block hash. Not cryptographic, since simulated nodes never forge blocks.
 fn stir(name: u64, part: u64) -> u64 {
     let stirred = (name ^ part).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     stirred ^ stirred >> 29
@@ -236,7 +244,7 @@ impl std::fmt::Debug for Block {
 }
 
 impl Drop for Block {
-    /// One after the other: each from within the next would be too deep for a long chain.
+    /// Drops the ancestors iteratively, because recursion would overflow the stack on a long chain.
     fn drop(&mut self) {
         let mut before = self.before.take();
         while let Some(mut block) = before.and_then(Rc::into_inner) {

@@ -1,17 +1,20 @@
-//! Votes on a chain of blocks (Casper the Friendly Finality Gadget, Buterin and Griffith, 2017).
+//! Checkpoint finality (Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017).
 //!
-//! Blocks are found as ever. Every few of them there is a *checkpoint*. Each node is a validator, with as
-//! much stake as any other, and votes for a link from the last justified checkpoint of its chain, the
-//! *source*, to the newest one, the *target*. Votes are put into the next blocks. A target with two thirds
-//! of the stake behind it is *justified*; once the next checkpoint is, too, it is *final*.
+//! Blocks are mined as usual, and every [`EPOCH`]-th block is a *checkpoint*. Every node is a
+//! validator with the same initial stake. It votes for a link from its chain's last justified
+//! checkpoint (the *source*) to the newest checkpoint (the *target*), and miners include the votes
+//! in later blocks. A target with votes from two thirds of the stake is *justified*, and becomes
+//! *finalized* when the next checkpoint is justified too.
 //!
-//! The chain that was justified last counts, and only among equals the longest. A validator loses its stake
-//! for two votes for targets of one height, and for a vote around another: from an earlier source to a later
-//! target. So two histories are final only if a third of the stake has broken these rules.
+//! The fork choice prefers the latest justified checkpoint and uses length only to break ties. A
+//! validator is slashed if it votes for two targets at the same height, or if one of its votes
+//! surrounds another. Conflicting checkpoints can thus be finalized only if a third of the stake is
+//! slashable.
 //!
-//! Where more than a third of the stake is away, nothing can be final. With the *inactivity leak* of Ethereum,
-//! those who do not vote then lose stake, faster and faster, until the others have two thirds of what is left.
-//! Each side of a split does that, so when it lasts for long, both go on, and their histories are final.
+//! Finality stalls while more than a third of the stake is offline. With Ethereum's *inactivity
+//! leak*, validators that do not vote then lose stake at an increasing rate, until the rest hold
+//! two thirds of what remains. In a long partition this happens on both sides, which then finalize
+//! conflicting histories.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -22,35 +25,37 @@ use quorate_core::ids::{NodeId, NodeSet};
 use super::{Block, Chain, Message, Payment, Volatile};
 use crate::{Slot, Turn};
 
-/// How many blocks it is from one checkpoint to the next.
+/// The number of blocks from one checkpoint to the next.
 pub const EPOCH: Slot = 2;
 
-/// The leak begins when more epochs than these have passed without a final checkpoint.
+/// The inactivity leak starts after more than this many epochs without finality.
 const PATIENCE: Slot = 4;
 
-/// A validator's stake at first, in thousandths of a coin.
+/// A validator's initial stake, in thousandths of a coin.
 const STAKE: u32 = 32_000;
 
-/// What an epoch without a vote adds to a score, and what stake is taken: score/LEAK of it. In Ethereum that is
-/// 4 and 2²⁶, and takes weeks.
+/// The increase of the inactivity score per missed epoch. Ethereum uses the same value.
 const SCORE: u32 = 4;
+/// Each missed epoch costs `score / LEAK` of the remaining stake. Ethereum uses 2²⁶, so its leak
+/// takes weeks.
 const LEAK: u32 = 64;
 
-/// A validator that has not voted while nothing became final.
+/// The inactivity score and remaining stake of a validator affected by the leak.
 #[derive(Clone, Copy, Debug)]
 pub struct Absent {
     score: u32,
     stake: u32,
 }
 
-/// What a chain has come to with a block.
+/// The finality state of a chain as of one block.
 #[derive(Clone, Debug, Default)]
 pub struct Finality {
-    /// Who voted for the last checkpoint before this block.
+    /// The validators whose votes for the parent's checkpoint are included in this block.
     pub votes: NodeSet,
-    /// The last checkpoint that is justified.
+    /// The height of the last justified checkpoint.
     pub justified: Slot,
-    /// Payments are done up to here: it is final or, where nobody votes, has enough blocks on top.
+    /// The height up to which payments are confirmed: finalized or, without Casper FFG, buried deep
+    /// enough.
     pub done: Slot,
     pub absent: BTreeMap<NodeId, Absent>,
 }
@@ -61,12 +66,12 @@ impl Finality {
         absent.map_or(STAKE, |absent| absent.stake)
     }
 
-    /// How much of its stake a validator still has, in percent.
+    /// Returns the percentage of its initial stake that a validator still has.
     pub fn left(&self, node: NodeId) -> u32 {
         self.stake(node) * 100 / STAKE
     }
 
-    /// Those who have lost some of it.
+    /// Returns the validators that have lost stake to the leak.
     pub fn losers(&self) -> NodeSet {
         let losers = self.absent.iter().filter(|(_, one)| one.stake < STAKE);
         losers.map(|(node, _)| *node).collect()
@@ -74,7 +79,8 @@ impl Finality {
 }
 
 impl Chain {
-    /// So many must be there for anything to be done while all have their stake.
+    /// Returns the number of nodes needed to confirm a payment while all validators have their full
+    /// stake.
     pub fn quorum(&self) -> u8 {
         match self.finality {
             true => self.need(&Finality::default()),
@@ -82,12 +88,13 @@ impl Chain {
         }
     }
 
-    /// The same however long it takes: with the leak everybody can go on alone.
+    /// Returns the number of nodes needed to confirm a payment eventually. With the leak, one is
+    /// enough.
     pub fn quorum_in_the_end(&self) -> u8 {
         if self.leak { 1 } else { self.quorum() }
     }
 
-    /// Whether these have two thirds of the stake that is left.
+    /// Returns whether `votes` hold two thirds of the remaining stake.
     fn is_enough(&self, chain: &Finality, votes: NodeSet) -> bool {
         let stake = |nodes: NodeSet| nodes.iter().map(|node| chain.stake(node)).sum::<u32>();
         let (have, all) = (stake(votes), stake(NodeSet::all(self.nodes)));
@@ -97,7 +104,7 @@ impl Chain {
         }
     }
 
-    /// How many votes are enough in this chain, if those with the most stake vote.
+    /// Returns the smallest number of validators that can justify a checkpoint in this chain.
     pub fn need(&self, chain: &Finality) -> u8 {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.nodes).iter().collect();
         nodes.sort_by_key(|node| Reverse(chain.stake(*node)));
@@ -110,7 +117,7 @@ impl Chain {
         missing.count() as u8
     }
 
-    /// An epoch is over, and these have voted in it.
+    /// Applies the inactivity leak at the end of an epoch in which `votes` voted.
     fn leak(&self, was: &Finality, waits: Slot, votes: NodeSet) -> BTreeMap<NodeId, Absent> {
         let mut absent = was.absent.clone();
         if waits <= PATIENCE {
@@ -130,7 +137,7 @@ impl Chain {
         absent
     }
 
-    /// What a block with these votes makes of the chain before it.
+    /// Returns the finality state of a child of `tip` that includes `votes`.
     fn count(&self, tip: &Rc<Block>, votes: NodeSet) -> Finality {
         let (target, was) = (tip.checkpoint().height, &tip.finality);
         let justified = match self.is_enough(was, votes) {
@@ -157,7 +164,7 @@ impl Chain {
 }
 
 impl Volatile {
-    /// Who has voted for this checkpoint. The guilty have no stake to vote with.
+    /// Returns the validators that voted for a checkpoint, excluding slashed ones.
     pub fn votes_for(&self, target: &Rc<Block>) -> NodeSet {
         let votes = self.votes.iter().filter(|(_, vote)| *vote == target);
         let votes: NodeSet = votes.map(|(node, _)| *node).collect();
@@ -171,8 +178,11 @@ impl Turn<'_, Chain> {
         Block::on(tip, self.me, payment, self.config.count(tip, votes))
     }
 
-    /// With a new chain on disk: one vote for each height. None is ever around another, since what is
-    /// justified in a node's chain only gets later.
+    /// Votes for the current checkpoint after a new chain has been adopted, at most once per
+    /// height.
+    ///
+    /// These votes never surround each other, because the fork choice never lowers the justified
+    /// height.
     pub(super) fn vote(&mut self) {
         let (tip, voted) = (&self.durable.tip, self.durable.voted);
         let target = tip.checkpoint().clone();

@@ -1,4 +1,4 @@
-//! The chain of blocks, for people.
+//! Parameters, metadata and view model of Nakamoto consensus.
 
 use std::rc::Rc;
 
@@ -23,7 +23,7 @@ use crate::view_model::tally::blocks;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, Protocol as _, Slot, param, phase, rule, spec, words};
 
-/// Builds a network from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(chain, nodes), 2..=21, 5)?;
     let finality = form.switch(param!(chain, finality), false)?;
@@ -49,7 +49,7 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
         PropertyId::Survival,
         PropertyId::Final,
     ];
-    // With the leak none of that is promised.
+    // With the inactivity leak, these properties are not guaranteed in the first place.
     let half = form.broken(rule!(chain, half), breaks, finality && !leak);
     let chain = Chain {
         nodes,
@@ -66,14 +66,15 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
 }
 
 const FIND: usize = 1;
-/// More blocks come on top, or votes.
+/// The phase in which a payment gathers confirmations or votes.
 const BURY: usize = 2;
 
-/// So many blocks of a chain can be looked at.
+/// The maximum number of blocks in the log view.
 const SHOWN_MAX: u32 = 40;
 
 impl Teach for Chain {
-    /// Who votes for this checkpoint? Where nobody votes, blocks are counted, and nobody is asked.
+    /// The checkpoint whose votes are being counted. Without finality, the count shows
+    /// confirmations and no message answers it.
     type Question = Rc<Block>;
 
     fn spec(&self) -> Spec {
@@ -83,7 +84,7 @@ impl Teach for Chain {
         if self.finality {
             promises.extend([AGREEMENT.made(is_final), SURVIVAL.made(is_final)]);
         }
-        // Without votes the longest chain wins, and nobody is counted.
+        // Quorum intersection applies only with finality.
         let votes = || Overlap::of_votes(self.quorum(), self.nodes);
         Spec {
             simplified: &[
@@ -142,7 +143,7 @@ impl Teach for Chain {
         }
     }
 
-    /// An attacker's is the one that it works on.
+    /// For an attacker with a private fork, shows that fork.
     fn log(&self, durable: &Durable, volatile: &Volatile) -> Option<ShownLog> {
         let secret = volatile.secret.as_ref().map(|secret| &secret.tip);
         let tip = secret.unwrap_or(&durable.tip);
@@ -233,13 +234,12 @@ impl Chain {
         part * 100 / all
     }
 
-    /// What has to come for a payment that a client waits for.
+    /// Counts the confirmations or checkpoint votes that a pending payment needs.
     fn count_for(&self, payment: &Payment, tip: &Rc<Block>, heard: &Volatile) -> Count<Rc<Block>> {
         let place = tip.place_of(payment.id);
         let have = place.map_or(0, |height| tip.height + 1 - height);
         let question = tip.checkpoint().clone();
         let (what, need, (yes, members)) = if self.finality {
-            // Where the last checkpoint is justified, the next is yet to come.
             let (height, yes) = match question.height > tip.finality.justified {
                 true => (question.height, heard.votes_for(&question)),
                 false => (question.height + EPOCH, NodeSet::EMPTY),

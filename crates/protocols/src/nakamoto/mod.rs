@@ -1,12 +1,18 @@
-//! A chain of blocks (Nakamoto, 2008).
+//! Nakamoto consensus: a proof-of-work blockchain (Nakamoto, "Bitcoin: A Peer-to-Peer Electronic
+//! Cash System", 2008).
 //!
-//! Nobody votes. Whoever solves a puzzle, which takes luck and work, adds a block to the longest chain
-//! that it knows and sends it to all. Two may do so at once; then there are two chains, until one of them
-//! is longer, which everybody takes. The blocks of the other one go, with the payments that stand only
-//! there. So a payment is never safe for certain: each block on top makes it less likely to go.
+//! There are no votes and no quorums. Each miner finds blocks at random, at a rate proportional to
+//! its hash power, appends them to the longest chain it knows and broadcasts the result. Concurrent
+//! blocks cause a fork, which ends when one branch becomes longer and all nodes switch to it.
+//! Payments that appear only in the abandoned branch are reverted. Finality is therefore
+//! probabilistic: each confirmation makes a reversal less likely, assuming that honest miners have
+//! most of the hash power.
 //!
-//! One setting makes the last node an attacker ([`attack`]); with another, nodes also vote, and what is
-//! final stays ([`finality`]). Every block is the same work here, and a chain is sent as a whole.
+//! Optionally, the last node mounts an [`attack`], or nodes also vote on checkpoints to provide
+//! [`finality`].
+//!
+//! Simplifications: mining is an exponential timer, the difficulty is constant, a block holds at
+//! most one payment, and a message carries a whole chain.
 
 pub mod attack;
 pub mod block;
@@ -26,69 +32,74 @@ pub use attack::{Attack, Secret};
 pub use block::{Block, Payment};
 pub use inspect::build;
 
+/// The configuration of a proof-of-work network.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Chain {
     pub nodes: u8,
-    /// Nodes vote, and a payment counts as done when it is final.
+    /// Enables Casper FFG. A payment is then confirmed when its block is finalized.
     pub finality: bool,
-    /// Who does not vote while nothing becomes final loses stake.
+    /// Enables the inactivity leak: validators that do not vote lose stake while finality is
+    /// stalled.
     pub leak: bool,
-    /// Without that, so many blocks make a payment count as done: the one that it is in, and those on top.
+    /// Without finality, the number of confirmations that a payment needs, counting its own block.
     pub depth: u8,
-    /// All nodes together find a block this often, on average.
+    /// The mean time between blocks, over the whole network.
     pub every: Micros,
-    /// What the last node is up to.
+    /// The strategy of the last node.
     pub attack: Attack,
-    /// Its part of all work, in percent. The others have as much as each other.
+    /// The attacker's share of the hash power, in percent. Honest miners split the rest equally.
     pub share: u8,
-    /// Nodes put payments into blocks whose coin is spent.
+    /// Disabled rule: miners include payments without checking that the coin is unspent.
     pub unchecked: bool,
-    /// Half of the votes are enough.
+    /// Disabled rule: half of the stake justifies a checkpoint, instead of two thirds.
     pub half: bool,
 }
 
+/// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The end of the longest chain that it knows; of two as long, the one that came first.
+    /// The tip of the best known chain. Ties go to the chain received first.
     pub tip: Rc<Block>,
-    /// Payments are done up to this height.
+    /// Payments up to this height are confirmed.
     pub done: Slot,
-    /// The height of the last checkpoint that it voted for.
+    /// The height of the last checkpoint that this node voted for.
     pub voted: Slot,
 }
 
+/// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// Payments that it has heard of, the newest last. They stay when they are in a block, for that
-    /// block may go.
+    /// Known payments, oldest first. They remain here after being mined, because their block may be
+    /// orphaned.
     pub heard: Vec<Payment>,
-    /// Requests whose clients it will tell.
+    /// Client requests that this node must answer once they are confirmed.
     pub asked: Vec<RequestId>,
-    /// The last checkpoint that each node voted for, as far as it has heard.
+    /// The most recently received checkpoint vote of each validator.
     pub votes: BTreeMap<NodeId, Rc<Block>>,
-    /// Who was seen to break a rule of voting, and has lost its stake.
+    /// Validators seen to violate a slashing condition. Their votes no longer count.
     pub guilty: NodeSet,
-    /// What an attacker keeps to itself.
+    /// The attacker's private fork.
     pub secret: Option<Secret>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Somebody wants this in a block.
+    /// A payment to include in a block.
     Payment(Payment),
-    /// The last block of a chain, and with it all before.
+    /// The tip of a chain, which links to all its ancestors.
     Chain(Rc<Block>),
-    /// A vote for this checkpoint, from the last one that is justified in its chain.
+    /// A vote for a target checkpoint. The source is the last justified checkpoint of the target's
+    /// chain.
     Vote(Rc<Block>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// It finds the next block.
+    /// This node finds a block.
     Block,
 }
 
-/// So many payments are remembered.
+/// The mempool's capacity.
 const HEARD_MAX: usize = 64;
 
 impl Chain {
@@ -96,7 +107,7 @@ impl Chain {
         (self.attack != Attack::None).then(|| NodeId(self.nodes - 1))
     }
 
-    /// A node's part of the work: so many of so many.
+    /// Returns a node's share of the hash power as `(numerator, denominator)`.
     fn work(&self, node: NodeId) -> (u32, u32) {
         let (nodes, share) = (u32::from(self.nodes), u32::from(self.share));
         match self.attacker() {
@@ -106,7 +117,7 @@ impl Chain {
         }
     }
 
-    /// How long a node looks for a block, on average.
+    /// Returns the distribution of the time that a node needs to find a block.
     fn search(&self, node: NodeId) -> Wait {
         let (part, all) = self.work(node);
         Wait::Exponential(Micros(self.every.0 * u64::from(all) / u64::from(part)))
@@ -178,7 +189,8 @@ impl Protocol for Chain {
         Some(say!("broken.spent_once", what = what))
     }
 
-    /// Where nobody votes, or those who do not lose their stake, everybody can go on alone, and decide anew.
+    /// Without finality, or with the inactivity leak, any single node can continue alone and build
+    /// a conflicting history.
     fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
         let rest = NodeSet::all(self.nodes).difference(keepers);
         (rest.len() >= self.quorum_in_the_end()).then_some(rest)
@@ -232,7 +244,6 @@ impl Turn<'_, Chain> {
         self.begin_to_steal(payment);
     }
 
-    /// The puzzle is solved.
     fn on_found(&mut self) {
         self.out
             .set_timer(Timer::Block, self.config.search(self.me));
@@ -242,7 +253,8 @@ impl Turn<'_, Chain> {
         }
     }
 
-    /// The oldest payment whose coin is still there.
+    /// Returns the oldest payment that is valid on the current chain, or the newest payment if
+    /// validation is disabled.
     fn next_payment(&self) -> Option<Payment> {
         let mut heard = self.volatile.heard.iter();
         match self.config.unchecked {
@@ -265,7 +277,10 @@ impl Turn<'_, Chain> {
         }
     }
 
-    /// Of two chains that with the later justified checkpoint counts, and of two alike the longer.
+    /// Applies the fork choice rule and returns whether `tip` became the new best chain.
+    ///
+    /// The chain with the later justified checkpoint wins, and among equals the longer one.
+    /// Switching branches reverts the payments of the abandoned blocks.
     fn take(&mut self, tip: Rc<Block>) -> bool {
         let weight = |tip: &Block| (tip.finality.justified, tip.height);
         if weight(&tip) <= weight(&self.durable.tip) {
@@ -289,7 +304,7 @@ impl Turn<'_, Chain> {
             let (slot, decree) = (block.height - 1, block.decree());
             self.out.note(Note::Holds { slot, decree });
         }
-        // What has enough blocks on top by now is done, for the time being; what is final, for good.
+        // Confirm the blocks that are now deep enough (revocably) or finalized (permanently).
         let done = done.max(tip.finality.done);
         self.durable.done = done;
         let paid = new.iter().rev().filter(|block| block.height <= done);

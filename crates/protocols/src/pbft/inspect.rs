@@ -1,4 +1,4 @@
-//! Agreement among liars, for people.
+//! Parameters, metadata and view model of PBFT.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -17,7 +17,7 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 
-/// Builds a cluster from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let f = form.nodes(param!(pbft, f), 1..=3, 1)?;
     let kept = form.nodes(param!(pbft, kept), 1..=64, 64)?;
@@ -66,11 +66,12 @@ const PROPOSE: usize = 2;
 const PREPARE: usize = 3;
 const COMMIT: usize = 4;
 
-/// Who says the same of a slot in this phase, or who wants this view?
+/// Identifies the votes being counted: prepares or commits for a slot, or view-change messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Question {
     phase: usize,
     view: u32,
+    /// The slot and value, or `None` for a view change.
     about: Option<(Slot, Decree)>,
 }
 
@@ -192,8 +193,8 @@ impl Teach for Pbft {
 }
 
 impl Pbft {
-    /// What a node counts: who wants the view that has not begun, or who says the same of the first slot
-    /// that is open.
+    /// Counts the view-change messages during a view change, and otherwise the votes for the first
+    /// undecided slot.
     fn count(&self, durable: &Durable, volatile: &Volatile) -> Option<Count<Question>> {
         let view = durable.view;
         let (phase, about, what, yes, no) = if durable.changing {
@@ -210,18 +211,18 @@ impl Pbft {
             let mut open = durable.log.from(durable.log.applied());
             let (slot, entry) = open.find(|(_, entry)| entry.ballot == view && !entry.decided)?;
             let tally = durable.tallies.get(&slot)?;
-            let (decree, what) = (entry.decree, entry.decree.command);
+            let (decree, command) = (entry.decree, entry.decree.command);
             let prepared = tally.proof.is_some_and(|proof| proof.view == view);
             let (phase, votes, what) = match prepared {
                 true => (
                     COMMIT,
                     &tally.commits,
-                    say!("pbft.counts.commits", what = what),
+                    say!("pbft.counts.commits", what = command),
                 ),
                 false => (
                     PREPARE,
                     &tally.prepares,
-                    say!("pbft.counts.prepares", what = what),
+                    say!("pbft.counts.prepares", what = command),
                 ),
             };
             let others = votes

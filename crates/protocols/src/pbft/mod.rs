@@ -1,18 +1,24 @@
-//! Agreement among nodes of which some lie: Practical Byzantine Fault Tolerance (Castro and Liskov, 1999).
+//! Practical Byzantine Fault Tolerance (Castro and Liskov, 1999).
 //!
-//! With f liars among n = 3f + 1 nodes one can wait for n − f answers and no more, since liars may say
-//! nothing. Two groups of so many share f + 1 nodes, so at least one that is honest.
+//! The cluster has n = 3f + 1 replicas, of which at most f are Byzantine. Since those may stay
+//! silent, a replica can wait for at most n − f messages, which is the quorum. Any two quorums
+//! share f + 1 replicas, and so at least one honest one. Safety does not depend on timing; liveness
+//! needs eventually bounded delays.
 //!
-//! - *Three phases*. The primary of a view proposes a request for a slot (**pre-prepare**). Everybody tells
-//!   everybody what it was told (**prepare**); n − f who say the same are proof that nothing else was
-//!   proposed to as many. Whoever has that proof says so (**commit**), and with n − f commits it is done.
-//! - *View change*. Who waits for too long wants the next view, whose primary is the next node. It says for
-//!   each slot what it has proof of. The new primary shows n − f such words, and from them everybody works
-//!   out alike what is proposed again.
-//! - *Clients* believe what f + 1 nodes answer: one of them is honest.
+//! - *Normal case*. The primary of a view assigns a slot to a request (**pre-prepare**). Each
+//!   backup broadcasts what it received (**prepare**). A quorum of matching messages is a prepared
+//!   certificate, which shows that no other request can be prepared for that slot in that view. A
+//!   replica with such a certificate broadcasts **commit**, and a quorum of commits decides the
+//!   slot.
+//! - *View change*. A replica that waits too long moves to the next view, whose primary is the next
+//!   replica, and broadcasts its certificates. The new primary broadcasts a quorum of these
+//!   messages, from which every replica derives the same requests to propose again. See
+//!   [`view_change`].
+//! - *Clients* accept a result after f + 1 matching replies, at least one of which is honest.
 //!
-//! Signatures are taken to hold: a proof names who signed it, and nobody can name others. Whoever lacks
-//! something is told, with proof, when it says how far it is. Checkpoints are believed without one.
+//! Simplifications: signatures are assumed to be unforgeable, so a certificate is just the set of
+//! its signers. Replicas report their progress periodically and receive missing slots with their
+//! certificates, but checkpoints are accepted without one.
 
 pub mod inspect;
 pub mod view_change;
@@ -26,32 +32,32 @@ use crate::common::slots::{Entry, Slots, Snapshot};
 use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
-/// A cluster that bears liars.
+/// The configuration of a PBFT cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Pbft {
-    /// So many may lie.
+    /// The number of Byzantine replicas tolerated.
     pub f: u8,
-    /// So many slots that are done it keeps one by one.
+    /// The number of applied slots retained before they are compacted into a checkpoint.
     pub kept: u8,
     pub broken: Broken,
-    /// This node lies, and tells clients that all is done before it is.
+    /// Selects the Byzantine behavior of reporting success to clients before their requests commit.
     pub hasty: bool,
 }
 
-/// Rules that can be switched off.
+/// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// There are 3f nodes only, and n − f of them are still enough.
+    /// Uses 3f replicas instead of 3f + 1, still with quorums of n − f.
     pub too_few: bool,
-    /// What is prepared is taken as done.
+    /// Decides a slot as soon as it is prepared.
     pub skip_commit: bool,
-    /// In a view change everybody says what it was told, and nobody asks for proof.
+    /// View changes report pre-prepared requests without certificates.
     pub no_proof: bool,
-    /// Clients believe the first answer.
+    /// Clients accept the first reply instead of waiting for f + 1.
     pub first_answer: bool,
 }
 
-/// So many nodes signed the same.
+/// A set of replicas that signed matching Prepare or Commit messages. Valid if they form a quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Proof {
     pub view: u32,
@@ -59,54 +65,57 @@ pub struct Proof {
     pub by: NodeSet,
 }
 
-/// What each node said last, and in which view.
+/// Each replica's latest vote as `(view, value)`.
 type Votes = BTreeMap<NodeId, (u32, Decree)>;
 
-/// What was said about a slot.
+/// The votes received for one slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Tally {
     pub prepares: Votes,
     pub commits: Votes,
-    /// That it was prepared or, once it is done, committed.
+    /// The prepared certificate, replaced by the commit certificate once the slot is decided.
     pub proof: Option<Proof>,
 }
 
-/// What a node wants to begin a view with.
+/// A replica's request to move to a new view.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Change {
     pub view: u32,
-    /// Everything below is done and folded.
+    /// The replica's checkpoint: all lower slots are decided and compacted.
     pub base: Slot,
     pub proofs: Vec<(Slot, Proof)>,
 }
 
+/// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
     pub view: u32,
-    /// The view has not begun yet.
+    /// A view change to `view` is in progress.
     pub changing: bool,
     pub log: Slots<u32>,
     pub tallies: BTreeMap<Slot, Tally>,
-    /// What the view began with: proof for whoever missed it.
+    /// The view-change messages that started the last view, kept for replicas that missed its
+    /// NewView.
     pub founding: Vec<(NodeId, Change)>,
 }
 
+/// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// Requests that are not done yet, the latest of each client.
+    /// Each client's latest request that has not been executed, as `(sequence number, command)`.
     pub waiting: BTreeMap<ClientId, (u32, Command)>,
-    /// What others want to begin a later view with.
+    /// The latest view-change message from each replica, for views that have not started.
     pub changes: BTreeMap<NodeId, Change>,
-    /// Views tried since something was done.
+    /// The number of view changes since a request was last executed. Determines the timeout
+    /// backoff.
     tries: u32,
-    /// Which timers run.
     patient: bool,
     reporting: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// A client's request, passed on.
+    /// A client request forwarded by a backup.
     Request {
         id: RequestId,
         command: Command,
@@ -131,13 +140,13 @@ pub enum Message {
         view: u32,
         founding: Vec<(NodeId, Change)>,
     },
-    /// How far I am: tell me what I miss.
+    /// Reports the sender's progress, so that its peers retransmit what it is missing.
     Status {
         view: u32,
         changing: bool,
         applied: Slot,
     },
-    /// Slots that are done.
+    /// Decided slots with their certificates, and a checkpoint if the recipient needs one.
     Learn {
         snapshot: Option<Box<Snapshot>>,
         proofs: Vec<(Slot, Proof)>,
@@ -146,31 +155,32 @@ pub enum Message {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// A request has waited for too long, or a view has not begun: the next view is wanted.
+    /// A request was not executed in time, or a new view did not start in time.
     Request,
-    /// Something is open: time to tell others how far one is.
+    /// Broadcasts a status message while work is pending.
     Status,
 }
 
-/// It doubles with each view that is tried.
+/// The base view change timeout. It doubles with each unsuccessful view change, up to three times.
 const PATIENCE: Micros = Micros::from_millis(600);
 const STATUS: Wait = Wait::Exactly(Micros::from_millis(400));
-/// Nobody goes further than this ahead of what it has done: the paper's high water mark.
+/// The distance from the last applied slot to the paper's high water mark.
 const AHEAD_MAX: Slot = 32;
-/// So many slots are told at once.
+/// The maximum number of slots retransmitted in response to one status message.
 const TOLD_MAX: usize = 16;
 
 impl Pbft {
-    /// As many as one can wait for.
+    /// Returns n − f, the most messages that a replica can wait for.
     pub fn quorum(&self) -> u8 {
         self.size() - self.f
     }
 
+    /// Returns the primary of a view. Views are numbered from 1.
     pub fn primary(&self, view: u32) -> NodeId {
         NodeId(((view - 1) % u32::from(self.size())) as u8)
     }
 
-    /// Whether a proof is one.
+    /// Returns whether a certificate has a quorum of signers.
     fn proves(&self, proof: &Proof) -> bool {
         proof.by.len() >= self.quorum()
     }
@@ -303,7 +313,8 @@ impl Turn<'_, Pbft> {
         }
     }
 
-    /// A client asks. Whoever does not lead tells all others, so that everybody waits for the primary.
+    /// Handles a request from a client. A backup forwards it to all replicas, so that all of them
+    /// start their view change timers.
     fn on_request(&mut self, id: RequestId, command: Command) {
         if self.config.hasty {
             let value = match command {
@@ -330,6 +341,7 @@ impl Turn<'_, Pbft> {
         }
     }
 
+    /// Records a request as pending and starts the timers.
     fn wait_for(&mut self, id: RequestId, command: Command) {
         let latest = self
             .volatile
@@ -347,7 +359,7 @@ impl Turn<'_, Pbft> {
         !self.durable.changing && self.config.primary(self.durable.view) == self.me
     }
 
-    /// The primary gives each request that waits the next slot.
+    /// On the primary, assigns the next slot to each pending request that has none in this view.
     pub(crate) fn propose(&mut self) {
         if !self.leads() {
             return;
@@ -376,7 +388,8 @@ impl Turn<'_, Pbft> {
         }
     }
 
-    /// What the primary of this view proposes, unless it has proposed something else before.
+    /// Accepts a pre-prepare from the current primary, unless one was already accepted for this
+    /// slot and view.
     pub(crate) fn accept(&mut self, slot: Slot, decree: Decree) {
         let (view, log) = (self.durable.view, &mut self.durable.log);
         let told = log.get(slot).is_some_and(|entry| entry.ballot == view);
@@ -395,6 +408,7 @@ impl Turn<'_, Pbft> {
         self.out.note(Note::Holds { slot, decree });
         let (me, primary) = (self.me, self.config.primary(view));
         let tally = self.durable.tallies.entry(slot).or_default();
+        // The pre-prepare counts as the primary's prepare.
         vote(&mut tally.prepares, primary, (view, decree));
         vote(&mut tally.prepares, me, (view, decree));
         if me != primary {
@@ -408,7 +422,7 @@ impl Turn<'_, Pbft> {
         self.check_prepared(slot);
     }
 
-    /// What is said about a slot that is open.
+    /// Returns the votes for an undecided slot, or `None` if the slot is decided or too far ahead.
     fn tally(&mut self, slot: Slot) -> Option<&mut Tally> {
         let log = &self.durable.log;
         let near = slot < log.applied() + 2 * AHEAD_MAX;
@@ -447,7 +461,7 @@ impl Turn<'_, Pbft> {
         }
     }
 
-    /// A slot is done, for good.
+    /// Commits a slot with the given certificate.
     pub(crate) fn decide(&mut self, slot: Slot, proof: Proof) {
         if !self.durable.log.is_open(slot) {
             return;
@@ -472,7 +486,7 @@ impl Turn<'_, Pbft> {
         self.apply();
     }
 
-    /// Everybody answers the clients of what is done in order.
+    /// Executes committed slots in order. Every replica replies to the clients.
     pub(crate) fn apply(&mut self) {
         let (waiting, out) = (&mut self.volatile.waiting, &mut self.out);
         let before = self.durable.log.applied();
@@ -507,7 +521,8 @@ impl Turn<'_, Pbft> {
     }
 }
 
-/// What somebody says in a later view replaces what it said before. In one view the first word counts.
+/// Records a vote. A vote in a later view replaces an earlier one; within a view, the first vote
+/// counts.
 fn vote(votes: &mut Votes, from: NodeId, what: (u32, Decree)) {
     let said = votes.entry(from).or_insert(what);
     if said.0 < what.0 {
@@ -515,6 +530,7 @@ fn vote(votes: &mut Votes, from: NodeId, what: (u32, Decree)) {
     }
 }
 
+/// Returns the replicas that cast exactly this vote.
 pub(crate) fn who_said(votes: &Votes, what: (u32, Decree)) -> NodeSet {
     let same = votes.iter().filter(|(_, said)| **said == what);
     same.map(|(node, _)| *node).collect()

@@ -1,4 +1,4 @@
-//! From one view to the next, and what is told to those who missed something.
+//! PBFT view changes, retransmission and state transfer.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Decree, RequestId};
@@ -8,7 +8,7 @@ use crate::common::slots::Snapshot;
 use crate::{Note, Protocol as _, Slot, Wait};
 
 impl Turn<'_, Pbft> {
-    /// Waits for the primary, from now on if not already.
+    /// Starts the view change timer, unless it is running or a view change is in progress.
     pub(super) fn be_patient(&mut self) {
         if !self.volatile.patient && !self.durable.changing {
             self.volatile.patient = true;
@@ -26,7 +26,7 @@ impl Turn<'_, Pbft> {
         self.change_to(self.durable.view + 1);
     }
 
-    /// Has started again, and may have missed anything.
+    /// Resumes an interrupted view change after a restart, and asks for anything missed.
     pub(super) fn come_back(&mut self) {
         if self.durable.changing {
             let change = self.my_change();
@@ -35,7 +35,7 @@ impl Turn<'_, Pbft> {
         self.report();
     }
 
-    /// Takes no more part in the old view, and says what it knows of it.
+    /// Leaves the current view and broadcasts a view-change message for `view`.
     fn change_to(&mut self, view: u32) {
         (self.durable.view, self.durable.changing) = (view, true);
         self.out.persist();
@@ -71,7 +71,7 @@ impl Turn<'_, Pbft> {
         }
     }
 
-    /// Whether it proves what it says.
+    /// Returns whether every certificate in a view-change message is valid.
     fn is_sound(&self, change: &Change) -> bool {
         let mut proofs = change.proofs.iter();
         self.config.broken.no_proof || proofs.all(|(_, proof)| self.config.proves(proof))
@@ -85,7 +85,8 @@ impl Turn<'_, Pbft> {
             return;
         }
         self.volatile.changes.insert(from, change);
-        // More than f want to go on, so one of them is honest.
+        // If more than f replicas are in later views, at least one is honest, so join the earliest
+        // of those views.
         let ahead = self.volatile.changes.values().map(|one| one.view);
         let ahead: Vec<u32> = ahead.filter(|wanted| *wanted > view).collect();
         if let Some(&next) = ahead.iter().min()
@@ -96,8 +97,11 @@ impl Turn<'_, Pbft> {
         self.begin_view();
     }
 
-    /// The primary begins the view once it has heard enough and lacks nothing that is folded elsewhere. What
-    /// it shows the others is what it begins with itself, so it never shows two things. The others wait for it.
+    /// Starts the new view on its primary, once that has a quorum of view-change messages and has
+    /// caught up to their checkpoints.
+    ///
+    /// The primary enters the view with the same messages that it broadcasts, so it never sends two
+    /// different NewView messages. Other replicas start a timer for the NewView.
     fn begin_view(&mut self) {
         if !self.durable.changing {
             return;
@@ -117,19 +121,21 @@ impl Turn<'_, Pbft> {
             self.out.broadcast(self.me, self.config.size(), &new_view);
             self.on_new_view(view, founding);
         } else if !self.volatile.patient && there.count() >= quorum {
-            // Its primary has all that it needs, or some have given it up already.
+            // A quorum has reached this view or a later one, so its primary must act before the
+            // timeout.
             self.volatile.patient = true;
             self.wait_for_view();
         }
     }
 
-    /// Who lacks what is folded elsewhere must learn that first.
+    /// Returns whether this replica must catch up to another's checkpoint before entering the view.
     fn is_behind(&self, founding: &[(NodeId, Change)]) -> bool {
         let base = founding.iter().map(|(_, change)| change.base).max();
         base > Some(self.durable.log.applied())
     }
 
-    /// A view begins. What it begins with is proof enough, whoever passes it on.
+    /// Enters a view. The view-change messages authenticate the NewView, so any replica may relay
+    /// it.
     pub(super) fn on_new_view(&mut self, view: u32, founding: Vec<(NodeId, Change)>) {
         let late = view < self.durable.view || view == self.durable.view && !self.durable.changing;
         let by: NodeSet = founding.iter().map(|(node, _)| *node).collect();
@@ -157,7 +163,7 @@ impl Turn<'_, Pbft> {
         self.propose();
     }
 
-    /// Tells the others how far it is for as long as something is open.
+    /// Schedules a status broadcast, which repeats while work is pending.
     pub(super) fn report(&mut self) {
         if !self.volatile.reporting {
             self.volatile.reporting = true;
@@ -185,7 +191,7 @@ impl Turn<'_, Pbft> {
         }
     }
 
-    /// Somebody says how far it is: it is told what it misses.
+    /// Sends a peer whatever its status shows it to be missing.
     pub(super) fn on_status(&mut self, to: NodeId, (view, changing): (u32, bool), applied: Slot) {
         let log = &self.durable.log;
         if applied < log.applied() {
@@ -209,7 +215,7 @@ impl Turn<'_, Pbft> {
         }
     }
 
-    /// What it said in this view about slots that are open.
+    /// Retransmits this replica's messages for the undecided slots of the current view.
     fn say_again(&mut self, to: NodeId, applied: Slot) {
         let (view, leads) = (self.durable.view, self.leads());
         let log = &self.durable.log;
@@ -258,8 +264,11 @@ impl Turn<'_, Pbft> {
     }
 }
 
-/// What a view begins with: in each slot what was proven last, and nothing where there is no proof. More
-/// than f of the honest are among the founders of any view, so what may be done somewhere is proven here.
+/// Returns the proposals that a new view starts with: for each slot, the value certified in the
+/// highest view, or a no-op if there is none.
+///
+/// A value that committed anywhere was prepared by more than f honest replicas, and every quorum of
+/// view-change messages includes one of them.
 fn proposed_again(founding: &[(NodeId, Change)]) -> Vec<(Slot, Decree)> {
     let proofs = || founding.iter().flat_map(|(_, change)| &change.proofs);
     let start = founding.iter().map(|(_, change)| change.base).max();

@@ -1,4 +1,4 @@
-//! Who is primary: silence, a trial that changes nothing, votes, and an old primary that comes back.
+//! Failure detection, pre-votes, elections and the demotion of old primaries.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Decree;
@@ -7,7 +7,8 @@ use super::{HEARTBEAT, LOST, Primary, Progress, Role, SILENCE, Tail, Timer, Turn
 use crate::{Note, Protocol, Wait};
 
 impl Turn<'_, Primary> {
-    /// The primary counts as there for a while. Watchers are the first to miss it, as others ask them.
+    /// Restarts the election timer. Sentinels use the shortest timeout, so that they already
+    /// suspect the primary when a replica asks for their votes.
     pub(super) fn hears_of_it(&mut self) {
         self.volatile.silent = false;
         let (soon, late) = SILENCE;
@@ -19,7 +20,8 @@ impl Turn<'_, Primary> {
     }
 
     pub(super) fn on_silence(&mut self) {
-        self.hears_of_it(); // and will miss it again
+        // Restart the timer, so that a failed election is retried.
+        self.hears_of_it();
         self.volatile.silent = true;
         let may_lead = self.config.stores(self.me) && !self.durable.blank;
         if may_lead && !self.config.voters().is_empty() {
@@ -27,8 +29,8 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// Asks for votes. A trial comes first, so that a node that hears nothing deposes nobody whom the others
-    /// still hear.
+    /// Requests votes, or pre-votes if `trial` is set. The pre-vote keeps an isolated node from
+    /// deposing a primary that the others can still reach.
     fn stand(&mut self, trial: bool) {
         if !trial {
             self.enter(self.durable.term + 1);
@@ -42,7 +44,7 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// Another term has begun, and nobody has this node's vote in it yet.
+    /// Moves to a higher term, in which this node has not voted and knows no primary.
     pub(super) fn enter(&mut self, term: u32) {
         assert!(term > self.durable.term, "terms only grow");
         self.durable.term = term;
@@ -51,7 +53,7 @@ impl Turn<'_, Primary> {
         self.step_back();
     }
 
-    /// Whatever it was, it is a replica now. A watcher stays one.
+    /// Reverts to the replica role. A sentinel keeps its role.
     fn step_back(&mut self) {
         if matches!(self.volatile.role, Role::Primary { .. }) {
             self.out.cancel_timer(Timer::Heartbeat);
@@ -66,7 +68,8 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// Watchers have no log to compare.
+    /// Handles a vote or pre-vote request. A sentinel's log is empty, so any candidate passes its
+    /// log check.
     pub(super) fn on_ask_vote(&mut self, from: NodeId, term: u32, has: Tail, trial: bool) {
         let broken = self.config.broken;
         let nobody_else = self.durable.voted_for.is_none_or(|one| one == from);
@@ -96,7 +99,7 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// Takes the lead, or goes on with it after a restart.
+    /// Becomes primary after an election, or resumes as primary after a restart.
     pub(super) fn lead(&mut self) {
         let replicas = vec![Progress::default(); self.config.nodes.into()];
         self.volatile.role = Role::Primary {
@@ -113,7 +116,7 @@ impl Turn<'_, Primary> {
         for node in self.config.must_hear().without(self.me).iter() {
             self.hears(node);
         }
-        // What others wrote counts as done once something of its own does.
+        // Entries from earlier terms commit only together with an entry of the current term.
         match self.durable.log.last_term() {
             0 => {}
             last if last == term => self.commit_what_is_enough(),
@@ -123,7 +126,7 @@ impl Turn<'_, Primary> {
         self.on_heartbeat_due();
     }
 
-    /// A node counts as in touch for a while.
+    /// Marks a node as reachable until its timeout expires.
     pub(super) fn hears(&mut self, node: NodeId) {
         if let Role::Primary { in_touch, .. } = &mut self.volatile.role
             && self.config.must_hear().contains(node)
@@ -145,7 +148,8 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// Says to all that it leads, or how far all is done. Who stores answers with a fetch.
+    /// Answers all pending fetches, which carries the commit index, and sends a heartbeat to every
+    /// other node. Replicas reply with a new fetch.
     pub(super) fn on_heartbeat_due(&mut self) {
         let Role::Primary { replicas, .. } = &self.volatile.role else {
             return;
@@ -161,12 +165,14 @@ impl Turn<'_, Primary> {
         self.out.set_timer(Timer::Heartbeat, HEARTBEAT);
     }
 
+    /// Informs a deposed primary of the current term by sending it a rejected pre-vote.
     pub(super) fn refuse(&mut self, old_primary: NodeId) {
         let (yes, trial) = (false, true);
         self.tell(old_primary, What::Vote { yes, trial });
     }
 
-    /// The primary of this term has spoken. False where there are two: only where a rule is broken.
+    /// Handles contact from the current term's primary. Returns `false` if this node is also
+    /// primary, which requires a disabled safety rule.
     pub(super) fn follows(&mut self, primary: NodeId) -> bool {
         if matches!(self.volatile.role, Role::Primary { .. }) {
             return false;

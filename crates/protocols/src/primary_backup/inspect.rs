@@ -1,4 +1,4 @@
-//! A primary and its replicas, for people.
+//! Parameters, metadata and view model of primary-backup replication.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -17,7 +17,7 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 
-/// Builds a cluster from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(primary, nodes), 2..=15, 3)?;
     let words = words!(primary, voters: nodes = Voters::Nodes, watchers = Voters::Watchers, nobody = Voters::Nobody);
@@ -74,19 +74,20 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
 const ELECT: usize = 0;
 
 impl Primary {
-    /// Which box of the chart copying is: before the answer, or after it.
+    /// Returns the position of replication in the phase chart: before the response if it is
+    /// synchronous, otherwise after it.
     fn copy(&self) -> usize {
         if self.waits_for > 0 { 2 } else { 3 }
     }
 }
 
-/// What a node can ask the others.
+/// The replies being counted.
 #[derive(Clone, Copy, Debug)]
 pub enum Question {
     Votes {
         trial: bool,
     },
-    /// Who has a copy of this slot?
+    /// Acknowledgments of this slot.
     Copies(Slot),
 }
 
@@ -115,7 +116,7 @@ impl Teach for Primary {
             appends: true,
             overlaps: match self.voters {
                 Voters::Nodes => vec![Overlap::of_leader(majority(self.nodes), copies, self.nodes)],
-                // Whoever watches keeps no copies, so no two can overlap.
+                // Sentinels store no data, so election and write quorums never intersect.
                 Voters::Watchers | Voters::Nobody => Vec::new(),
             },
             keeps: copies,
@@ -240,7 +241,7 @@ impl Teach for Primary {
 }
 
 impl Primary {
-    /// Who has the first slot that is not done.
+    /// Counts the nodes that have the first uncommitted entry.
     fn copies(
         &self,
         me: NodeId,

@@ -1,19 +1,24 @@
-//! A primary that answers, and replicas that follow ("primary-backup", "master and replicas"): what Redis,
-//! MySQL and MongoDB do, each with settings of its own.
+//! Primary-backup replication, configurable to resemble Redis, MySQL or MongoDB.
 //!
-//! - *Done* is what the primary has written, or what `waits_for` replicas have, too. It may give up waiting
-//!   after a while and go on alone ("semi-synchronous"). With fewer than `min` replicas in touch it refuses
-//!   writes.
-//! - *Copying*. Replicas fetch. A fetch says what a replica has. One that has something else than the primary
-//!   takes over the primary's log as a whole, and what it alone had is gone.
-//! - *Failover*. When a majority of those who vote hears nothing of the primary, a replica stands for a new
-//!   term, in which each has one vote. The voters are the nodes themselves, which want no less in a log than
-//!   they have (MongoDB), or watchers that store nothing (Redis Sentinel, the other masters of Redis Cluster).
-//!   A primary that hears no majority of them may step down by itself.
-//! - *Lost disks*. A node that comes back with nothing copies everything before it votes or leads again.
-//!   Without persistence (Redis) a primary is still one, though empty, and its replicas become empty, too.
+//! Nodes may crash and lose their disks, but are not Byzantine.
 //!
-//! An election says who leads. Whether it finds what was answered is a matter of `waits_for`.
+//! - *Commit rule*. A write is acknowledged once the primary and `waits_for` replicas have it. In
+//!   semi-synchronous mode, the primary stops waiting after a timeout and continues alone. It
+//!   rejects writes while fewer than `min` replicas are reachable.
+//! - *Replication*. Replicas fetch from the primary, and each fetch acknowledges the replica's log.
+//!   A replica whose log has diverged replaces it with the primary's, losing any entries that only
+//!   it had.
+//! - *Failover*. When a majority of the voters has lost contact with the primary, a replica is
+//!   elected for a new term, in which each voter has one vote. The voters are either the data
+//!   nodes, which vote only for a log at least as up to date as their own (MongoDB), or sentinels
+//!   that store no data (Redis Sentinel, or the other masters of a Redis Cluster). Optionally, a
+//!   primary steps down when it cannot reach a majority of the voters.
+//! - *Disk loss*. A node that restarts with an empty disk must catch up before it votes or leads
+//!   again. Without persistence (Redis), a restarted primary keeps its role with an empty log, and
+//!   its replicas then erase their data too.
+//!
+//! Elections guarantee only that there is one primary per term. Whether the new primary has every
+//! acknowledged write depends on `waits_for`; see [`Primary::keeps_all`].
 
 pub mod failover;
 pub mod inspect;
@@ -28,132 +33,143 @@ use crate::common::state_machine::Store;
 use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
-/// A primary and its replicas.
+/// The configuration of a primary-backup cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Primary {
-    /// How many nodes store the data, the primary among them.
+    /// The number of data nodes, including the primary.
     pub nodes: u8,
     pub voters: Voters,
-    /// So many replicas must have a write before it is answered.
+    /// The number of replicas, besides the primary, that must store a write before it is
+    /// acknowledged.
     pub waits_for: u8,
-    /// After so long the primary goes on without them.
+    /// If set, the primary stops waiting for replicas after this long (semi-synchronous
+    /// replication).
     pub gives_up: Option<Micros>,
-    /// With fewer replicas in touch, writes are refused.
+    /// Writes are rejected while fewer replicas than this are reachable.
     pub min: u8,
-    /// A primary steps down when it does not hear a majority of the voters.
+    /// The primary steps down if it cannot reach a majority of the voters.
     pub check_quorum: bool,
     pub reads: Reads,
-    /// Data survives a restart. Without that a node only remembers who is primary.
+    /// Whether data survives a restart. The term and the primary's identity always do.
     pub persistence: bool,
-    /// What a client asks for again takes effect once ("retryable writes").
+    /// Deduplicates retried requests, like MongoDB's retryable writes.
     pub sessions: bool,
     pub broken: Broken,
 }
 
-/// What a primary shows to readers.
+/// The writes that are visible to a read on the primary.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Reads {
-    /// What is done.
+    /// Only committed writes.
     Done,
-    /// Whatever it has written (MongoDB's read concern "local").
+    /// Every write in the primary's log (MongoDB's read concern "local").
     Local,
 }
 
-/// Who decides that a replica takes over.
+/// The nodes that elect a new primary.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Voters {
+    /// The data nodes themselves.
     Nodes,
+    /// Separate sentinel nodes.
     Watchers,
+    /// There is no automatic failover.
     Nobody,
 }
 
-/// Rules that can be switched off.
+/// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// Everybody who asks gets a vote, in the same term, too.
+    /// A voter may vote for several candidates in one term.
     pub vote_twice: bool,
-    /// Nobody looks at what a candidate has.
+    /// Voters do not check that the candidate's log is up to date.
     pub vote_for_anyone: bool,
 }
 
+/// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The latest that this node has heard of. Each has one primary.
+    /// The highest term seen. Each term has at most one primary.
     pub term: u32,
     pub voted_for: Option<NodeId>,
     pub primary: Option<NodeId>,
     pub log: Log,
-    /// Its disk was lost, and it has not caught up with a primary since.
+    /// The disk was lost, and the node has not caught up with a primary since.
     pub blank: bool,
 }
 
+/// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Volatile {
     pub role: Role,
-    /// Nothing was heard of the primary for too long.
+    /// The primary has been silent for longer than the election timeout.
     pub silent: bool,
-    /// All slots below are done.
+    /// All slots below this one are committed.
     pub commit: Slot,
-    /// What they add up to.
+    /// The state machine, with all committed entries applied.
     pub store: Store,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Role {
-    /// Votes, and stores nothing.
+    /// Votes in elections but stores no data.
     Watcher,
     Replica,
-    /// Asks for votes, or first whether it would get them.
+    /// Collecting votes, or pre-votes if `trial` is set.
     Candidate {
         trial: bool,
         yes: NodeSet,
     },
     Primary {
-        /// One for each node that stores, its own unused.
+        /// Indexed by data node. The primary's own entry is unused.
         replicas: Vec<Progress>,
-        /// Who was heard lately, itself included.
+        /// The nodes heard from recently, including the primary itself.
         in_touch: NodeSet,
-        /// It has given up waiting until one has caught up.
+        /// The semi-synchronous wait timed out. Writes commit without acknowledgments until the
+        /// replicas catch up.
         alone: bool,
     },
 }
 
-/// What a primary knows of a replica.
+/// The primary's view of one replica.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Progress {
-    /// It has everything below; nothing until it has fetched in this term.
+    /// The replica has all slots below this one. Zero until it has fetched in this term.
     pub end: Slot,
-    /// It has asked for more, and there was none.
+    /// The replica has a fetch that has not been answered yet.
     pub waits: bool,
 }
 
-/// Where a log ends: the term of its last entry, and the slot after it. The greater has more.
+/// The end of a log as `(last term, length)`. A greater value is more up to date.
 type Tail = (u32, Slot);
-/// A log knows how often the data before it was lost: one that began anew is another log, though its terms
-/// may be the same. Redis calls this the replication ID.
+/// A log whose snapshot carries a generation number, incremented whenever a restart loses the data.
+///
+/// Logs of different generations are unrelated even if their terms match. Redis calls this the
+/// replication ID.
 type Log = log::Log<u32>;
 type Entry = log::Entry<u32>;
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Message {
-    /// The sender's.
+    /// The sender's term.
     pub term: u32,
     pub what: What,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum What {
-    /// The primary of this term is there.
+    /// Sent by the primary to assert its leadership.
     Lead,
-    /// So is this watcher.
+    /// A sentinel's reply to a heartbeat.
     Here,
-    /// My log, which began anew so many times, ends here: send me more.
+    /// Requests more entries. Carries the end of the replica's log and its generation.
     Fetch(Tail, u32),
-    /// What follows, and how far all is done.
+    /// The first slot, the entries starting there, and the primary's commit index.
     Entries(Slot, Vec<Entry>, Slot),
-    /// A log that ends there has something else than mine. Take this instead.
+    /// The primary's entire log, for a replica whose log ends at the given position and has
+    /// diverged.
     Instead(Tail, Box<Log>),
-    /// Vote for me, whose log ends there. Or, on trial: would you?
+    /// Requests a vote, or a pre-vote if `trial` is set, for a candidate whose log ends at `has`.
     AskVote {
         has: Tail,
         trial: bool,
@@ -166,28 +182,29 @@ pub enum What {
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Nothing was heard of the primary.
+    /// The primary has been silent for too long.
     Silence,
-    /// The primary lets itself be heard.
+    /// The primary sends its next heartbeat.
     Heartbeat,
-    /// The primary gives up waiting.
+    /// The primary stops waiting for acknowledgments.
     GiveUp,
-    /// This node was not heard for too long.
+    /// The primary has not heard from the given node for too long.
     Lost(NodeId),
 }
 
 const HEARTBEAT: Wait = Wait::Exactly(Micros::from_millis(150));
 const LOST: Wait = Wait::Exactly(Micros::from_millis(800));
-/// Watchers first: they are asked by whoever else notices.
+/// The range of the randomized election timeout. Sentinels use the minimum, so that they suspect
+/// the primary before a replica asks for their votes.
 const SILENCE: (Micros, Micros) = (Micros::from_millis(800), Micros::from_millis(1_600));
 
-/// A majority of three is enough to see what watchers do.
+/// The number of sentinels: the fewest whose majority survives a failure.
 const WATCHERS: u8 = 3;
-/// A primary takes on no more when so much is open.
+/// The primary rejects writes while this many entries are uncommitted.
 const OPEN_MAX: Slot = 192;
 
 impl Primary {
-    /// Whether a node stores the data; the others watch.
+    /// Returns whether a node stores data, as opposed to being a sentinel.
     pub fn stores(&self, node: NodeId) -> bool {
         node.0 < self.nodes
     }
@@ -201,7 +218,7 @@ impl Primary {
         }
     }
 
-    /// Whom a primary has to hear now and then.
+    /// Returns the nodes whose reachability the primary must track.
     fn must_hear(&self) -> NodeSet {
         match self.min {
             _ if self.check_quorum => NodeSet::all(self.size()),
@@ -210,12 +227,13 @@ impl Primary {
         }
     }
 
+    /// Returns whether `yes` includes a majority of the voters.
     fn elects(&self, yes: NodeSet) -> bool {
         let voters = self.voters();
         yes.intersection(voters).len() >= majority(voters.len())
     }
 
-    /// Whether whoever can be elected has all that was answered.
+    /// Returns whether every node that can be elected has all acknowledged writes.
     pub fn keeps_all(&self) -> bool {
         let copies = self.waits_for + 1;
         let enough = match self.voters {
@@ -265,7 +283,7 @@ impl Protocol for Primary {
         out: &mut Outbox<Self>,
     ) -> Volatile {
         if !again {
-            // Those who are there from the beginning know the first primary.
+            // On first boot, every node knows the initial primary.
             (durable.term, durable.primary, durable.blank) = (1, Some(NodeId(0)), false);
         } else if !self.persistence {
             durable.log = Log::with(self.sessions, durable.log.base().extra + 1);
@@ -369,7 +387,7 @@ impl Turn<'_, Primary> {
                     self.hears(from);
                 }
             }
-            // There has been another primary since.
+            // The sender is a deposed primary.
             _ if !of_now => self.refuse(from),
             _ if !self.follows(from) => {}
             What::Lead => self.fetch(),
@@ -393,7 +411,8 @@ impl Turn<'_, Primary> {
             return self.out.answer(id, response);
         }
         if self.volatile.store.is_past(id) || self.durable.log.slot_of(id).is_some() {
-            return; // its client has gone on, or it is being copied
+            // The request is obsolete or already being replicated.
+            return;
         }
         let stores = NodeSet::all(self.config.nodes).without(self.me);
         if in_touch.intersection(stores).len() < self.config.min {
@@ -410,7 +429,8 @@ impl Turn<'_, Primary> {
         let (log, commit) = (&self.durable.log, self.volatile.commit);
         let mut store = self.volatile.store.clone();
         match self.config.reads {
-            // It has taken over, and what was done before is not known to be so yet.
+            // A new primary does not know the commit index until it has committed an entry of its
+            // own term.
             Reads::Done
                 if commit < log.end() && log.term_before(commit) != Some(self.durable.term) =>
             {
@@ -425,7 +445,7 @@ impl Turn<'_, Primary> {
         Response::Done { value }
     }
 
-    /// Writes something of its own term, and sends it to those who wait for it.
+    /// Appends an entry in the current term and sends it to the replicas with pending fetches.
     fn append(&mut self, decree: Decree) {
         let term = self.durable.term;
         self.write(Entry {
@@ -440,7 +460,7 @@ impl Turn<'_, Primary> {
         self.hand_out(false);
     }
 
-    /// Writes an entry to the end of the log on disk.
+    /// Appends an entry to the log and persists it.
     fn write(&mut self, entry: Entry) {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         self.durable.log.push(entry);

@@ -1,4 +1,4 @@
-//! The primary's log, its copies, and when something is done.
+//! Log replication and the commit rule.
 
 use quorate_core::ids::NodeId;
 
@@ -6,7 +6,7 @@ use super::{Entry, Log, Message, Primary, Role, Tail, Timer, Turn, What};
 use crate::common::log::COMMITTED_MAX;
 use crate::{Note, Slot, Wait};
 
-/// So many entries fit into one message.
+/// The maximum number of entries in one message.
 const BATCH: usize = 64;
 
 impl Turn<'_, Primary> {
@@ -14,7 +14,8 @@ impl Turn<'_, Primary> {
         (self.durable.log.last_term(), self.durable.log.end())
     }
 
-    /// A replica asks for what follows, and thereby says what it has. A watcher only says that it is there.
+    /// Requests the next entries from the primary, which also acknowledges the local log. A
+    /// sentinel only acknowledges the heartbeat.
     pub(super) fn fetch(&mut self) {
         match self.durable.primary {
             Some(primary) if self.config.stores(self.me) => {
@@ -48,7 +49,8 @@ impl Turn<'_, Primary> {
         self.hears(from);
     }
 
-    /// Sends what is new to those who wait for it; or to all of them, that there is nothing.
+    /// Answers the pending fetches for which there are new entries or, if `all` is set, all pending
+    /// fetches.
     pub(super) fn hand_out(&mut self, all: bool) {
         let (term, commit) = (self.durable.term, self.volatile.commit);
         let log = &self.durable.log;
@@ -66,7 +68,8 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// Waits for replicas, if there is something to wait for, but only for so long.
+    /// In semi-synchronous mode, restarts the acknowledgment timer if entries are uncommitted, and
+    /// cancels it otherwise.
     pub(super) fn be_patient(&mut self) {
         match self.config.gives_up {
             Some(wait) if self.volatile.commit < self.durable.log.end() => {
@@ -77,7 +80,7 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// No replica has confirmed in time: from now on none is needed, until one has caught up.
+    /// Falls back to asynchronous replication until a replica has caught up.
     pub(super) fn on_give_up(&mut self) {
         if let Role::Primary { alone, .. } = &mut self.volatile.role {
             *alone = true;
@@ -85,7 +88,7 @@ impl Turn<'_, Primary> {
         }
     }
 
-    /// What enough replicas have is done, and answered.
+    /// Commits the entries that enough replicas have acknowledged.
     pub(super) fn commit_what_is_enough(&mut self) {
         let Role::Primary {
             replicas, alone, ..
@@ -101,7 +104,8 @@ impl Turn<'_, Primary> {
             _ if *alone => log.end(),
             needed => ends[usize::from(needed) - 1],
         };
-        // Copies of what an earlier primary wrote are not enough: a later one may still do without it.
+        // Do not count acknowledgments of an earlier term's entries: a later primary could still
+        // overwrite them (Raft, section 5.4.2).
         if to > self.volatile.commit && log.term_before(to) == Some(self.durable.term) {
             self.commit_up_to(to);
             self.be_patient();
@@ -112,7 +116,12 @@ impl Turn<'_, Primary> {
         let leads = matches!(self.volatile.role, Role::Primary { .. });
         while self.volatile.commit < to {
             let slot = self.volatile.commit;
-            let decree = self.durable.log.get(slot).expect("it is there").decree;
+            let decree = self
+                .durable
+                .log
+                .get(slot)
+                .expect("committed slots are in the log")
+                .decree;
             self.out.note(Note::Decided { slot, decree });
             let response = self.volatile.store.apply(decree);
             self.volatile.commit += 1;
@@ -126,10 +135,10 @@ impl Turn<'_, Primary> {
 
     pub(super) fn on_entries(&mut self, from: Slot, entries: Vec<Entry>, commit: Slot) {
         if from != self.durable.log.end() {
-            return; // late, or twice
+            return; // Stale or duplicate message.
         }
         if self.durable.blank && entries.len() < BATCH {
-            self.durable.blank = false; // that is all there is
+            self.durable.blank = false; // A partial batch means that the replica has caught up.
             self.out.persist();
         }
         entries.into_iter().for_each(|entry| self.write(entry));
@@ -137,10 +146,10 @@ impl Turn<'_, Primary> {
         self.fetch();
     }
 
-    /// The primary has something else. What this node alone has, it throws away.
+    /// Replaces a diverged log with the primary's, discarding any entries that only this node had.
     pub(super) fn on_instead(&mut self, asked: Tail, theirs: Log) {
         if asked != self.tail() {
-            return; // late, or twice: the log has gone on since
+            return; // Stale or duplicate message: the log has changed since that fetch.
         }
         self.durable.blank = false;
         self.durable.log.replace(theirs, self.out);

@@ -1,4 +1,4 @@
-//! The queue, its consumers and the store, for people.
+//! Parameters, metadata and view model of the work queue.
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::Say;
@@ -12,7 +12,7 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, param, phase, rule, spec};
 
-/// Builds a queue from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(queue, nodes), 1..=9, 3)?;
     let wait = form.millis(param!(queue, wait_ms), 500..=60_000, 1_500)?;
@@ -37,7 +37,7 @@ const WORK: usize = 2;
 const CONFIRM: usize = 3;
 
 impl Teach for Queue {
-    /// Nothing is voted on.
+    /// This protocol has no votes to count.
     type Question = ();
 
     fn spec(&self) -> Spec {

@@ -1,12 +1,14 @@
-//! A queue that hands out work (as RabbitMQ does).
+//! A work queue with at-least-once delivery, modeled on RabbitMQ's consumer acknowledgments.
 //!
-//! Whoever has work for others puts it into the queue, and need not wait for it to be done. A consumer takes the
-//! first piece, does it, and then confirms it. If it goes down before that, nobody knows whether the work was
-//! done, so the queue gives it to another: it is done at least once, and maybe twice. That does no harm where
-//! whoever feels the effect remembers what was done already: here the store, by the number of each piece.
+//! A client's request is acknowledged as soon as the broker has enqueued it. A consumer receives
+//! the first job, applies its effect to the store and then acknowledges it. Without an
+//! acknowledgment the broker cannot know whether the job ran, so after a timeout it redelivers the
+//! job to the next consumer. A job may therefore run twice. The store makes this harmless by
+//! deduplicating on the job's sequence number, so each effect is applied exactly once.
 //!
-//! The queue and the store are a node each, the last two, and never fail: each would be a group that agrees by
-//! majority. One piece is out at a time, so that all are done in order.
+//! There are no quorums here. The broker and the store are the last two nodes and never fail; in a
+//! real system each would be a replicated group. Only one job is outstanding at a time, which
+//! preserves their order.
 
 pub mod inspect;
 
@@ -21,67 +23,75 @@ use crate::common::state_machine::Store;
 use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
+/// The configuration of the consumers, the broker and the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Queue {
-    /// Consumers.
+    /// The number of consumers.
     pub nodes: u8,
-    /// What is not confirmed after so long is given to the next.
+    /// A job that is not acknowledged within this time is redelivered to the next consumer.
     pub wait: Micros,
-    /// The queue knows what a client asks for again. Without that it takes it for new work.
+    /// The broker deduplicates retried requests instead of enqueuing them again.
     pub sessions: bool,
-    /// The store does everything that it is told.
+    /// Disables the store's deduplication of jobs.
     pub forgetful: bool,
 }
 
-/// Each node uses its own part.
+/// Durable state. The broker and the store each use only their own fields.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
-    /// The queue: what is still to be done, the number of its first piece, and the last request of each client.
+    /// Broker: the jobs that have not been acknowledged.
     pub open: VecDeque<Decree>,
+    /// Broker: the sequence number of the first pending job.
     pub first: Slot,
+    /// Broker: the number of each client's last enqueued request.
     pub taken: BTreeMap<ClientId, u32>,
-    /// Whose turn it is.
+    /// Broker: the consumer that receives the next delivery, in round-robin order.
     pub next: u8,
-    /// The store: what it holds, and the number of the piece that it expects.
+    /// Store: the data.
     pub store: Store,
+    /// Store: the sequence number of the next job to apply.
     pub expected: Slot,
-    /// What was done twice.
+    /// Store: a command that was applied twice, which violates the exactly-once invariant.
     pub twice: Option<Command>,
 }
 
+/// Volatile state, lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// A consumer: what it is at, and whether it has come to the effect.
+    /// Consumer: the job in progress.
     pub work: Option<(Slot, Command)>,
+    /// Consumer: the job has been processed and its effect can be sent to the store.
     pub ready: bool,
-    /// The queue: who has its first piece.
+    /// Broker: the consumer to which the first job was delivered.
     pub with: Option<NodeId>,
 }
 
+/// A message about the job with the given sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// To a consumer: do this.
+    /// Broker to consumer: process this job.
     Work(Slot, Command),
-    /// To the store: this is its effect.
+    /// Consumer to store: apply this job's effect.
     Effect(Slot, Command),
+    /// Store to consumer: the effect has been applied.
     Stored(Slot),
-    /// To the queue: it is done.
+    /// Consumer to broker: the job is complete.
     Confirm(Slot),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// A consumer has not confirmed in time.
+    /// The broker redelivers an unacknowledged job.
     Late,
-    /// A consumer has come to the effect of its work.
+    /// The consumer finishes processing its job.
     Ready,
-    /// The store has not answered.
+    /// The consumer resends an effect that the store has not confirmed.
     Again,
 }
 
 const READY: Wait = Wait::Exactly(Micros::from_millis(300));
 const AGAIN: Wait = Wait::Exactly(Micros::from_millis(400));
-/// The queue takes no more when so much waits.
+/// The broker rejects requests while this many jobs are pending.
 const OPEN_MAX: usize = 64;
 
 impl Queue {
@@ -139,7 +149,8 @@ impl Protocol for Queue {
     }
 
     fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        // The store has felt the effect of all below what it expects. The queue has what is not confirmed.
+        // The store has applied every job below `expected`. The broker holds the unacknowledged
+        // ones.
         if slot < durable.expected {
             return Held::Forgotten;
         }
@@ -161,7 +172,7 @@ impl Protocol for Queue {
         Some(say!("broken.once", what = twice))
     }
 
-    /// The queue is always there.
+    /// The broker never fails, so an enqueued job cannot be lost.
     fn could_go_on_without(&self, _: NodeSet) -> Option<NodeSet> {
         None
     }
@@ -174,7 +185,7 @@ impl Protocol for Queue {
 }
 
 impl Turn<'_, Queue> {
-    /// Whoever asks is told as soon as the queue has it.
+    /// Enqueues a job and answers the client without waiting for the job to run.
     fn on_request(&mut self, id: RequestId, command: Command) {
         if matches!(command, Command::Read { .. }) {
             return self.out.answer(id, Response::Failed);
@@ -200,7 +211,7 @@ impl Turn<'_, Queue> {
         self.out.answer(id, Response::Done { value: None });
     }
 
-    /// Gives the first piece to the next consumer.
+    /// Delivers the first job to the next consumer.
     fn hand_out(&mut self) {
         let Some(decree) = self.durable.open.front() else {
             return;

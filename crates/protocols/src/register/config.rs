@@ -1,4 +1,4 @@
-//! N, R, W and the other settings, and whom a key belongs to.
+//! The register's parameters and the placement of keys on replicas.
 
 use quorate_core::ids::{Micros, NODES_MAX, NodeId, NodeSet};
 use quorate_core::op::Key;
@@ -10,71 +10,78 @@ use crate::param_reader::Form;
 use crate::params::BadParam;
 use crate::{PropertyId, param, rule, words};
 
-/// A cluster that keeps registers.
+/// The configuration of a quorum register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Register {
     pub nodes: u8,
-    /// N, R and W.
+    /// N, the number of replicas of each key.
     pub replicas: u8,
+    /// R, the read quorum.
     pub read: u8,
+    /// W, the write quorum.
     pub write: u8,
     pub versions: Versions,
-    /// A write asks R nodes for the newest version first.
+    /// A write first queries R replicas for the newest version, as in ABD.
     pub ask_first: bool,
-    /// A coordinator remembers the versions that it has read.
+    /// A coordinator remembers the versions it has read and gives its writes higher ones.
     pub read_ahead: bool,
-    /// A read sees to it that W nodes have what it answers with.
+    /// A read ensures that W replicas have its result before returning, as in ABD.
     pub write_back: bool,
-    /// Nodes that turn out to be behind are sent the newest after a read.
+    /// After a read, replicas found to be stale are sent the newest value.
     pub read_repair: bool,
-    /// Other nodes stand in for replicas that do not answer.
+    /// Sloppy quorums: other nodes stand in for unresponsive replicas and hand their writes off
+    /// later.
     pub sloppy: bool,
-    /// Nodes compare their copies in the background.
+    /// Nodes periodically compare versions and exchange newer values.
     pub anti_entropy: bool,
     pub choice: Choice,
-    /// So many more nodes than needed are asked at once.
+    /// The number of replicas contacted at first in addition to the quorum.
     pub spare: u8,
-    /// Mixed into every random choice, so that runs differ.
+    /// Seeds the random choice of replicas.
     pub lot: u64,
-    /// One more node is asked when replies are slow.
+    /// Contacts one more replica when replies are slow (speculative retry).
     pub speculate: bool,
-    /// How long a coordinator waits for replies before it asks again.
+    /// How long a coordinator waits for replies before it retries.
     pub patience: Micros,
     pub broken: Broken,
 }
 
-/// How versions come about.
+/// The source of version timestamps.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Versions {
+    /// A logical counter.
     Counter,
+    /// The coordinator's clock, which may be skewed (last write wins).
     Clock,
 }
 
-/// Which replicas are asked, and which are sent a write.
+/// The strategy for choosing which replicas to contact first.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Choice {
     All,
     Random,
+    /// Prefers the replicas with the fewest unanswered requests from this coordinator.
     LeastLoaded,
+    /// Prefers the replicas that recently replied first.
     Nearest,
 }
 
-/// Rules that can be broken on purpose.
+/// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// A write is done with one confirmation fewer than W.
+    /// A write completes after W − 1 acknowledgments.
     pub short_write: bool,
-    /// The first reply is the answer.
+    /// A read returns the first reply.
     pub first_answer: bool,
-    /// A read returns all replies, and whoever uses it takes the first on the list.
+    /// A read ignores versions and returns the reply of the lowest-numbered node.
     pub no_choosing: bool,
-    /// A write with too few confirmations has failed, it is said, and the old value stays.
+    /// A write that times out is reported as failed, although some replicas may have stored it.
     pub partial_failed: bool,
-    /// A replica takes whatever comes, older or newer.
+    /// A replica accepts every write, even one older than its current value.
     pub no_check: bool,
 }
 
-/// Builds a cluster from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(register, nodes), 1..=NODES_MAX, 3)?;
     let replicas = form.nodes(param!(register, copies), 1..=nodes, nodes)?;
@@ -110,7 +117,7 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     }
     let patience = form.millis(param!(register, patience_ms), 20..=10_000, 250)?;
 
-    // Nothing breaks where the quorums that are left still meet.
+    // A disabled rule violates nothing if the reduced quorums still intersect.
     let breaks = |can: bool| -> &[PropertyId] {
         if can {
             &[PropertyId::Linearizable, PropertyId::Sequential]
@@ -150,7 +157,8 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
 }
 
 impl Register {
-    /// An atomic register: majorities, writes that ask first, reads that write back.
+    /// Returns the ABD configuration: majority quorums, a query phase before writes, and write-back
+    /// on reads.
     pub fn atomic(nodes: u8) -> Register {
         Register {
             nodes,
@@ -173,7 +181,8 @@ impl Register {
         }
     }
 
-    /// All nodes in the order in which they are to keep a key: the first N are its replicas.
+    /// Returns a key's preference list: all nodes in ring order, of which the first N are its
+    /// replicas.
     pub(super) fn ring(&self, key: Key) -> impl Iterator<Item = NodeId> {
         let nodes = u32::from(self.nodes);
         (0..nodes).map(move |i| NodeId(((u32::from(key.0) + i) % nodes) as u8))
@@ -183,7 +192,8 @@ impl Register {
         self.ring(key).take(self.replicas.into()).collect()
     }
 
-    /// Who may answer for a key: its replicas or, with substitutes, any node.
+    /// Returns the nodes that count towards a key's quorums: its replicas or, with sloppy quorums,
+    /// all nodes.
     pub fn who_may_answer(&self, key: Key) -> NodeSet {
         if self.sloppy {
             NodeSet::all(self.nodes)
@@ -192,13 +202,13 @@ impl Register {
         }
     }
 
-    /// How many confirmations a write waits for.
+    /// Returns the number of acknowledgments that a write waits for.
     pub fn need_to_write(&self) -> u8 {
         let fewer = u8::from(self.broken.short_write);
         self.write.saturating_sub(fewer).max(1)
     }
 
-    /// How many replies a read waits for.
+    /// Returns the number of replies that a read waits for.
     pub fn need_to_read(&self) -> u8 {
         if self.broken.first_answer {
             1
@@ -207,7 +217,7 @@ impl Register {
         }
     }
 
-    /// So many hundredths of the patience.
+    /// Returns the given percentage of the timeout.
     pub(super) fn part(&self, percent: u64) -> Micros {
         Micros(self.patience.0 * percent / 100)
     }

@@ -1,4 +1,4 @@
-//! What the node does that a client has asked: collect replies, choose or write, answer.
+//! The coordinator's side of reads and writes: the query and store phases, retries and read repair.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
@@ -7,7 +7,7 @@ use super::version::{Item, Version};
 use super::{Choice, Message, Operation, Register, Stage, Timer, Turn, Versions, place};
 use crate::{Note, Wait};
 
-/// After so many time-outs a coordinator gives up.
+/// The coordinator gives up on an operation after this many timeouts.
 const TRIES_MAX: u8 = 4;
 
 impl Turn<'_, Register> {
@@ -15,7 +15,8 @@ impl Turn<'_, Register> {
         let (key, value) = match command {
             Command::Write { key, value } => (key, Some(value)),
             Command::Read { key } => (key, None),
-            // Two swaps could both see the old value: it takes agreement to let one of them win.
+            // Read-modify-write operations need consensus: two of them could both see the old
+            // value.
             Command::Swap { .. } | Command::Append { .. } => {
                 return self.out.answer(id, Response::Failed);
             }
@@ -23,12 +24,12 @@ impl Turn<'_, Register> {
         };
         let known = self.volatile.operations.get(&id.client);
         if known.is_some_and(|op| op.id > id || op.id == id && op.stage != Stage::Answered) {
-            return; // delivered late, or twice
+            return; // Stale or duplicate request.
         }
         if value.is_some() && !self.begin(id) {
             return;
         }
-        // A client that asks for the next thing does not wait for the last one any more.
+        // A new request means that the client has abandoned its previous one.
         self.volatile.operations.remove(&id.client);
         let op = Operation::new(id, key, value);
         match value {
@@ -37,7 +38,8 @@ impl Turn<'_, Register> {
         }
     }
 
-    /// Writes down that this write is begun; false when it was before.
+    /// Durably records that a write has started. Returns `false` if it, or a later one, already
+    /// has.
     fn begin(&mut self, id: RequestId) -> bool {
         if self.durable.begun.get(&id.client) >= Some(&id.number) {
             return false;
@@ -47,7 +49,7 @@ impl Turn<'_, Register> {
         true
     }
 
-    /// Puts the question of a stage to the nodes of choice.
+    /// Sends the current phase's request to the selected replicas and starts the timers.
     fn ask_all(&mut self, mut op: Operation) {
         let client = op.id.client;
         for to in self.first_asked(&op).iter() {
@@ -62,7 +64,8 @@ impl Turn<'_, Register> {
         self.proceed(op);
     }
 
-    /// Asks one node, or sends it what it is to keep. A node that asks itself needs no message.
+    /// Sends the current phase's request to one node. A request to this node itself is handled
+    /// directly.
     fn ask(&mut self, op: &mut Operation, to: NodeId, instead_of: Option<NodeId>) {
         let (id, key) = (op.id, op.key);
         op.asked.insert(to);
@@ -82,7 +85,7 @@ impl Turn<'_, Register> {
                 };
                 self.out.send(to, store);
             }
-            Stage::Answered => unreachable!("nobody is asked for what is answered"),
+            Stage::Answered => unreachable!("completed operations send no requests"),
         }
     }
 
@@ -114,7 +117,8 @@ impl Turn<'_, Register> {
         }
     }
 
-    /// Takes the operation up again that a reply is about; `None` if it has gone on since.
+    /// Removes and returns the operation that a reply belongs to, or `None` if the reply is stale.
+    /// The first remote reply of a phase also updates the proximity order.
     fn resume(
         &mut self,
         from: NodeId,
@@ -131,7 +135,8 @@ impl Turn<'_, Register> {
         self.volatile.operations.remove(&id.client)
     }
 
-    /// Goes on when enough replies are in, and otherwise waits.
+    /// Ends the current phase if it has a quorum. Otherwise, stores the operation to await more
+    /// replies.
     fn proceed(&mut self, op: Operation) {
         if op.replied.len() < op.need(self.config) {
             self.volatile.operations.insert(op.id.client, op);
@@ -144,7 +149,8 @@ impl Turn<'_, Register> {
         }
     }
 
-    /// Gives a value its version: beyond what is known, and never the same twice.
+    /// Assigns a unique version, higher than any that the coordinator must supersede, and starts
+    /// the store phase.
     fn write(&mut self, op: Operation, value: u32) {
         let place = place(op.key);
         let stamp = |item: Option<Item>| item.map_or(0, |item| item.version.stamp);
@@ -170,7 +176,7 @@ impl Turn<'_, Register> {
         self.store(op, Item { version, value }, NodeSet::EMPTY);
     }
 
-    /// A read takes the newest of R replies, and may have to see to it that enough nodes have that.
+    /// Picks the newest of a read's replies, and writes it back first if too few replicas have it.
     fn choose(&mut self, op: Operation) {
         let chosen = match self.config.broken.no_choosing {
             true => op.told.first().and_then(|(_, item)| *item),
@@ -191,14 +197,14 @@ impl Turn<'_, Register> {
         }
     }
 
-    /// From now on confirmations are collected, that some need not give any more.
+    /// Starts the store phase. `holders` already have the value and count as acknowledgments.
     fn store(&mut self, mut op: Operation, item: Item, holders: NodeSet) {
         op.stage = Stage::Store(item);
         (op.asked, op.replied) = (holders, holders);
         self.ask_all(op);
     }
 
-    /// The client is answered.
+    /// Answers the client and, for a read, starts read repair.
     fn finish(&mut self, mut op: Operation, item: Option<Item>) {
         let client = op.id.client;
         self.stop_timers(client);
@@ -213,7 +219,7 @@ impl Turn<'_, Register> {
             return;
         }
         if let Stage::Store(_) = op.stage {
-            // Whoever was sent it for the write-back needs no repair.
+            // Replicas that were sent the write-back need no repair.
             return self.repair(&op, op.behind().difference(op.asked));
         }
         self.repair(&op, op.behind());
@@ -225,7 +231,7 @@ impl Turn<'_, Register> {
         }
     }
 
-    /// Sends the newest to those who are behind.
+    /// Sends the newest value that the operation has seen to `nodes`.
     fn repair(&mut self, op: &Operation, nodes: NodeSet) {
         let Some(item) = op.newest() else { return };
         for to in nodes.iter() {
@@ -242,13 +248,13 @@ impl Turn<'_, Register> {
         self.out.cancel_timer(Timer::Slow(client));
     }
 
-    /// Asks all again who are silent, and others in their place.
+    /// Retries all replicas that have not replied and, with sloppy quorums, contacts substitutes.
     pub(super) fn on_late(&mut self, client: ClientId) {
         let Some(mut op) = self.volatile.operations.remove(&client) else {
             return;
         };
         if op.stage == Stage::Answered {
-            return; // whoever is still silent is left to others
+            return; // Stop waiting for late replies to repair.
         }
         op.tries += 1;
         self.are_far(op.silent());
@@ -260,7 +266,8 @@ impl Turn<'_, Register> {
         for to in silent.iter() {
             self.ask(&mut op, to, None);
         }
-        // At first as many as are missing. If these are silent, too, all others.
+        // The first retry uses one substitute per missing replica. Later retries use all other
+        // nodes.
         let count = match op.tries {
             1 => silent.len(),
             _ => config.nodes,
@@ -278,7 +285,7 @@ impl Turn<'_, Register> {
         self.proceed(op);
     }
 
-    /// Replies are slow: one more node may be quicker.
+    /// Sends a speculative request to the next best replica.
     pub(super) fn on_slow(&mut self, client: ClientId) {
         let Some(mut op) = self.volatile.operations.remove(&client) else {
             return;
@@ -291,8 +298,10 @@ impl Turn<'_, Register> {
         self.proceed(op);
     }
 
-    /// Too few replies, too late. A read can be asked again. A write that was sent to anybody may be on
-    /// some disk, and may be read one day: whoever says that it failed says too much.
+    /// Ends an operation that has run out of retries.
+    ///
+    /// A read can safely be retried. A write in its store phase may have reached some replica and
+    /// become visible later, so its outcome is reported as unknown.
     fn give_up(&mut self, op: &Operation) {
         let response = match (op.value, op.stage) {
             (None, _) => Response::Busy,

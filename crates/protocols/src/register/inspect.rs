@@ -1,4 +1,4 @@
-//! The register for people.
+//! Metadata and view model of the quorum register.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
@@ -27,7 +27,8 @@ const ASK: usize = 1;
 const STORE: usize = 2;
 
 impl Teach for Register {
-    /// For this request: what is the newest version? Or, have you stored this one?
+    /// The request whose replies are being counted, with the version being stored or `None` in the
+    /// query phase.
     type Question = (RequestId, Option<Version>);
 
     fn spec(&self) -> Spec {
@@ -116,9 +117,9 @@ impl Teach for Register {
     fn message(&self, message: &Message) -> Label {
         let (text, tone, phase) = match message {
             Message::Ask { key, .. } => {
-                let what = Command::Read { key: *key };
+                let command = Command::Read { key: *key };
                 (
-                    say!("register.message.ask", what = what),
+                    say!("register.message.ask", what = command),
                     Tone::Accent,
                     Some(ASK),
                 )
@@ -201,8 +202,7 @@ impl Teach for Register {
 }
 
 impl Register {
-    /// The first value that a node has, beside what was written without knowing of it; or else what it
-    /// holds for another.
+    /// Describes the node's first stored value and its sibling, if any, or else its first hint.
     fn caption(&self, durable: &Durable) -> Option<Say> {
         let own = (0..Key::COUNT).map(Key).find_map(|key| {
             let copies = &durable.copies[place(key)];
@@ -223,7 +223,7 @@ impl Register {
         })
     }
 
-    /// The versions of all that a node has, and what it holds for others.
+    /// Lists the versions of all stored values, and all hints.
     fn fields(&self, durable: &Durable) -> Vec<Field> {
         let mut fields = Vec::new();
         for key in (0..Key::COUNT).map(Key) {
@@ -246,7 +246,7 @@ impl Register {
         fields
     }
 
-    /// `v3.2`, or a time and a node.
+    /// Formats a version as `v3.2`, or as a time and a node.
     fn version(&self, version: Version) -> Say {
         let (stamp, who) = (version.stamp, version.node);
         match self.versions {
@@ -255,10 +255,10 @@ impl Register {
         }
     }
 
-    /// `x = 7 (v3.2)`.
+    /// Formats a value as `x = 7 (v3.2)`.
     fn item(&self, key: Key, item: Item) -> Say {
         let value = item.value;
-        let (what, version) = (Command::Write { key, value }, self.version(item.version));
-        say!("register.item", what = what, version = version)
+        let (command, version) = (Command::Write { key, value }, self.version(item.version));
+        say!("register.item", what = command, version = version)
     }
 }

@@ -1,25 +1,27 @@
-//! The leaderless register: every key has N replicas, a write is done when W of them have it, a read
-//! asks R of them and answers with the newest version. Any node coordinates.
+//! A leaderless quorum register in the style of ABD and Dynamo.
 //!
-//! Quorums with R + W > N are Gifford's and Thomas's (1979). Attiya, Bar-Noy and Dolev (1990) made an
-//! *atomic* register of them, one that behaves like a single copy, with two more rules: whoever writes
-//! first asks R nodes for the newest version and goes one beyond it, and whoever reads sees to it that
-//! W nodes have what was read *before* answering. Dynamo (2007) left both out and added what keeps a
-//! register writable and cheap: substitutes that hold what is meant for others (hinted handoff), read
-//! repair, and a comparison of copies in the background (anti-entropy).
+//! Each key has N replicas, and any node can coordinate a request. A write completes after W
+//! acknowledgments; a read waits for R replies and returns the newest version. With R + W > N,
+//! every read quorum intersects every write quorum (Gifford, 1979; Thomas, 1979).
 //!
-//! - **A version** is a counter, or the coordinator's clock, and then the coordinator's number. The
-//!   newer one stays. Equal counters by different coordinators were written without knowing of each
-//!   other: such siblings are kept side by side, and the greater number is read.
-//! - **A write** finds its version and is sent to the replicas. When fewer than W have confirmed it in
-//!   time, nobody can tell what becomes of it: it stays where it got to.
+//! Attiya, Bar-Noy and Dolev (ABD, 1990) make the register *atomic*, that is, linearizable, with
+//! two more rules: a write first queries R replicas and picks a higher version, and a read writes
+//! its result back to W replicas *before* it returns. Dynamo (2007) omits both in favor of
+//! availability and latency, and adds sloppy quorums with hinted handoff, read repair and
+//! anti-entropy. Each of these is an option of [`Register`].
 //!
-//! Assumed: nodes stop or follow the rules, and disks keep what was written. A register cannot compare
-//! and set: two writers that both see the old value would both succeed. That takes agreement, as in
-//! Paxos or Raft.
+//! - **Versions** are a counter or the coordinator's clock, with the coordinator's id as a
+//!   tie-breaker. The higher version wins. Equal timestamps from different coordinators indicate
+//!   concurrent writes, which are kept as siblings; reads return the one with the highest id.
+//! - **Partial writes** are not rolled back. A write that times out with fewer than W
+//!   acknowledgments has an unknown outcome, and may become visible later.
 //!
-//! Left out: a changing set of nodes, version vectors (a counter shows fewer conflicts than there are),
-//! and deleting.
+//! Nodes may crash but are not Byzantine, and disks are reliable. Compare-and-swap is not
+//! supported: two writers could both see the old value and both succeed, and preventing that
+//! requires consensus, as in Paxos or Raft.
+//!
+//! Simplifications: there are no membership changes, deletes or version vectors, so some concurrent
+//! writes go undetected.
 
 pub mod config;
 pub mod coordinator;
@@ -39,21 +41,21 @@ pub use config::{Broken, Choice, Register, Versions, build};
 pub use operation::{Operation, Stage};
 use version::{Copies, Item, Version};
 
-/// What survives a restart.
+/// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
-    /// What this node has of each key.
+    /// This node's replica of each key.
     pub copies: [Copies; Key::COUNT as usize],
-    /// What it holds for others until they have it: one item for each node and key.
+    /// Values held for hinted handoff, at most one per intended replica and key.
     pub hints: Vec<Hint>,
-    /// The last version that it made for each key. No version is made twice.
+    /// The last timestamp that this node issued for each key, so that no version is ever reused.
     made: [u64; Key::COUNT as usize],
-    /// The latest write of each client that it has begun. The network may deliver a request twice, and
-    /// a write must not be done twice.
+    /// The number of each client's latest write started here, so that a duplicated request is not
+    /// executed twice.
     begun: BTreeMap<ClientId, u32>,
 }
 
-/// Something held for a replica that did not answer.
+/// A value held on behalf of a replica that did not respond.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Hint {
     pub instead_of: NodeId,
@@ -61,46 +63,47 @@ pub struct Hint {
     pub item: Item,
 }
 
-/// What does not survive.
+/// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// What this node coordinates: a client has one operation at a time.
+    /// The operations that this node coordinates, at most one per client.
     pub operations: BTreeMap<ClientId, Operation>,
-    /// The newest version of each key that it has read (read-ahead).
+    /// The highest timestamp that this node has read for each key. Maintained only with
+    /// `read_ahead`.
     seen: [u64; Key::COUNT as usize],
-    /// The other nodes, by who answered first lately; kept only for that choice.
+    /// The other nodes, with the most recent first responder first. Maintained only for
+    /// `Choice::Nearest`.
     near: Vec<NodeId>,
-    /// With whom it compared copies last.
+    /// The peer of the last anti-entropy exchange.
     compared_with: u8,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// What do you have of this key?
+    /// Requests the recipient's newest version of a key.
     Ask {
         id: RequestId,
         key: Key,
     },
-    /// This.
     Tell {
         id: RequestId,
         item: Option<Item>,
     },
-    /// Keep this, for yourself or, as a substitute, for that replica.
+    /// Stores a value on the recipient or, if `instead_of` is set, as a hint for that replica.
     Store {
         id: RequestId,
         key: Key,
         item: Item,
         instead_of: Option<NodeId>,
     },
-    /// It is on the sender's disk, or something newer is.
+    /// Acknowledges that the sender has persisted this version or a newer one.
     Stored {
         id: RequestId,
         version: Version,
     },
-    /// The receiver is behind: here is what is newer. Nobody waits for it.
+    /// Newer values for a stale replica, from read repair or anti-entropy. Not acknowledged.
     Newer(Vec<(Key, Item)>),
-    /// A substitute hands over what it held.
+    /// Delivers a hinted value to its intended replica.
     HandOver {
         key: Key,
         item: Item,
@@ -109,23 +112,23 @@ pub enum Message {
         key: Key,
         version: Version,
     },
-    /// These are my versions: what have you that is newer?
+    /// The sender's version of every key. The recipient replies with any newer values.
     Compare {
         versions: Box<[Option<Version>; Key::COUNT as usize]>,
-        /// It answers such a message.
+        /// Set on the reply to an exchange, which must not trigger another one.
         back: bool,
     },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// Replies for this client's operation are late.
+    /// The current phase of this client's operation has timed out.
     Late(ClientId),
-    /// They are slow: ask one more node.
+    /// Sends a speculative request to one more replica.
     Slow(ClientId),
-    /// Time to hand over what is held for others.
+    /// Retries hinted handoff.
     HandOver,
-    /// Time to compare copies with somebody.
+    /// Starts an anti-entropy exchange.
     Compare,
 }
 
@@ -176,7 +179,7 @@ impl Protocol for Register {
             Input::Timeout(Timer::Slow(client)) => turn.on_slow(client),
             Input::Timeout(Timer::HandOver) => turn.on_hand_over_due(),
             Input::Timeout(Timer::Compare) => turn.on_compare_due(),
-            Input::Order(_) => {} // the nodes are fixed, and nobody leads
+            Input::Order(_) => {} // Membership is fixed and there is no leader.
         }
     }
 
@@ -184,13 +187,13 @@ impl Protocol for Register {
         NodeId(client.0 % self.nodes)
     }
 
-    /// There are no slots.
+    /// A register has no log slots.
     fn held(&self, _: &Durable, _: Slot) -> Held {
         Held::Nothing
     }
 
-    /// A write that is sent to two nodes gets two versions: what was overwritten in between would come
-    /// back.
+    /// A write retried at another coordinator would get a second version, and could resurrect a
+    /// value that was overwritten in between.
     fn may_repeat(&self, command: Command) -> bool {
         matches!(command, Command::Read { .. })
     }
@@ -203,7 +206,7 @@ impl Protocol for Register {
         self.replicas_of(key).contains(node)
     }
 
-    /// Enough of those who may answer must be among them, for every key.
+    /// Returns whether `group` contains a read quorum and a write quorum for every key.
     fn can_serve(&self, group: NodeSet) -> bool {
         let need = self.need_to_read().max(self.need_to_write());
         let able = |key| self.who_may_answer(key).intersection(group);
@@ -231,7 +234,7 @@ impl Turn<'_, Register> {
     }
 }
 
-/// Where a key's things are in an array of all keys.
+/// Returns a key's index in the per-key arrays.
 fn place(key: Key) -> usize {
     usize::from(key.0 % Key::COUNT)
 }

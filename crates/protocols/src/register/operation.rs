@@ -1,4 +1,4 @@
-//! A request that a node coordinates: whom it has asked, and what they have said.
+//! The state of a read or write in progress at its coordinator.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
@@ -6,30 +6,31 @@ use quorate_core::op::{Command, Key, RequestId};
 use super::Register;
 use super::version::{Item, Version};
 
-/// How far an operation is.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Stage {
-    /// Collects R replies: what is the newest version?
+    /// Collecting R replies to find the newest version.
     Ask,
-    /// Collects W confirmations that this is on disk.
+    /// Collecting W acknowledgments that the value has been persisted.
     Store(Item),
-    /// The client is answered; late replies still show who is behind (read repair).
+    /// The client has been answered, but late replies can still trigger read repair.
     Answered,
 }
 
+/// A client request that this node coordinates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Operation {
     pub id: RequestId,
     pub key: Key,
-    /// What is to be written; `None` for a read.
+    /// The value to write, or `None` for a read.
     pub value: Option<u32>,
     pub stage: Stage,
-    /// Who was asked in this stage, and who has replied.
+    /// The nodes contacted in the current phase.
     pub asked: NodeSet,
+    /// The nodes that have replied in the current phase.
     pub replied: NodeSet,
-    /// What each node has, as far as it has said so; sorted by node.
+    /// The replies of the query phase, sorted by node.
     pub told: Vec<(NodeId, Option<Item>)>,
-    /// How often replies were late.
+    /// The number of timeouts so far.
     pub tries: u8,
 }
 
@@ -47,7 +48,6 @@ impl Operation {
         }
     }
 
-    /// What its client asked for.
     pub fn command(&self) -> Command {
         let key = self.key;
         match self.value {
@@ -56,7 +56,7 @@ impl Operation {
         }
     }
 
-    /// How many replies this stage waits for.
+    /// Returns the number of replies that the current phase needs.
     pub fn need(&self, config: &Register) -> u8 {
         match (self.stage, self.value) {
             (Stage::Store(_), _) => config.need_to_write(),
@@ -65,12 +65,12 @@ impl Operation {
         }
     }
 
-    /// Whom it still waits for.
+    /// Returns the contacted nodes that have not replied.
     pub fn silent(&self) -> NodeSet {
         self.asked.difference(self.replied)
     }
 
-    /// A node says what it has.
+    /// Records a reply in the query phase, ignoring duplicates.
     pub fn hear(&mut self, from: NodeId, item: Option<Item>) {
         if self.replied.insert(from) {
             let at = self.told.partition_point(|(node, _)| *node < from);
@@ -82,12 +82,12 @@ impl Operation {
         self.told.iter().filter_map(|(_, item)| *item).max()
     }
 
-    /// Who said that it has just this.
+    /// Returns the nodes that reported exactly this version.
     pub fn holders(&self, item: Item) -> NodeSet {
         self.who(|held| held == Some(item.version))
     }
 
-    /// Who said that it has something older than others.
+    /// Returns the nodes that reported an older version than the newest one seen.
     pub fn behind(&self) -> NodeSet {
         let newest = self.newest().map(|item| item.version);
         self.who(|held| held < newest)

@@ -1,4 +1,4 @@
-//! What a node does for whoever coordinates: keep copies, for itself or for others, and mend them.
+//! The replica's side of the register: queries, stores, hinted handoff and anti-entropy.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId};
@@ -13,7 +13,7 @@ impl Turn<'_, Register> {
         self.out.send(from, Message::Tell { id, item });
     }
 
-    /// The newest that this node has of a key, for itself or for others.
+    /// Returns this node's newest value for a key, including hints held for other replicas.
     pub(super) fn newest(&self, key: Key) -> Option<Item> {
         let hints = self.durable.hints.iter().filter(|hint| hint.key == key);
         let held = hints.map(|hint| hint.item).max();
@@ -32,13 +32,13 @@ impl Turn<'_, Register> {
         debug_assert!(
             self.newest(key).map(|held| held.version) >= Some(item.version)
                 || self.config.broken.no_check,
-            "nothing is confirmed that is not held"
+            "an acknowledged version must be stored"
         );
         let version = item.version;
         self.out.send(from, Message::Stored { id, version });
     }
 
-    /// Writes an item to disk, unless something newer is there.
+    /// Persists a value, unless a newer version is already stored.
     pub(super) fn keep(&mut self, key: Key, item: Item) {
         let copies = &mut self.durable.copies[place(key)];
         if self.config.broken.no_check {
@@ -49,7 +49,7 @@ impl Turn<'_, Register> {
         self.out.persist();
     }
 
-    /// Writes an item to disk as a replica, or as a substitute for one.
+    /// Persists a value locally or, if `instead_of` is set, as a hint for that replica.
     pub(super) fn keep_for(&mut self, key: Key, item: Item, instead_of: Option<NodeId>) {
         let Some(instead_of) = instead_of else {
             return self.keep(key, item);
@@ -72,7 +72,7 @@ impl Turn<'_, Register> {
         self.out.set_timer(Timer::HandOver, wait);
     }
 
-    /// Offers what is held for others to them, until they have taken it.
+    /// Sends every hint to its intended replica, and repeats until all are acknowledged.
     pub(super) fn on_hand_over_due(&mut self) {
         for hint in &self.durable.hints {
             let (key, item) = (hint.key, hint.item);
@@ -97,7 +97,7 @@ impl Turn<'_, Register> {
         self.out.persist();
     }
 
-    /// Compares copies with the next node.
+    /// Starts an anti-entropy exchange with the next peer in round-robin order.
     pub(super) fn on_compare_due(&mut self) {
         let next = |node: u8| (node + 1) % self.config.nodes;
         let mut with = next(self.volatile.compared_with);
@@ -120,7 +120,8 @@ impl Turn<'_, Register> {
         self.out.send(with, Message::Compare { versions, back });
     }
 
-    /// Sends what is newer here, and asks for what is newer there.
+    /// For the keys that both nodes replicate, sends the values that are newer here, and requests
+    /// those that are newer on the peer.
     pub(super) fn on_compare(&mut self, from: NodeId, theirs: &[Option<Version>], back: bool) {
         let both = NodeSet::EMPTY.with(self.me).with(from);
         let keys = (0..Key::COUNT).map(Key);

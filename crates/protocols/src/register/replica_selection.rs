@@ -1,12 +1,14 @@
-//! Which nodes are asked, and in which order. Nothing here is drawn: "random" is a hash of the
-//! request and the run's seed, so that the same request asks the same nodes on every machine.
+//! Chooses which replicas a coordinator contacts, and in which order.
+//!
+//! The random order is a hash of the request and the run's seed instead of an RNG stream, so a
+//! request contacts the same replicas on every platform.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
 use super::{Choice, Operation, Register, Stage, Turn};
 
 impl Turn<'_, Register> {
-    /// The replicas that an operation asks at once.
+    /// Returns the replicas to contact at the start of a phase.
     pub(super) fn first_asked(&self, op: &Operation) -> NodeSet {
         let open = self.config.replicas_of(op.key).difference(op.replied);
         if self.config.choice == Choice::All {
@@ -18,13 +20,13 @@ impl Turn<'_, Register> {
         ranked.take(count.into()).collect()
     }
 
-    /// The best replica that was not asked yet.
+    /// Returns the best replica that has not been contacted yet.
     pub(super) fn one_more(&self, op: &Operation) -> Option<NodeId> {
         let rest = self.config.replicas_of(op.key).difference(op.asked);
         self.ranked(op, rest).first().copied()
     }
 
-    /// Nodes by preference.
+    /// Sorts nodes by preference, breaking ties pseudo-randomly.
     fn ranked(&self, op: &Operation, among: NodeSet) -> Vec<NodeId> {
         let stores = u64::from(matches!(op.stage, Stage::Store(_)));
         let request = u64::from(op.id.client.0) << 40 | u64::from(op.id.number) << 8;
@@ -36,7 +38,7 @@ impl Turn<'_, Register> {
                 let operations = self.volatile.operations.values();
                 operations.filter(|op| op.silent().contains(node)).count()
             }
-            // Nobody is nearer than oneself, who is not on the list.
+            // The coordinator itself is not in the list and ranks first.
             Choice::Nearest => self.place_of(node).map_or(0, |place| place + 1),
         };
         let mut nodes: Vec<NodeId> = among.iter().collect();
@@ -48,14 +50,14 @@ impl Turn<'_, Register> {
         self.volatile.near.iter().position(|near| *near == node)
     }
 
-    /// Whoever was the first to answer is the first to be asked from now on.
+    /// Moves a node that replied first to the front of the proximity order.
     pub(super) fn is_near(&mut self, node: NodeId) {
         if let Some(place) = self.place_of(node) {
             self.volatile.near[..=place].rotate_right(1);
         }
     }
 
-    /// Whoever did not answer in time is the last.
+    /// Moves nodes that timed out to the back of the proximity order.
     pub(super) fn are_far(&mut self, nodes: NodeSet) {
         for node in nodes.iter() {
             if let Some(place) = self.place_of(node) {
@@ -65,7 +67,7 @@ impl Turn<'_, Register> {
     }
 }
 
-/// Mixes all bits, so that neighbouring requests ask different nodes.
+/// Mixes the bits of `z`, so that consecutive requests choose different replicas.
 pub(super) fn stir(mut z: u64) -> u64 {
     z = z.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     z ^= z >> 29;

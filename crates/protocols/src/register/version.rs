@@ -1,36 +1,34 @@
-//! Versions, and what one node has of one key.
+//! Versions, versioned values and the sibling set stored for each key.
 
 use std::cmp::{Ordering, Reverse};
 
 use quorate_core::ids::NodeId;
 
-/// Which write a value is from. Ordered by counter or clock first, then by who made it. No two
-/// writes have the same.
+/// Uniquely identifies a write. Ordered by timestamp, then by coordinator.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Version {
-    /// A count, or a clock's microseconds.
+    /// A logical counter, or a clock reading in microseconds.
     pub stamp: u64,
-    /// Who coordinated the write.
+    /// The coordinator of the write.
     pub node: NodeId,
 }
 
-/// A value and the write it is from.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Item {
     pub version: Version,
     pub value: u32,
 }
 
-/// So many siblings are kept.
+/// The maximum number of concurrent values kept per key, including the newest.
 const SIBLINGS_MAX: usize = 3;
 
-/// What a node has of a key: the newest version first, and then its siblings, which have the same stamp
-/// by other coordinators.
+/// A replica's values for one key, in descending version order. All have the same timestamp and
+/// different coordinators.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Copies(Vec<Item>);
 
 impl Copies {
-    /// What is read.
+    /// Returns the value that a read sees.
     pub fn newest(&self) -> Option<Item> {
         self.0.first().copied()
     }
@@ -39,12 +37,13 @@ impl Copies {
         self.newest().map(|item| item.version)
     }
 
-    /// What was written without knowing of the newest, and lost to it by its node's number only.
+    /// Returns the concurrent values that lost to the newest only by coordinator id.
     pub fn siblings(&self) -> &[Item] {
         self.0.get(1..).unwrap_or_default()
     }
 
-    /// Takes an item in unless something newer is held.
+    /// Merges a value: ignores an older timestamp, replaces on a newer one, and adds a sibling on a
+    /// tie.
     pub fn take(&mut self, item: Item) {
         let held = self.version().map(|version| version.stamp);
         match held.cmp(&Some(item.version.stamp)) {
@@ -59,11 +58,11 @@ impl Copies {
         }
         debug_assert!(
             self.version() >= Some(item.version),
-            "what was taken in, or something newer, is held"
+            "the stored version is at least the merged version"
         );
     }
 
-    /// Takes an item whatever is held: the rule that is missing here is the check above.
+    /// Replaces all stored values without comparing versions.
     pub fn overwrite(&mut self, item: Item) {
         self.0 = vec![item];
     }
@@ -83,7 +82,8 @@ mod tests {
         }
     }
 
-    /// What is held after taking these in, newest first.
+    /// Merges `(timestamp, node, value)` triples in order and returns the stored values, newest
+    /// first.
     fn after(items: &[(u64, u8, u32)]) -> Vec<u32> {
         let mut copies = Copies::default();
         for &(stamp, node, value) in items {
@@ -96,15 +96,23 @@ mod tests {
     fn the_newer_version_stays_and_equal_counts_stand_side_by_side() {
         assert_eq!(after(&[(1, 0, 7)]), [7]);
         assert_eq!(after(&[(1, 0, 7), (2, 0, 8)]), [8]);
-        assert_eq!(after(&[(2, 0, 8), (1, 4, 7)]), [8], "late news is old news");
+        assert_eq!(
+            after(&[(2, 0, 8), (1, 4, 7)]),
+            [8],
+            "a late older write is ignored"
+        );
         assert_eq!(after(&[(1, 0, 7), (1, 2, 8)]), [8, 7]);
         assert_eq!(after(&[(1, 2, 8), (1, 0, 7)]), [8, 7], "in either order");
-        assert_eq!(after(&[(1, 0, 7), (1, 0, 7)]), [7], "told twice");
+        assert_eq!(
+            after(&[(1, 0, 7), (1, 0, 7)]),
+            [7],
+            "duplicates are ignored"
+        );
         assert_eq!(after(&[(1, 0, 5), (1, 1, 6), (2, 0, 7)]), [7]);
         assert_eq!(
             after(&[(1, 0, 5), (1, 3, 8), (1, 1, 6), (1, 2, 7)]),
             [8, 7, 6],
-            "no more than three"
+            "at most three values are kept"
         );
     }
 

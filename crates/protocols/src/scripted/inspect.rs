@@ -1,4 +1,4 @@
-//! A program, for people.
+//! Parameters, metadata and view model of user-defined protocols.
 
 use quorate_core::ids::{NODES_MAX, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -21,13 +21,15 @@ use crate::params::BadParam;
 use crate::view_model::{Field, Phase, Spec, Tone};
 use crate::{Protocol, Slot, param, phase, spec};
 
-/// What there is before somebody writes something else. Links that name no program have this one for good.
+/// The default program. Links that omit the program rely on it, so its behavior must not change.
 const USUAL: &str = include_str!("default.py");
 
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     read(form).map(AnyProtocol::from)
 }
 
+/// Like [`build`], but returns the concrete type.
 pub fn read(form: &mut Form<'_>) -> Result<Own, BadParam> {
     let nodes = form.nodes(param!(own, nodes), 1..=NODES_MAX, 3)?;
     let repeat = form.switch(param!(own, repeat), false)?;
@@ -51,7 +53,7 @@ pub fn read(form: &mut Form<'_>) -> Result<Own, BadParam> {
 const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(own, ask), Phase::ANSWER];
 const ASK: usize = 1;
 
-/// Something that the program has written itself.
+/// Wraps untranslated text from the program in a message.
 fn written(text: &str) -> Say {
     say!("own.is", what = text)
 }
@@ -61,7 +63,7 @@ fn set(bits: u128) -> NodeSet {
     (0..NODES_MAX).filter(is_in).map(NodeId).collect()
 }
 
-/// The answers that a method waits for, where the program says how many.
+/// Counts the replies to a pending call, if the number that the program waits for can be inferred.
 fn count(program: &Program, asking: &Asking<'_>) -> Option<Count<(u32, Counts)>> {
     let answers = asking.answers;
     let method = program.name(answers.method);
@@ -89,7 +91,7 @@ fn count(program: &Program, asking: &Asking<'_>) -> Option<Count<(u32, Counts)>>
 }
 
 impl Teach for Own {
-    /// A call, by its number, and which of the answers to it count.
+    /// A call id, and which replies to that call count as votes.
     type Question = (u32, Counts);
 
     fn spec(&self) -> Spec {
@@ -108,8 +110,8 @@ impl Teach for Own {
             phases: PHASES.to_vec(),
             promises: promises
                 .into_iter()
-                .filter(|it| it.0)
-                .map(|it| it.1)
+                .filter(|(applies, _)| *applies)
+                .map(|(_, property)| property)
                 .collect(),
             reads: has("read"),
             swaps: has("swap"),
@@ -133,7 +135,10 @@ impl Teach for Own {
         let (role, own): (Vec<_>, Vec<_>) = own.partition(|(name, _)| *name == "role");
         let role = role.first().map(|(_, role)| role.as_str());
         let asking = memory.asking(program, durable, me.0, self.nodes);
-        let counts: Vec<_> = asking.iter().filter_map(|it| count(program, it)).collect();
+        let counts: Vec<_> = asking
+            .iter()
+            .filter_map(|call| count(program, call))
+            .collect();
         let field = |name, value: &str| Field {
             name,
             value: written(value),
@@ -158,7 +163,7 @@ impl Teach for Own {
                 false => Tone::Plain,
             },
             caption: memory.said.as_ref().map(|said| {
-                // What a node keeps and what it says are both worth seeing.
+                // Show the stored value next to the printed line.
                 let mut keys = (0..Key::COUNT).map(Key);
                 let kept = keys.find_map(|key| Some((key, self.stored(durable, volatile, key)?)));
                 match kept {

@@ -1,7 +1,13 @@
-//! A protocol that somebody writes in the page, in a small part of Python.
+//! A user-defined protocol, written in a subset of Python and run by the [`quorate_python`]
+//! bytecode interpreter.
 //!
-//! Each node runs the program. What `self.disk` reaches is durable, all else is not. Calls between nodes are
-//! messages; a method that waits for answers is data, and goes on when they come.
+//! Every node runs the same program. Everything reachable from `self.disk` is durable, and all
+//! other state is lost on restart. Client commands invoke the methods `write`, `read`, `swap` and
+//! `append`, and method calls between nodes become messages. A method that waits for replies is
+//! suspended as plain data, so the model checker can clone and hash it like any other protocol
+//! state.
+//!
+//! Quorum rules and failure assumptions are up to the program. Membership is fixed.
 
 pub mod inspect;
 pub mod source;
@@ -12,18 +18,20 @@ use quorate_core::op::{Command, Decree, Key, RequestId, Response};
 use quorate_core::say;
 use quorate_python::ast::{At, Name};
 use quorate_python::value::{Obj, Packet, Val, shown, text};
-use quorate_python::vm::{Disk, Effect, Fault, From as Asker, Machine, Memory, Timer};
+use quorate_python::vm::{Disk, Effect, Fault, From as RemoteCaller, Machine, Memory, Timer};
 
 use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::{build, read};
 pub use source::Source;
 
+/// A user's program and the cluster that runs it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Own {
     pub nodes: u8,
-    /// Clients ask again, elsewhere, when nobody answers a write.
+    /// Clients retry an unanswered write at another node.
     pub repeat: bool,
-    /// Of the writes of a key, only one may be done: whoever says so has decided it.
+    /// Keys are write-once: acknowledging a write counts as deciding its value, which is checked
+    /// for agreement.
     pub once: bool,
     pub program: Source,
 }
@@ -31,24 +39,23 @@ pub struct Own {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
     pub memory: Memory,
-    /// What clients wait for here.
+    /// The client requests in progress at this node.
     pub requests: Vec<(RequestId, Command)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
+    /// A remote method call.
     Call {
         call: u32,
         method: Name,
         with: Packet,
     },
-    Answer {
-        call: u32,
-        with: Packet,
-    },
+    /// The return value of a remote call.
+    Answer { call: u32, with: Packet },
 }
 
-/// What a client asks for, as the name of a method.
+/// Returns the name of the method that handles a command.
 fn method_for(command: Command) -> &'static str {
     match command {
         Command::Write { .. } => "write",
@@ -59,7 +66,7 @@ fn method_for(command: Command) -> &'static str {
     }
 }
 
-/// What the method is given: the key and what belongs to it, and last a name for the request.
+/// Returns the method's arguments: the key, the command's operands and a unique request name.
 fn arguments(id: RequestId, command: Command) -> Vec<Val> {
     let number = |n: u32| Val::Int(n.into());
     let mut arguments = match command {
@@ -74,7 +81,7 @@ fn arguments(id: RequestId, command: Command) -> Vec<Val> {
     arguments
 }
 
-/// What a client is told when the method returned this.
+/// Converts a method's return value into a client response.
 fn response(command: Command, returned: &Val) -> Response {
     match (command, returned) {
         (_, Val::Node(node)) => Response::Redirect(NodeId(*node)),
@@ -130,12 +137,12 @@ impl Protocol for Own {
             Input::Request { id, command } => turn.on_request(id, command),
             Input::Message { from, message } => turn.run(|machine| match message {
                 Message::Call { call, method, with } => {
-                    machine.call(method, with, Asker::Node(from.0, call));
+                    machine.call(method, with, RemoteCaller::Node(from.0, call));
                 }
                 Message::Answer { call, with } => machine.answer(from.0, call, with),
             }),
             Input::Timeout(timer) => turn.run(|machine| machine.ring(timer)),
-            Input::Order(_) => {} // membership is fixed, and who leads is up to the program
+            Input::Order(_) => {} // Membership is fixed, and leadership is up to the program.
         }
     }
 
@@ -143,12 +150,12 @@ impl Protocol for Own {
         NodeId(client.0 % self.nodes)
     }
 
-    /// There are no slots: what must not differ is noted by the program itself.
+    /// There are no log slots. The program reports its decisions explicitly.
     fn held(&self, _: &Disk, _: Slot) -> Held {
         Held::Nothing
     }
 
-    /// Nobody knows how many nodes a program needs to go on.
+    /// The quorums of an arbitrary program are unknown.
     fn could_go_on_without(&self, _: NodeSet) -> Option<NodeSet> {
         None
     }
@@ -165,7 +172,8 @@ impl Protocol for Own {
         };
         match pairs.iter().find(|(key, _)| is_key(key))? {
             (_, Val::Tuple(parts)) => {
-                // With a version before it, most often; where the program has it with its name, there.
+                // Use the value's position in the tuple if the compiler inferred it. Otherwise take
+                // the last element, since `(version, value)` is the usual layout.
                 let place = self.program.value_at.filter(|(of, _)| *of == parts.len());
                 let value = place.map_or(parts.last(), |(_, at)| parts.get(at));
                 value.and_then(number)
@@ -206,7 +214,7 @@ impl Turn<'_, Own> {
             return self.out.answer(id, Response::Failed);
         };
         let mut vals = arguments(id, command);
-        // The name of the request is for those who want it.
+        // The request name is an optional parameter.
         if program.codes[usize::from(code)].takes.len() < vals.len() {
             vals.pop();
         }
@@ -215,10 +223,12 @@ impl Turn<'_, Own> {
             vals,
         };
         self.volatile.requests.push((id, command));
-        self.run(|machine| machine.call(method, with, Asker::Client(id.client.0, id.number)));
+        self.run(|machine| {
+            machine.call(method, with, RemoteCaller::Client(id.client.0, id.number))
+        });
     }
 
-    /// Lets the program do something, and everything that follows.
+    /// Runs `work` on the resumed VM and applies the resulting effects.
     fn run(&mut self, work: impl FnOnce(&mut Machine<'_>)) {
         let sound = self.durable.fault.is_none();
         let memory = std::mem::take(&mut self.volatile.memory);
@@ -233,7 +243,8 @@ impl Turn<'_, Own> {
         let (memory, effects) = machine.finish(self.durable);
         self.volatile.memory = memory;
         if was_sound && self.durable.fault.is_some() {
-            self.out.note(Note::Settled { below: 0 }); // somebody has to look at this disk
+            // This note makes the property monitor inspect the disk and find the fault.
+            self.out.note(Note::Settled { below: 0 });
         }
         for effect in effects {
             self.carry_out(effect);
@@ -265,7 +276,7 @@ impl Turn<'_, Own> {
             Effect::Set(timer, least, most) => self.out.set_timer(timer, wait(least, most)),
             Effect::Cancel(timer) => self.out.cancel_timer(timer),
             Effect::Persist => self.out.persist(),
-            Effect::Print(_) => {} // the machine remembers the last one, to be shown
+            Effect::Print(_) => {} // The VM keeps the last line for display.
             Effect::Same(about, value) => self.decide(&about, &value),
             Effect::Lead(term) => self.out.note(Note::Leads { term }),
         }
@@ -273,7 +284,7 @@ impl Turn<'_, Own> {
 
     fn respond(&mut self, id: RequestId, returned: &Val) {
         let requests = &mut self.volatile.requests;
-        // A request that came twice is answered twice, too.
+        // A duplicated request has two entries and is answered twice.
         let Some(at) = requests.iter().position(|request| request.0 == id) else {
             return;
         };
@@ -291,7 +302,8 @@ impl Turn<'_, Own> {
         self.out.answer(id, response);
     }
 
-    /// No client can do anything with a list or a text: nobody would ever notice that it is wrong.
+    /// Records a fault for a read that returned an unsupported type, such as a list or a string.
+    /// The consistency checker could not detect that otherwise.
     fn blame_read(&mut self, returned: &Val) {
         if self.durable.fault.is_some() {
             return;
@@ -305,7 +317,8 @@ impl Turn<'_, Own> {
         self.out.note(Note::Settled { below: 0 });
     }
 
-    /// What is decided about the same thing must be the same.
+    /// Reports a decision. The agreement property requires all decisions on the same subject to be
+    /// equal.
     fn decide(&mut self, about: &str, value: &str) {
         let program = &self.config.program;
         let command = Command::Write {

@@ -1,4 +1,4 @@
-//! A program, and the numbers that stand for what it speaks of.
+//! A compiled program and the numeric ids of the values that it decides.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -8,18 +8,18 @@ use std::rc::Rc;
 
 use quorate_python::bytecode::Program;
 
-/// A program; two are the same when their texts are.
+/// A shared handle to a compiled program. Equality and hashing use the source text.
 #[derive(Clone, Debug)]
 pub struct Source(Rc<Known>);
 
 #[derive(Debug)]
 struct Known {
     program: Program,
-    /// The texts behind numbers that were given out.
+    /// The strings behind the ids issued so far, for display.
     words: RefCell<BTreeMap<u32, String>>,
 }
 
-/// Numbers below this stand for themselves.
+/// Integers below this are their own ids. Hashed ids have this bit set.
 const WORDS: u32 = 1 << 24;
 
 impl Source {
@@ -28,7 +28,8 @@ impl Source {
         Source(Rc::new(Known { program, words }))
     }
 
-    /// A number for what a program decides, or decides about: the same on every machine.
+    /// Returns a deterministic id for a decided value or its subject: the value itself for a small
+    /// integer, otherwise its FNV-1a hash.
     pub fn number(&self, word: &str) -> u32 {
         let plain = word.parse::<u32>().ok().filter(|number| *number < WORDS);
         plain.unwrap_or_else(|| {
@@ -42,7 +43,7 @@ impl Source {
         })
     }
 
-    /// What such a number stands for.
+    /// Returns the string that an id from [`Source::number`] represents.
     pub fn word(&self, number: u32) -> String {
         let words = self.0.words.borrow();
         words

@@ -1,4 +1,4 @@
-//! How a leader comes to lead: election, discovery, synchronisation.
+//! Leader activation in Zab: election, discovery and synchronization.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Decree;
@@ -12,7 +12,8 @@ impl Turn<'_, Zab> {
         (self.durable.log.last_term(), self.durable.log.end())
     }
 
-    /// Knows of no leader, and looks for one. Observers wait until they hear one.
+    /// Enters the looking state and announces this server's last zxid. Observers only wait for a
+    /// leader's ping.
     pub(super) fn look(&mut self) {
         self.volatile.role = Role::Looking {
             best: (self.has(), self.me),
@@ -51,7 +52,7 @@ impl Turn<'_, Zab> {
     pub(super) fn on_looking(&mut self, from: NodeId, has: Zxid) {
         let mine = self.has();
         let Role::Looking { best, .. } = &mut self.volatile.role else {
-            return; // it will hear the leader
+            return; // The sender will learn of the leader from its next ping.
         };
         let better = match self.config.broken.ignore_zxid {
             true => from > best.1,
@@ -61,7 +62,7 @@ impl Turn<'_, Zab> {
             *best = (has, from);
             self.tell(from, What::Join);
         } else if best.1 == self.me {
-            self.tell(from, What::Looking(mine)); // it may have begun later
+            self.tell(from, What::Looking(mine)); // The sender may have missed the first notification.
         }
     }
 
@@ -97,7 +98,8 @@ impl Turn<'_, Zab> {
         self.out.set_timer(Timer::Silence, SILENCE);
     }
 
-    /// Each accepts an epoch once, so no two leaders have the same.
+    /// Accepts a proposed epoch. A server accepts each epoch only once, so no two leaders share
+    /// one.
     pub(super) fn on_new_epoch(&mut self, from: NodeId, epoch: u32) {
         let looks = matches!(self.volatile.role, Role::Looking { .. });
         if looks && epoch > self.durable.epoch {
@@ -110,7 +112,7 @@ impl Turn<'_, Zab> {
     pub(super) fn on_accepted(&mut self, from: NodeId, has: Zxid) {
         let other_has_more = has > self.has() && !self.config.broken.ignore_zxid;
         match &mut self.volatile.role {
-            Role::Chosen { .. } if other_has_more => self.look(), // and joins it
+            Role::Chosen { .. } if other_has_more => self.look(), // Yield to the more recent history.
             Role::Chosen { accepted } => {
                 accepted.insert(from);
                 if self.config.is_majority(*accepted) {
@@ -118,7 +120,7 @@ impl Turn<'_, Zab> {
                     self.lead(accepted);
                 }
             }
-            // It has come later, or missed something.
+            // The follower joined late or has missed proposals.
             Role::Leader { .. } => self.synchronise(from),
             Role::Looking { .. } | Role::Follower(_) => {}
         }
@@ -146,8 +148,8 @@ impl Turn<'_, Zab> {
         self.out.set_timer(Timer::Ping, PING);
     }
 
-    /// The history of this epoch's leader replaces what this server has, and it says so. Of two that come
-    /// out of order it keeps the longer.
+    /// Adopts the leader's history and acknowledges it. A delayed, shorter history does not replace
+    /// a longer one.
     pub(super) fn on_new_leader(&mut self, from: NodeId, history: Log) {
         if (history.last_term(), history.end()) > self.has() {
             self.durable.log.replace(history, self.out);
@@ -160,7 +162,7 @@ impl Turn<'_, Zab> {
         self.acknowledge(from, What::AckLeader);
     }
 
-    /// A leader is there. Who has not all of its history asks for it.
+    /// Follows the sender of a ping, and requests its history if the local one is behind.
     pub(super) fn on_ping(&mut self, from: NodeId, epoch: u32, end: Slot, commit: Slot) {
         let leads = matches!(self.volatile.role, Role::Leader { .. });
         if epoch < self.durable.epoch || leads {

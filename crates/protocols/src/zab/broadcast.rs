@@ -1,4 +1,4 @@
-//! Proposals, and when they are committed; reads that wait for it.
+//! Zab's broadcast phase: proposals, acknowledgments, commits and reads.
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Decree, Key, RequestId, Response};
@@ -9,7 +9,7 @@ use crate::common::quorum::majority;
 use crate::{Note, Slot};
 
 impl Turn<'_, Zab> {
-    /// The leader proposes what a client has asked one of the servers for, once.
+    /// On an active leader, proposes a client request unless it is a duplicate.
     pub(super) fn propose(&mut self, id: RequestId, command: Command) {
         let (log, store) = (&self.durable.log, &self.volatile.store);
         let leads = matches!(self.volatile.role, Role::Leader { .. }) && self.is_active();
@@ -22,7 +22,7 @@ impl Turn<'_, Zab> {
         self.tell_all(What::Propose(slot, entry));
     }
 
-    /// The leader writes something of its epoch to the end of its history.
+    /// Appends a proposal in the leader's epoch and counts the leader's own acknowledgment.
     pub(super) fn write(&mut self, decree: Decree) -> Entry {
         let entry = Entry {
             term: self.durable.epoch,
@@ -44,7 +44,8 @@ impl Turn<'_, Zab> {
         self.out.note(Note::Holds { slot, decree });
     }
 
-    /// What does not follow upon the rest is left alone: the next ping shows what is missing.
+    /// Appends a proposal if it directly follows the local history. A gap is repaired after the
+    /// next ping.
     pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, entry: Entry) {
         let log = &self.durable.log;
         let has_history = entry.term == log.last_term() || self.config.broken.skip_sync;
@@ -85,11 +86,16 @@ impl Turn<'_, Zab> {
         }
     }
 
-    /// All slots below are committed: they take effect in order, and whoever waits here is answered.
+    /// Applies the slots below `to` in order and answers the clients waiting at this server.
     pub(super) fn commit_up_to(&mut self, to: Slot) {
         while self.volatile.commit < to {
             let slot = self.volatile.commit;
-            let decree = self.durable.log.get(slot).expect("it is there").decree;
+            let decree = self
+                .durable
+                .log
+                .get(slot)
+                .expect("committed slots are in the log")
+                .decree;
             self.out.note(Note::Decided { slot, decree });
             let response = self.volatile.store.apply(decree);
             self.volatile.commit += 1;
@@ -109,15 +115,17 @@ impl Turn<'_, Zab> {
         self.out.set_timer(Timer::Ping, PING);
     }
 
-    /// Who has everything that is proposed by now misses nothing that a client was told of, if this is still
-    /// the leader. It asks nobody whether it is.
+    /// Tells a follower to catch up to the last proposal before it serves a read.
+    ///
+    /// This covers every acknowledged write only if this server is still the leader, which it does
+    /// not confirm with a quorum. Synced reads are therefore not linearizable.
     pub(super) fn on_sync(&mut self, from: NodeId, id: RequestId, key: Key) {
         if matches!(self.volatile.role, Role::Leader { .. }) {
             self.tell(from, What::Synced(id, key, self.durable.log.end()));
         }
     }
 
-    /// A read can be answered when everything below a slot is committed here.
+    /// Queues a read until every slot below `to` is committed locally.
     pub(super) fn on_synced(&mut self, id: RequestId, key: Key, to: Slot) {
         self.volatile
             .reads

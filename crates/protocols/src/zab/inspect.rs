@@ -1,4 +1,4 @@
-//! ZooKeeper's servers, for people.
+//! Parameters, metadata and view model of Zab.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -19,7 +19,7 @@ use crate::params::BadParam;
 use crate::view_model::{Phase, Spec, Tone};
 use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 
-/// Builds an ensemble from a scenario's settings.
+/// Builds the protocol from a scenario's parameters.
 pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
     let nodes = form.nodes(param!(zab, nodes), 2..=15, 3)?;
     let observers = form.nodes(param!(zab, observers), 0..=nodes - 2, 0)?;
@@ -62,14 +62,14 @@ const SYNC: usize = 2;
 const REQUEST: usize = 3;
 const BROADCAST: usize = 4;
 
-/// What a server can ask the others.
+/// The replies being counted.
 #[derive(Clone, Copy, Debug)]
 pub enum Question {
-    /// Who follows me?
+    /// Offers to follow this server.
     Followers,
-    /// Who has accepted my epoch?
+    /// Acknowledgments of this server's new epoch.
     Epoch,
-    /// Who has this slot on disk?
+    /// Acknowledgments of this slot.
     Copies(Slot),
 }
 
@@ -161,7 +161,7 @@ impl Teach for Zab {
         });
         let caption = match stored {
             _ if voters.contains(me) => None,
-            Some(what) => Some(say!("zab.caption.observer", what = what)),
+            Some(command) => Some(say!("zab.caption.observer", what = command)),
             None => Some(say!("zab.role.observer")),
         };
         let mut fields = vec![number(say!("zab.field.epoch"), durable.epoch)];

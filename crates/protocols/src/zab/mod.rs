@@ -1,19 +1,27 @@
-//! ZooKeeper's atomic broadcast, Zab (Junqueira, Reed and Serafini, "Zab: High-performance broadcast for
-//! primary-backup systems", 2011; `zookeeperInternals.md`; the messages have the paper's names).
+//! Zab, ZooKeeper's atomic broadcast protocol.
 //!
-//! - *Election*. A server that knows of no leader tells the others where its history ends: its last zxid, an
-//!   epoch and a counter. Each joins whoever has the highest, and of equals the last server.
-//! - *Discovery*. Who joins says which epoch it has accepted last. With a majority, the new leader takes a
-//!   higher one, and a majority must accept it, on disk: from then on they take nothing of an older leader.
-//! - *Synchronisation*. The new leader writes down that its epoch begins, and sends its whole history. When a
-//!   majority has it, all of it is committed, and only then is anything new proposed.
-//! - *Broadcast*. The leader proposes, a server acknowledges what is on its disk, and what a majority has is
-//!   committed, in order.
+//! Sources: Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup
+//! systems" (2011), whose message names are used here, and ZooKeeper's `zookeeperInternals.md`.
+//! Servers may crash and recover but are not Byzantine. A quorum is a majority of the voting
+//! servers.
 //!
-//! Clients ask any server. It forwards writes, answers when they are committed on its own disk, and answers
-//! reads alone. Observers do the same, but neither vote nor acknowledge.
+//! - *Election*. A server without a leader announces its last zxid (an epoch and a counter). Each
+//!   server joins the one with the highest zxid, with ties going to the highest id.
+//! - *Discovery*. Joining servers report their last accepted epoch. Once a quorum has joined, the
+//!   prospective leader proposes a higher epoch. A quorum must accept it durably, and rejects older
+//!   leaders from then on.
+//! - *Synchronization*. The leader appends a no-op that marks the start of its epoch and sends its
+//!   entire history. When a quorum has acknowledged the history, all of it is committed. Only then
+//!   are new requests proposed.
+//! - *Broadcast*. The leader proposes, followers acknowledge what they have persisted, and
+//!   proposals commit in order once a quorum has them.
 //!
-//! Left out: bringing a server up to date by only what it misses, sessions, watches, changes of members.
+//! Clients may contact any server. It forwards writes to the leader and replies once it has
+//! committed them locally. By default it serves reads from its own state, which may be stale.
+//! Observers do the same, but neither vote nor acknowledge.
+//!
+//! Simplifications: synchronization always transfers the full history, and there are no ZooKeeper
+//! sessions, watches or membership changes.
 
 pub mod activation;
 pub mod broadcast;
@@ -28,132 +36,140 @@ use crate::common::state_machine::Store;
 use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn, Wait};
 pub use inspect::build;
 
-/// An ensemble of ZooKeeper's servers.
+/// The configuration of a ZooKeeper ensemble.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Zab {
-    /// How many servers there are, observers among them.
+    /// The number of servers, including observers.
     pub nodes: u8,
-    /// So many of the last only learn, and answer reads.
+    /// The number of non-voting observers, which have the highest node ids.
     pub observers: u8,
     pub reads: Reads,
-    /// What a client asks for again takes effect once.
+    /// Deduplicates retried requests.
     pub sessions: bool,
     pub broken: Broken,
 }
 
-/// What a server does when it is asked for a value.
+/// How a server handles reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Reads {
-    /// It says what it knows.
+    /// From its local state.
     Local,
-    /// It first asks the leader how far it must be.
+    /// After catching up to the leader's last proposal, like ZooKeeper's `sync`.
     Sync,
-    /// It has the read agreed on like a write.
+    /// By committing the read through the log, like a write.
     Log,
 }
 
-/// Rules that can be switched off.
+/// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Broken {
-    /// A new leader proposes at once, and its followers put that after whatever they have.
+    /// Skips synchronization: followers append a new leader's proposals to whatever history they
+    /// have.
     pub skip_sync: bool,
-    /// The last server leads, whatever its history.
+    /// Elects the server with the highest id, regardless of its history.
     pub ignore_zxid: bool,
 }
 
-/// Where a history ends: the epoch of its last proposal, and how many there are. The greater has more.
+/// The end of a history as `(epoch of the last proposal, length)`. A greater value is more up to
+/// date. Unlike in ZooKeeper, the counter does not restart in each epoch.
 type Zxid = (u32, Slot);
 
+/// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
-    /// The latest epoch that this server has accepted, and the only one whose leader it listens to.
+    /// The latest epoch accepted. The server follows only that epoch's leader.
     pub epoch: u32,
-    /// Every epoch begins with an entry that does nothing.
+    /// The history. Every epoch starts with a no-op.
     pub log: Log,
 }
 
+/// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Volatile {
     pub role: Role,
-    /// All slots below are committed.
+    /// All slots below this one are committed.
     pub commit: Slot,
-    /// What they add up to.
+    /// The state machine, with all committed proposals applied.
     pub store: Store,
-    /// Clients that wait here until what they asked for is committed.
+    /// Client requests that this server answers once they commit.
     asked: Vec<RequestId>,
-    /// Reads that wait until everything below a slot is committed.
+    /// Reads that wait until every slot below the given one is committed.
     reads: Vec<(RequestId, Key, Slot)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Role {
-    /// Knows of no leader.
+    /// Electing a leader.
     Looking {
-        /// Who has the highest zxid, as far as it has heard.
+        /// The best candidate seen so far, and its last zxid.
         best: (Zxid, NodeId),
-        /// Who wants to follow it, and the latest epoch that one of them has accepted.
+        /// The servers that have offered to follow this one.
         joined: NodeSet,
+        /// The highest accepted epoch among those servers.
         latest: u32,
     },
-    /// Is chosen, and asks for a new epoch.
-    Chosen {
-        accepted: NodeSet,
-    },
+    /// Elected, and waiting for a quorum to accept the new epoch.
+    Chosen { accepted: NodeSet },
     Leader {
-        /// How much of its history is on the disk of each server.
+        /// The length of the history that each server has acknowledged.
         acks: Vec<Slot>,
-        /// Who was heard since it last looked whether a majority is there.
+        /// The servers heard from since the last quorum check.
         heard: NodeSet,
     },
+    /// Following the given leader, as a voter or an observer.
     Follower(NodeId),
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Message {
-    /// The latest that the sender has accepted.
+    /// The sender's accepted epoch. In acknowledgments of a history or proposal, the epoch of its
+    /// last zxid.
     pub epoch: u32,
     pub what: What,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum What {
-    /// I know of no leader, and my history ends there.
+    /// An election notification with the sender's last zxid.
     Looking(Zxid),
-    /// CEPOCH: I will follow you.
+    /// CEPOCH: offers to follow the recipient and reports the sender's accepted epoch.
     Join,
+    /// NEWEPOCH: proposes a new epoch.
     NewEpoch,
-    /// ACK-E: I have accepted your epoch, and my history ends there.
+    /// ACK-E: accepts the new epoch and reports the sender's last zxid.
     Accepted(Zxid),
-    /// NEWLEADER: this is the history.
+    /// NEWLEADER: the leader's entire history.
     NewLeader(Box<Log>),
-    /// ACK-LD: I have it, up to this slot.
+    /// ACK-LD: acknowledges the leader's history below this slot.
     AckLeader(Slot),
     Propose(Slot, Entry),
-    /// I have everything below this slot.
+    /// Acknowledges all proposals below this slot.
     Ack(Slot),
-    /// Everything below this slot is committed.
+    /// Commits all proposals below this slot.
     Commit(Slot),
-    /// I lead. My history ends there, and so much is committed.
+    /// The leader's heartbeat, with the length of its history and its commit index.
     Ping(Slot, Slot),
-    /// A client has asked me for this.
+    /// A client request forwarded to the leader.
     Forward(RequestId, Command),
-    /// How far must I be to answer this read?
+    /// Asks the leader how far the sender must catch up before serving a read.
     Sync(RequestId, Key),
+    /// The read may be served once every slot below this one is committed.
     Synced(RequestId, Key, Slot),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
-    /// No leader was heard or, for a leader, no majority.
+    /// A follower has not heard from its leader, an election has stalled, or the leader checks its
+    /// quorum.
     Silence,
-    /// The leader lets itself be heard.
+    /// The leader sends its next heartbeat.
     Ping,
 }
 
 const PING: Wait = Wait::Exactly(Micros::from_millis(150));
 const SILENCE: Wait = Wait::Exactly(Micros::from_millis(800));
 
-/// A leader takes on no more when so much is open.
+/// The leader drops requests while this many proposals are uncommitted.
 const OPEN_MAX: Slot = 192;
 
 impl Zab {
@@ -215,7 +231,7 @@ impl Protocol for Zab {
         }
     }
 
-    /// Clients are spread over the servers.
+    /// Spreads the clients over the servers.
     fn first_contact(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.nodes)
     }
@@ -256,7 +272,8 @@ impl Turn<'_, Zab> {
             Role::Chosen { .. } | Role::Leader { .. }
         );
         if leads && epoch > self.durable.epoch {
-            self.look(); // somebody has accepted another leader's epoch
+            // The sender has accepted a later leader's epoch.
+            self.look();
         }
         match what {
             What::Looking(has) => self.on_looking(from, has),
@@ -275,7 +292,8 @@ impl Turn<'_, Zab> {
         }
     }
 
-    /// Whether anything of this epoch is committed here: before that, a server answers nobody.
+    /// Returns whether this server may serve clients: it has a leader and has committed a proposal
+    /// of the current epoch.
     fn is_active(&self) -> bool {
         let epoch = self.durable.log.term_before(self.volatile.commit);
         epoch == Some(self.durable.epoch) && !matches!(self.volatile.role, Role::Looking { .. })
@@ -299,7 +317,7 @@ impl Turn<'_, Zab> {
                 None => self.on_synced(id, key, self.durable.log.end()),
             },
             _ => {
-                // A client waits for one thing at a time.
+                // A client has at most one request outstanding.
                 self.volatile
                     .asked
                     .retain(|asked| asked.client != id.client);
