@@ -1,4 +1,4 @@
-//! What every part of the page needs: the language, and a way to say what a person wants.
+//! The Yew context shared by all components, and a button that dispatches an intent.
 
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_session::Intent;
@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::widgets::icon;
 
-/// Given by the root to everything below it.
+/// The current language and the intent dispatcher, provided by the root component.
 #[derive(Clone, PartialEq)]
 pub struct Page {
     pub lang: Lang,
@@ -14,7 +14,7 @@ pub struct Page {
 }
 
 impl Page {
-    /// A text of the page in its language.
+    /// Translates `key` into the current language.
     pub fn t(&self, key: TextKey) -> &'static str {
         t(self.lang, key)
     }
@@ -23,7 +23,7 @@ impl Page {
         self.on_intent.emit(intent);
     }
 
-    /// Wants something at every event of a kind, always the same.
+    /// Returns a callback that ignores its event and dispatches `intent`.
     pub fn wants<E: 'static>(&self, intent: Intent) -> Callback<E> {
         self.on_intent.reform(move |_| intent.clone())
     }
@@ -31,29 +31,28 @@ impl Page {
 
 #[hook]
 pub fn use_page() -> Page {
-    use_context().expect("the root gives it")
+    use_context().expect("the root component provides the context")
 }
 
 #[derive(Properties, PartialEq)]
 pub struct ButtonProps {
-    /// For tests: the same whatever the language.
+    /// The `data-testid`.
     pub id: AttrValue,
-    /// What a click wants.
+    /// Dispatched on click.
     pub wants: Intent,
     #[prop_or_default]
     pub icon: Option<&'static str>,
-    /// Its name where it shows an icon alone, and its tip.
+    /// Accessible name and default tooltip, for icon-only buttons.
     #[prop_or_default]
     pub label: Option<AttrValue>,
-    /// A tip for one that has words.
+    /// Tooltip, for buttons that contain text.
     #[prop_or_default]
     pub hint: Option<AttrValue>,
     #[prop_or_default]
     pub class: Classes,
     #[prop_or_default]
     pub pressed: Option<bool>,
-    /// One that cannot be used now stays focusable, so that the focus is not lost when it is switched
-    /// off under the finger.
+    /// Sets `aria-disabled` rather than `disabled`, so that a focused button keeps the focus.
     #[prop_or_default]
     pub disabled: bool,
     #[prop_or_default]

@@ -1,22 +1,29 @@
-//! The page. The only part, with `main`, that knows the browser.
+//! The Quorate web app: a Yew front end for [`Session`](quorate_session::Session). No other crate
+//! uses browser APIs.
 //!
-//! [`app::App`] draws the [`Session`](quorate_session::Session), and does what only a browser can; everything
-//! else draws plain data and sends back [`Intent`](quorate_session::Intent)s. Once for each revision of the run the panels get new data;
-//! between two revisions only the canvases and the clock are touched, by the animation loop.
+//! [`app::App`] owns the session, renders it and performs its side effects. Every other component
+//! renders plain data and dispatches [`Intent`](quorate_session::Intent)s. Panels receive new data
+//! once per revision of the run. Between revisions, the animation loop updates only the canvases
+//! and the clock.
 //!
-//! For tests in a browser, `data-testid` names what stays the same in every language. Each
-//! [`context::Button`] has its `id` as that. What tells most:
-//! - `run`, the root, with `data-view`, `data-hash` (the same for equal runs), `data-step` and `data-at`
-//!   (the moment shown), `data-end` (the last step run), `data-in-flight` and `data-playing`;
-//! - `stage` with `data-islands` ("1 2 3|4 5") and `data-faults`; in it `node-1`… with `data-condition` =
-//!   up, paused or down, and `client-A`…;
-//! - `verdict` with `data-kind` = idle, working, committed, blocked, broken or, while a question is open,
-//!   asked; `play`, `step-on`, `step-back`, `speed`, and `timeline`, a slider in milliseconds;
-//! - `card` with `data-lesson` and `data-beat`, `option-1`…, `learn-skip`, `learn-next`;
-//! - `learn`, `explore`, `present`, `library`, and `menu` with `share`, `files`, `language` and others;
-//! - `promises` with rows that have `data-promise` and `data-standing`; `hunt` with `data-stand`.
+//! # Test hooks
 //!
-//! `tests/e2e/support/app.mjs` uses them.
+//! Browser tests (see `tests/e2e/support/app.mjs`) find elements by `data-testid`, which does not
+//! depend on the language. A [`context::Button`] uses its `id`. The main ones are:
+//!
+//! - `run`: the root. Has `data-view`, `data-hash` (equal for equal runs), `data-step` and
+//!   `data-at` (the cursor), `data-end` (the last simulated step), `data-in-flight` and
+//!   `data-playing`.
+//! - `stage`: has `data-islands` (partition components, such as `1 2 3|4 5`) and `data-faults`.
+//!   Contains `client-A`… and `node-1`…, whose `data-condition` is `up`, `paused` or `down`.
+//! - `verdict`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
+//!   `broken`, or `asked` while a quiz question is open.
+//! - `play`, `step-on`, `step-back`, `speed` and `timeline` (a slider in milliseconds).
+//! - `card`, with `data-lesson` and `data-beat`; `option-1`…, `learn-skip` and `learn-next`.
+//! - `learn`, `explore`, `present`, `library`, and `menu`, which contains `share`, `files` and
+//!   `language`.
+//! - `promises`: the property list. Rows have `data-promise` and `data-standing`.
+//! - `hunt`: the counterexample search, with `data-stand`.
 
 pub mod app;
 pub mod browser;

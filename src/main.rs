@@ -1,5 +1,4 @@
-//! The page: mounts the user interface into the document, or the speaker's window. In a worker the same
-//! program searches for how a run can break.
+//! Entry point. The same binary runs as the app, the speaker window or a web worker.
 
 use quorate_app::app::App;
 use quorate_app::browser::crash;
@@ -10,7 +9,7 @@ fn main() {
         return worker::work();
     }
     crash::install();
-    // Not the body: mounting there would wipe whatever else lives in it.
+    // Mounting on `<body>` would remove its other children.
     let root = gloo::utils::document()
         .get_element_by_id("page")
         .expect("index.html has an element with the id page");

@@ -1,5 +1,7 @@
-//! The speaker's window: what to say, what comes next and the time gone, beside the run on the wall. It
-//! is the same page with `?speaker`; the two talk through a channel of the browser, without a network.
+//! The speaker window: notes, the next slide, elapsed time and a preview of the presentation.
+//!
+//! It is the same app opened with `?speaker`, and communicates with the presentation window over a
+//! `BroadcastChannel`.
 
 use std::rc::Rc;
 
@@ -32,45 +34,45 @@ use crate::widgets::rich;
 
 const CHANNEL: &str = "quorate-lecture";
 
-/// What the two windows say to each other.
+/// A message between the presentation window and the speaker window.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Word {
-    /// The wall has come, and whoever listens may say so.
+    /// Presentation to speaker: the presentation has started. Answered with [`Word::Where`].
     Begins,
-    /// The wall: this is the lecture, and what runs.
+    /// Presentation to speaker: the content has changed.
     Script(Box<Script>),
-    /// The wall: this is on the screen.
+    /// Presentation to speaker: the position has changed.
     Here(Here),
-    /// The speaker: a key, as if pressed on the wall.
+    /// Speaker to presentation: a forwarded key press, and whether Shift was held.
     Key(String, bool),
-    /// The speaker's window has come.
+    /// Speaker to presentation: requests the content and the position.
     Where,
 }
 
-/// What the speaker's window needs to follow, told anew only when it changes.
+/// The content being presented. Sent only when it changes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Script {
     pub lecture: Option<Lecture>,
-    /// The lesson that one is in, where it does not come with the page.
+    /// The current lesson, unless it is built in.
     pub lesson: Option<Lesson>,
     pub run: Scenario,
 }
 
-/// What is on the wall.
+/// The current position and display state of the presentation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Here {
     pub learning: SavedLearning,
-    /// What stands there in place of the run: the two groups of nodes, or the end.
+    /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
     pub instead: Option<Vec<String>>,
     pub at: Micros,
     pub black: bool,
     pub lang: Lang,
-    /// When the wall was entered.
+    /// When the presentation started, in milliseconds since the Unix epoch.
     pub began_ms: f64,
 }
 
-/// Whether a key that is pressed beside the wall is heard there. What opens a sheet or changes the run is not:
-/// nobody meant it for all to see.
+/// Returns whether the speaker window may trigger `intent`. Opening dialogs and editing the run are
+/// excluded, because the audience would see them.
 pub fn moves_the_lecture(intent: &Intent) -> bool {
     match intent {
         Intent::Learn(intent) => !matches!(intent, LearnIntent::List(_) | LearnIntent::Speaker),
@@ -79,20 +81,20 @@ pub fn moves_the_lecture(intent: &Intent) -> bool {
     }
 }
 
-/// One end of the channel.
+/// One end of the channel between the two windows.
 pub struct Line {
     channel: BroadcastChannel,
     _listener: EventListener,
 }
 
 impl Line {
-    /// `None` where the browser has none, or forbids it.
+    /// Returns `None` if `BroadcastChannel` is unavailable or forbidden.
     pub fn open(heard: impl Fn(Word) + 'static) -> Option<Line> {
         let channel = BroadcastChannel::new(CHANNEL).ok()?;
         let listener = EventListener::new(&channel, "message", move |event| {
             let event = event.dyn_ref::<MessageEvent>();
             let text = event.and_then(|event| event.data().as_string());
-            // Another version of the page may speak otherwise.
+            // The sender may be another version of the app, so ignore messages that do not parse.
             if let Some(word) = text.and_then(|text| parse::fields_of(text.as_bytes()).ok()) {
                 heard(word);
             }
@@ -110,7 +112,6 @@ impl Line {
     }
 }
 
-/// Whether this window is the speaker's.
 pub fn is_here() -> bool {
     let query = window().location().search().unwrap_or_default();
     query
@@ -119,7 +120,7 @@ pub fn is_here() -> bool {
         .any(|part| part == "speaker")
 }
 
-/// Opens it beside the one on the wall.
+/// Opens the speaker window as a popup.
 pub fn open() {
     let here = window().location();
     let path = here.pathname().unwrap_or_default();
@@ -225,7 +226,7 @@ impl Speaker {
         self.player = quorate_run::open(&script.run).ok();
     }
 
-    /// Shows what is on the wall: the same run at the same time.
+    /// Seeks the local copy of the run to the time that the audience sees.
     fn follow(&mut self, here: Here) {
         if self.lang != here.lang {
             self.lang = here.lang;
@@ -295,7 +296,7 @@ impl Speaker {
         })
     }
 
-    /// Does on the wall what this key does there.
+    /// Renders a button that forwards `key` to the presentation window.
     fn button(&self, key: &'static str, text: TextKey, class: &'static str) -> Html {
         let line = self.line.clone();
         let onclick = move |_: MouseEvent| {
@@ -316,7 +317,7 @@ fn time_gone(here: &Here) -> String {
     format!("{}:{:02}", seconds / 60, seconds % 60)
 }
 
-/// How that fits the minutes that the lecture gives to each moment.
+/// Describes the planned duration, or how many minutes the talk is behind schedule.
 fn plan(learning: &Learning, here: &Here) -> Option<String> {
     let moment = learning.moment();
     let moments = learning
@@ -324,7 +325,7 @@ fn plan(learning: &Learning, here: &Here) -> Option<String> {
         .moments
         .iter()
         .map(|moment| moment.minutes);
-    // Where one has no minutes there is no plan.
+    // There is a schedule only if every slide has a duration.
     let minutes: Vec<u32> = moments.collect::<Option<_>>()?;
     let gone = seconds_gone(here) / 60;
     let late = gone.saturating_sub(minutes.iter().take(moment + 1).sum());
@@ -335,7 +336,7 @@ fn plan(learning: &Learning, here: &Here) -> Option<String> {
     Some(render(&plan, here.lang))
 }
 
-/// What to say, and what happened as soon as it has.
+/// Renders the speaker notes, the correct answer and its explanation.
 fn notes(beat: &Beat, learning: &Learning, here: &Here) -> Html {
     let lang = here.lang;
     let moment = learning.of_lecture();
@@ -351,7 +352,7 @@ fn notes(beat: &Beat, learning: &Learning, here: &Here) -> Html {
         }
     });
     if let Some([head, ..]) = here.instead.as_deref() {
-        // At the end all has been said.
+        // The closing slide has no notes.
         let is_moment = moment.is_some_and(|moment| moment.overlap);
         let notes = notes.filter(|_| is_moment);
         return html! {

@@ -1,5 +1,5 @@
-//! The program in a worker: it has no page, hears what to search, and searches in slices between
-//! which it listens.
+//! The web worker that runs counterexample searches and parameter sweeps. Work is time-sliced so
+//! that pause and stop messages are handled promptly.
 
 use std::cell::RefCell;
 use std::panic;
@@ -14,8 +14,9 @@ use quorate_run::worker_protocol::{FromWorker, ToWorker, from_bytes, to_bytes};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-/// A slice takes about so long, and progress is told no more often than this.
+/// Target duration of one slice of work.
 const SLICE_MS: f64 = 40.0;
+/// Minimum interval between routine progress reports.
 const TELL_MS: f64 = 250.0;
 
 #[derive(Default)]
@@ -23,7 +24,7 @@ struct AtWork {
     hunt: Option<Hunt>,
     sweeping: Option<Sweeping>,
     paused: bool,
-    /// A slice is on its way.
+    /// The scheduled slice. Dropping it cancels the slice.
     next: Option<Timeout>,
     told_ms: f64,
 }
@@ -32,7 +33,6 @@ thread_local! {
     static AT_WORK: RefCell<AtWork> = RefCell::default();
 }
 
-/// Whether this is a worker and no page.
 pub fn is_worker() -> bool {
     scope().is_some()
 }
@@ -41,7 +41,7 @@ fn scope() -> Option<DedicatedWorkerGlobalScope> {
     js_sys::global().dyn_into().ok()
 }
 
-/// Listens, for as long as the worker lives.
+/// Installs the worker's message handler and reports that the worker is ready.
 pub fn work() {
     panic::set_hook(Box::new(|info| tell(&FromWorker::Failed(info.to_string()))));
     let Some(scope) = scope() else {
@@ -74,7 +74,8 @@ impl AtWork {
                     self.paused = false;
                     self.soon();
                 }
-                // The page has made the job from a run that is open, so this is not for people.
+                // The job was built from a valid run, so this is an internal error and is not
+                // translated.
                 Err(why) => tell(&FromWorker::Failed(render(&why, Lang::En))),
             },
             ToWorker::Sweep(sweeps, seeds) => {
@@ -107,7 +108,7 @@ impl AtWork {
         }
     }
 
-    /// The next slice, after what has been said in the meantime.
+    /// Schedules the next slice, yielding first so that pending messages are handled.
     fn soon(&mut self) {
         self.next = Some(Timeout::new(0, || {
             AT_WORK.with_borrow_mut(AtWork::slice);
@@ -128,7 +129,8 @@ impl AtWork {
         while Date::now() - began_ms < SLICE_MS && found.is_empty() && !hunt.is_done() {
             let search = hunt.progress().map(|progress| progress.pass);
             found = hunt.run_for(states);
-            // Nobody knows how long a state of the next search takes.
+            // Double the batch early in the slice. Reset it for a new pass, whose cost per state is
+            // unknown.
             states = match hunt.progress().map(|progress| progress.pass) == search {
                 true if Date::now() - began_ms < SLICE_MS / 4.0 => states * 2,
                 true => states,
@@ -155,7 +157,7 @@ impl AtWork {
         }
     }
 
-    /// Some runs more of each sweep.
+    /// Runs one slice of the sweep.
     fn sweep(&mut self) {
         let (Some(sweeping), false) = (&mut self.sweeping, self.paused) else {
             return;
@@ -193,7 +195,7 @@ impl AtWork {
     }
 }
 
-/// All the memory that this program has taken, in bytes.
+/// Returns the size of the WebAssembly memory in bytes.
 fn memory() -> u64 {
     let memory: js_sys::WebAssembly::Memory = wasm_bindgen::memory().unchecked_into();
     let buffer: js_sys::ArrayBuffer = memory.buffer().unchecked_into();

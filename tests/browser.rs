@@ -1,7 +1,7 @@
-//! Tests that need a real browser: the document, the page's mounting, events.
+//! Tests that need a real browser: mounting, DOM events and WebAssembly determinism.
 //!
-//! Run them with `cargo xtask test browser`. A panic poisons the tests that follow it, and what can
-//! be tested without a browser should be: keep these few and small.
+//! Run them with `cargo xtask test browser`. A panic poisons all later tests, so keep these few and
+//! small, and prefer native tests.
 
 #![cfg(target_arch = "wasm32")]
 
@@ -22,9 +22,11 @@ use yew::prelude::*;
 
 wasm_bindgen_test_configure!(run_in_browser);
 
-/// A place of its own in the document, so that mounting does not wipe the runner's output.
-fn stage() -> Element {
-    let element = document().create_element("div").expect("a div can be made");
+/// Creates a container element, so that mounting does not remove the test runner's output.
+fn create_root() -> Element {
+    let element = document()
+        .create_element("div")
+        .expect("`div` is a valid tag");
     document()
         .body()
         .expect("the document has a body")
@@ -33,21 +35,21 @@ fn stage() -> Element {
     element
 }
 
-/// Lets Yew render what is due.
+/// Yields, so that Yew performs pending renders.
 async fn settle() {
     sleep(std::time::Duration::ZERO).await;
 }
 
-/// The program in a browser refuses what the native one refuses, in the same words.
+/// The WebAssembly build rejects malformed files with the same messages as the native build.
 #[wasm_bindgen_test]
-fn hostile_files_are_refused_by_name() {
-    for (file, names) in malformed_files::files() {
-        let refused = quorate_sim::scenario::parse::scenario_file(file.as_bytes())
-            .and_then(|read| quorate_run::open(&read.scenario()))
+fn malformed_files_are_rejected_with_expected_message() {
+    for (file, expected) in malformed_files::files() {
+        let error = quorate_sim::scenario::parse::scenario_file(file.as_bytes())
+            .and_then(|parsed| quorate_run::open(&parsed.scenario()))
             .err();
-        let short: String = file.chars().take(200).collect();
-        let said = quorate_core::i18n::render(&refused.expect("it is refused"), Lang::En);
-        assert!(said.contains(&names), "{short}: {said}");
+        let excerpt: String = file.chars().take(200).collect();
+        let message = quorate_core::i18n::render(&error.expect("the file is rejected"), Lang::En);
+        assert!(message.contains(&expected), "{excerpt}: {message}");
     }
 }
 
@@ -57,11 +59,11 @@ fn Greeting() -> Html {
 }
 
 #[wasm_bindgen_test]
-async fn a_component_mounts_and_leaves() {
-    let stage = stage();
-    let handle = yew::Renderer::<Greeting>::with_root(stage.clone()).render();
+async fn component_mounts_and_unmounts() {
+    let root = create_root();
+    let handle = yew::Renderer::<Greeting>::with_root(root.clone()).render();
     settle().await;
-    let heading = stage
+    let heading = root
         .query_selector(".greeting")
         .expect("the selector is valid")
         .expect("the heading was mounted");
@@ -69,29 +71,29 @@ async fn a_component_mounts_and_leaves() {
 
     handle.destroy();
     settle().await;
-    assert_eq!(stage.inner_html(), "");
-    stage.remove();
+    assert_eq!(root.inner_html(), "");
+    root.remove();
 }
 
-/// What is typed reaches the component as it does from a keyboard.
+/// Sets the input's text and fires the events that typing would.
 fn type_into(input: &web_sys::HtmlInputElement, text: &str) {
     input.set_value(text);
     for name in ["input", "change"] {
-        let happened = web_sys::CustomEvent::new(name).expect("events can be made");
-        happened.init_custom_event_with_can_bubble(name, true);
+        let event = web_sys::CustomEvent::new(name).expect("the event name is valid");
+        event.init_custom_event_with_can_bubble(name, true);
         input
-            .dispatch_event(&happened)
-            .expect("the event was just made");
+            .dispatch_event(&event)
+            .expect("the event is initialized");
     }
 }
 
 #[derive(PartialEq, Properties)]
-struct TypedProps {
+struct TestFieldProps {
     on_change: Callback<u32>,
 }
 
 #[component]
-fn Typed(props: &TypedProps) -> Html {
+fn TestField(props: &TestFieldProps) -> Html {
     let page = Page {
         lang: Lang::En,
         on_intent: Callback::noop(),
@@ -104,20 +106,20 @@ fn Typed(props: &TypedProps) -> Html {
 }
 
 #[wasm_bindgen_test]
-async fn a_number_out_of_range_is_not_taken() {
-    let stage = stage();
-    let taken = Rc::new(RefCell::new(Vec::new()));
+async fn number_field_rejects_out_of_range_input() {
+    let root = create_root();
+    let accepted = Rc::new(RefCell::new(Vec::new()));
     let on_change = {
-        let taken = taken.clone();
-        Callback::from(move |number: u32| taken.borrow_mut().push(number))
+        let accepted = accepted.clone();
+        Callback::from(move |number: u32| accepted.borrow_mut().push(number))
     };
-    let props = TypedProps { on_change };
-    let handle = yew::Renderer::<Typed>::with_root_and_props(stage.clone(), props).render();
+    let props = TestFieldProps { on_change };
+    let handle = yew::Renderer::<TestField>::with_root_and_props(root.clone(), props).render();
     settle().await;
-    let input: web_sys::HtmlInputElement = stage
+    let input: web_sys::HtmlInputElement = root
         .query_selector("input")
         .expect("the selector is valid")
-        .expect("a number is typed into an input")
+        .expect("the field contains an input")
         .unchecked_into();
     for text in ["0", "102", "abc", "1e9", ""] {
         type_into(&input, text);
@@ -128,19 +130,19 @@ async fn a_number_out_of_range_is_not_taken() {
             "{text}"
         );
     }
-    assert!(taken.borrow().is_empty());
+    assert!(accepted.borrow().is_empty());
     type_into(&input, "7");
     settle().await;
-    assert_eq!(*taken.borrow(), [7]);
+    assert_eq!(*accepted.borrow(), [7]);
     handle.destroy();
-    stage.remove();
+    root.remove();
 }
 
-/// The loop belongs to the page: gone with it, it must not call what is not there any more.
+/// The animation loop must not call into the app after it is destroyed.
 #[wasm_bindgen_test]
-async fn the_page_leaves_with_its_animation() {
-    let stage = stage();
-    let handle = yew::Renderer::<App>::with_root(stage.clone()).render();
+async fn animation_stops_when_app_is_destroyed() {
+    let root = create_root();
+    let handle = yew::Renderer::<App>::with_root(root.clone()).render();
     let clock = || {
         let run = document()
             .query_selector("[data-testid=run]")
@@ -148,34 +150,34 @@ async fn the_page_leaves_with_its_animation() {
         run.and_then(|run| run.get_attribute("data-at"))
     };
     sleep(std::time::Duration::from_millis(100)).await;
-    let began = clock().expect("the page stands");
-    // It goes by itself, however slow the machine.
+    let start = clock().expect("the app is mounted");
+    // Poll, so that the test also passes on slow machines.
     for _ in 0..100 {
         sleep(std::time::Duration::from_millis(50)).await;
-        if clock().is_some_and(|now| now != began) {
+        if clock().is_some_and(|now| now != start) {
             break;
         }
     }
-    assert_ne!(clock(), Some(began), "the clock goes");
+    assert_ne!(clock(), Some(start), "the clock advances");
     handle.destroy();
     sleep(std::time::Duration::from_millis(100)).await;
     assert_eq!(clock(), None);
-    assert_eq!(stage.inner_html(), "");
-    stage.remove();
+    assert_eq!(root.inner_html(), "");
+    root.remove();
 }
 
-/// The same table of hashes is held by the native tests.
+/// Native tests check the same golden hashes.
 #[wasm_bindgen_test]
-fn runs_are_the_same_as_natively() {
+fn run_hashes_match_native_build() {
     for (name, scenario, until, hash) in golden::runs() {
-        let mut player = quorate_run::open(&scenario).expect("the scenario is sound");
-        player.advance_to(until);
-        assert_eq!(player.hash(), hash, "{name}");
+        let mut run = quorate_run::open(&scenario).expect("the scenario is valid");
+        run.advance_to(until);
+        assert_eq!(run.hash(), hash, "{name}");
     }
 }
 
-/// And so are links, old ones and broken ones.
+/// Covers old and malformed links too.
 #[wasm_bindgen_test]
-fn links_are_answered_as_natively() {
+fn links_decode_as_in_native_build() {
     golden_links::hold_all();
 }

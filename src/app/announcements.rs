@@ -1,5 +1,5 @@
-//! What a screen reader is told besides the verdict: what was chosen, by whatever means, what was done,
-//! and what a single step was. The verdict alone may say the same after it.
+//! Screen reader announcements for selections, actions and single steps, which may not change the
+//! status line.
 
 use quorate_core::i18n::{headline, render, t};
 use quorate_session::{News, Selection};

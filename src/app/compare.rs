@@ -1,4 +1,4 @@
-//! Two runs side by side, in words: what each is, and in what they differ.
+//! Labels for the side-by-side comparison of two runs.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
@@ -11,7 +11,7 @@ use super::App;
 use crate::dialogs::branches::name_of;
 
 impl App {
-    /// What a side is called, if that says more than its setup.
+    /// Returns the name of the side's example program or branch, if it has one.
     pub(super) fn side_name(&self, side: Side) -> Option<String> {
         let first = self.session.stage();
         let second = &first.comparison.second()?.stage;
@@ -26,7 +26,6 @@ impl App {
         Some(said(self.session.lang(), &example.name).to_owned())
     }
 
-    /// The name of a side, when branches are compared.
     fn lane_name(&self, side: Side) -> Option<String> {
         let session = &self.session;
         let parted = session.stage().comparison.second()?.fork.as_ref()?;
@@ -43,7 +42,7 @@ impl App {
         found.map(|lane| name_of(lane, session.lang()))
     }
 
-    /// Where two branches part, and in what they differ now.
+    /// Describes where the compared branches fork and which nodes and clients differ now.
     pub(super) fn parting_words(&self) -> Option<String> {
         let session = &self.session;
         let beside = session.stage().comparison.second()?;
@@ -74,14 +73,15 @@ impl App {
     }
 }
 
-/// What sets one side apart from the other, in a few words: each with the rules that it breaks.
+/// Summarizes the parameters and disabled rules that distinguish `side` from `other`. Each is a
+/// protocol description and the ids of its disabled rules.
 pub fn differences(side: (&Spec, &[String]), other: (&Spec, &[String]), lang: Lang) -> String {
     let ((spec, broken), (other, kept)) = (side, other);
     let mut words = vec![t(lang, spec.name).to_owned()];
     if spec.id == other.id {
         let differs = |param: &&ParamSpec| {
             let same = |o: &ParamSpec| o.id == param.id && o.value == param.value;
-            // A program says too much.
+            // Program source is too long for a label.
             let is_short = !param.hidden && param.kind != ParamKind::Program;
             is_short && !other.params.iter().any(same)
         };

@@ -1,5 +1,4 @@
-//! What can be opened on the page: its sheets, the large diagram, the settings; and what is said over the
-//! stage.
+//! Connects session state to the dialogs, panels and captions.
 
 use quorate_core::i18n::{headline, render, t};
 use quorate_core::{key, say};
@@ -29,7 +28,7 @@ impl App {
         session.has_diagram()
     }
 
-    /// The large diagram.
+    /// Renders the full-size space-time diagram.
     pub(super) fn diagram(&self) -> Html {
         let session = &self.session;
         let stage = &session.stage().shown.stage;
@@ -39,7 +38,7 @@ impl App {
         }
     }
 
-    /// Two groups of nodes in place of the stage.
+    /// Renders the quorum intersection view, which replaces the stage while open.
     pub(super) fn overlap(&self) -> Html {
         let session = &self.session;
         let open = session.stage().overlap.as_ref();
@@ -50,7 +49,7 @@ impl App {
         })
     }
 
-    /// The settings of the run, or of one of two.
+    /// Renders the settings of the focused run.
     pub(super) fn settings(&self) -> Html {
         let session = &self.session;
         let side = session
@@ -66,7 +65,6 @@ impl App {
         }
     }
 
-    /// The dialogs.
     pub(super) fn sheets(&self) -> Html {
         let session = &self.session;
         let tree = session.modal().branches();
@@ -94,12 +92,11 @@ impl App {
         }
     }
 
-    /// What is said over the stage.
+    /// Renders the captions above the stage.
     pub(super) fn caption(&self) -> Html {
         html! { <>{ self.task_caption() }{ self.file_caption() }{ self.hunt_caption() }</> }
     }
 
-    /// The card of the lesson.
     pub(super) fn card(&self) -> Html {
         let session = &self.session;
         html! {
@@ -127,7 +124,7 @@ impl App {
         html! { <SearchDialog desk={desk.clone()} {open} {here} /> }
     }
 
-    /// What the step shown of a finding that is watched is.
+    /// Describes the current step of the counterexample being replayed.
     fn hunt_caption(&self) -> Html {
         let session = &self.session;
         let Some(watching) = session.stage().counterexample() else {
@@ -142,7 +139,7 @@ impl App {
         }
     }
 
-    /// That a search goes on while its sheet is closed.
+    /// Shows the status of a search whose dialog is closed.
     fn hunt_going_on(&self) -> Html {
         let session = &self.session;
         let (lang, desk) = (session.lang(), session.search().state());
@@ -151,7 +148,7 @@ impl App {
         let text = match desk.status {
             Status::Starting | Status::Searching => say!("hunt.running", states = &*states),
             Status::Paused => say!("hunt.running.paused", states = &*states),
-            // Beside another run it would speak of that.
+            // Hidden for other runs, which the counterexample would appear to refer to.
             Status::Found if session.search().is_about(session.stage().run()) => {
                 say!("hunt.running.found")
             }

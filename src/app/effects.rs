@@ -1,4 +1,4 @@
-//! Doing for the session what only a browser can.
+//! Performs the session's effects with browser APIs.
 
 use gloo::utils::{document, document_element};
 use quorate_run::worker_protocol::FromWorker;
@@ -75,7 +75,8 @@ impl App {
         }
     }
 
-    /// Where the browser says what came of something: it is one more thing that is wanted.
+    /// Returns a callback that wraps the result of an asynchronous operation in an intent and
+    /// dispatches it.
     pub(super) fn hears<T: 'static>(&self, intent: fn(T) -> Intent) -> Callback<T> {
         let scope = self.scope.clone();
         Callback::from(move |said| {
@@ -86,7 +87,7 @@ impl App {
     }
 }
 
-/// Asks for the whole screen, or gives it back. A browser may refuse, and then the window is all there is.
+/// Enters or leaves full screen. A refusal by the browser is ignored.
 fn full_screen(on: bool) {
     let is_full = document().fullscreen_element().is_some();
     if on && !is_full {

@@ -1,5 +1,7 @@
-//! The page within another page: its messages, and what is drawn there. It listens to the window
-//! around it alone, and only while that has the origin that the query names.
+//! Embedded (iframe) mode: the `postMessage` API and the reduced layout.
+//!
+//! Commands are accepted only from the parent window, and only from the origin named in the query
+//! string.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -20,27 +22,27 @@ use crate::browser::crash;
 use crate::course::framed;
 use crate::widgets::kind_word;
 
-/// While time passes, the moment is told so often.
+/// Minimum interval between `moment` events during playback.
 const MOMENT_MS: f64 = 100.0;
 
-/// More in one frame than any page has use for are not heard.
+/// Further commands in the same animation frame are dropped.
 const WISHES_MAX: u32 = 200;
 
-/// The page around this one.
+/// The connection to the embedding page.
 pub(super) struct Around {
-    /// Who it must be, to be heard and to be told.
+    /// The origin that the parent must have to send commands or receive events.
     origin: String,
     window: Option<Window>,
-    /// The clicker's keys are for the run, and not for the page around.
+    /// Presentation remote keys control the run rather than the parent page.
     takes_keys: bool,
     pub(super) told: Told,
-    /// How many wishes there were since the last frame.
+    /// Commands received since the last animation frame.
     pub(super) wishes: u32,
     _listener: Option<EventListener>,
 }
 
 impl Around {
-    /// Whether the address asks for this.
+    /// Returns `None` unless the URL requests embedded mode.
     pub fn here(scope: &Scope<App>) -> Option<Around> {
         let location = window().location();
         let (query, own) = (location.search().ok()?, location.origin().ok()?);
@@ -49,7 +51,7 @@ impl Around {
             Some(web_sys::Url::new(&String::from(value)).ok()?.origin())
         })?;
         let around = window().parent().ok().flatten();
-        // Alone in its window it has nobody to talk to.
+        // A top-level window is its own parent.
         let around = around.filter(|around| *around != window());
         let alone = around.is_none();
         let listener = around.clone().map(|around| {
@@ -81,7 +83,7 @@ impl Around {
         }
     }
 
-    /// Slides made with reveal.js do what a frame asks for in these words, from whatever origin.
+    /// Asks a parent reveal.js deck to change slides. Its API accepts messages from any origin.
     fn turn_slide(&self, key: &str) {
         let method = match embed::clicked(key) {
             Some(LearnIntent::Back) => "prev",
@@ -105,21 +107,21 @@ impl Around {
         for (name, value) in head.iter().chain(what) {
             Reflect::set(&message, &(*name).into(), value).unwrap_or_default();
         }
-        // An origin that is none is refused by the browser, and nobody is told.
+        // The browser rejects an invalid origin, and the event is dropped.
         window
             .post_message(&message, &self.origin)
             .unwrap_or_default();
     }
 }
 
-/// A field of a message, whatever that is; `None` where it is not there.
+/// Returns a property of an untrusted message, or `None` if it is undefined.
 fn field(message: &JsValue, name: &str) -> Option<JsValue> {
     let value = Reflect::get(message, &name.into()).ok()?;
     (!value.is_undefined()).then_some(value)
 }
 
 impl App {
-    /// Does what the page around this one asks for, or says why not.
+    /// Executes a command from the parent window, or replies with a `refused` event.
     pub(super) fn wished(&mut self, message: &JsValue) -> bool {
         let Some(around) = &mut self.around else {
             return false;
@@ -138,7 +140,7 @@ impl App {
         match done {
             Ok(effects) => {
                 self.done(effects);
-                // It shows a link to this moment.
+                // The footer links to the current state.
                 self.keep_link();
             }
             Err(why) => {
@@ -152,7 +154,7 @@ impl App {
         true
     }
 
-    /// The page around this one gets the keys that mean nothing here.
+    /// Forwards an unhandled key to the parent window.
     pub(super) fn pass_on(&self, key: &str) {
         if let Some(around) = &self.around {
             around.tell("key", &[("key", key.into())]);
@@ -160,7 +162,7 @@ impl App {
         }
     }
 
-    /// Tells the page around this one what has changed.
+    /// Posts events to the parent window for any state that changed since the last call.
     pub(super) fn report(&mut self) {
         let Some(mut around) = self.around.take() else {
             return;
@@ -230,7 +232,7 @@ impl App {
         self.around = Some(around);
     }
 
-    /// What can be said of the run now, and how each promise stands, when that has changed.
+    /// Posts the status line and the status of each property, if they changed.
     fn report_verdict(&self, around: &mut Around) {
         if around.told.revision == Some(self.session.stage().shown.revision) {
             return;
@@ -262,7 +264,7 @@ impl App {
         around.told.verdict = seen;
     }
 
-    /// The stage, what can be said of it, and time: nothing else.
+    /// Renders the embedded layout: stage, status line and clock.
     pub(super) fn draw_embedded(&self) -> Html {
         let link = Address::without_query(&crash::kept_link());
         let (run, session) = (self.facts(), &self.session);

@@ -1,4 +1,5 @@
-//! Files over the page: the sheet, what a file says while its run plays, and what is dropped here.
+//! File features of the root component: the export dialog, file captions, drag and drop, and
+//! shortcuts.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document_element;
@@ -54,8 +55,8 @@ impl App {
         }
     }
 
-    /// What the file says about what is going on, over the stage. Its place is kept from the
-    /// beginning, so that the stage does not jump with the first caption.
+    /// Renders the file's current caption. Its space is reserved from the start, so that the stage
+    /// does not shift when the first caption appears.
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
         let Some(caption) = session.narration().caption() else {
@@ -67,7 +68,7 @@ impl App {
         }
     }
 
-    /// What the run on the stage is about: in the words of its file, or of the library.
+    /// Renders the title and description of the run, from its file or preset.
     pub(super) fn about(&self) -> Html {
         let session = &self.session;
         let opened = session.stage().opened.as_ref();
@@ -110,7 +111,7 @@ fn tell(scope: &Scope<App>, intent: FilesIntent) {
     }
 }
 
-/// What is for whoever wrote a file, so it is told in passing.
+/// Renders warnings for the file's author in a collapsed section.
 pub(super) fn slips(head: TextKey, told: &[Say], lang: Lang) -> Html {
     if told.is_empty() {
         return Html::default();
@@ -128,7 +129,7 @@ fn lines(told: &[Say], lang: Lang) -> Html {
     html! { <ul>{ for told.iter().enumerate().map(line) }</ul> }
 }
 
-/// Whether the file is as it says: it is its own test.
+/// Reports whether the file's assertions hold, and lists those that fail.
 fn verdict_on(unmet: &[Say], lang: Lang) -> Html {
     let (word, head) = match unmet {
         [] => ("yes", key!("file.as_expected")),
@@ -142,7 +143,7 @@ fn verdict_on(unmet: &[Say], lang: Lang) -> Html {
     }
 }
 
-/// What the page hears of files: some are dropped on it, and two keys that browsers have for them.
+/// Listens for dropped files and for the save (Ctrl+S) and open (Ctrl+O) shortcuts.
 pub(super) fn listeners(link: &Scope<App>) -> Vec<EventListener> {
     let mut all: Vec<EventListener> = ["dragenter", "dragover", "dragleave", "drop"]
         .into_iter()
@@ -168,7 +169,7 @@ fn drag_listener(name: &'static str, link: Scope<App>) -> EventListener {
         let Some(held) = event.data_transfer() else {
             return;
         };
-        // Words and links can be dragged as well.
+        // Ignore dragged text and links.
         if !held.types().includes(&"Files".into(), 0) {
             return;
         }
@@ -181,7 +182,7 @@ fn drag_listener(name: &'static str, link: Scope<App>) -> EventListener {
                     file_io::take(file, Callback::from(move |intent| tell(&link, intent)));
                 }
             }
-            // From one element of the page to the next it is still held over the page.
+            // Moving between elements also fires `dragleave`.
             "dragleave" if event.related_target().is_some() => {}
             "dragleave" => tell(&link, FilesIntent::HeldOver(false)),
             "dragenter" => tell(&link, FilesIntent::HeldOver(true)),

@@ -1,5 +1,5 @@
-//! The keyboard's place on the page: a button that is pressed and then is no longer there hands the
-//! focus on to what took its place, instead of dropping it at the top of the page.
+//! Focus restoration. When a render removes the focused element, the focus moves to its replacement
+//! instead of falling back to `<body>`.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -9,7 +9,7 @@ use gloo::utils::{document, window};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, MouseEvent};
 
-/// What had the focus last, with the names of all that it is in, the innermost first.
+/// The last focused element, with the test ids of itself and its ancestors, innermost first.
 struct Kept {
     element: Element,
     names: Vec<String>,
@@ -29,7 +29,7 @@ impl Focus {
                 element,
             });
         });
-        // Whoever presses elsewhere has left it, even where nothing takes the focus.
+        // A press elsewhere abandons the element, even if nothing else takes the focus.
         let early = EventListenerOptions::run_in_capture_phase();
         let kept = self.0.clone();
         let press =
@@ -38,9 +38,9 @@ impl Focus {
                 kept.borrow_mut()
                     .take_if(|kept| !kept.element.contains(at.as_deref()));
             });
-        // After a click with the mouse a button keeps the focus, and the space bar would press it
-        // again instead of playing. The keyboard's own clicks have no detail and keep their focus.
-        // Before the click is acted on, which may take the button away.
+        // Blur a button after a mouse click, or Space would press it again instead of toggling
+        // playback. Keyboard clicks have `detail == 0` and keep the focus. This runs in the capture
+        // phase because the click handler may remove the button.
         let kept = self.0.clone();
         let click = EventListener::new_with_options(&document(), "click", early, move |event| {
             let by_mouse = event
@@ -50,7 +50,7 @@ impl Focus {
                 return;
             }
             let target = element(event);
-            // A node that is clicked would keep the arrows, which step then.
+            // A clicked node would capture the arrow keys, which should step through the run.
             let stage = target
                 .as_ref()
                 .and_then(|el| el.closest(".stage").ok().flatten());
@@ -66,7 +66,7 @@ impl Focus {
         [focus, press, click]
     }
 
-    /// Looks after the focus once the page has been drawn anew.
+    /// Restores the focus if the last render removed or hid the focused element.
     pub(super) fn keep(&self) {
         let nowhere = document()
             .active_element()
@@ -74,7 +74,7 @@ impl Focus {
         if !nowhere || !self.0.borrow().as_ref().is_some_and(Kept::is_gone) {
             return;
         }
-        // Dropped before the next one is focused, which is heard at once.
+        // Release the borrow first: `focus()` fires `focusin` synchronously.
         let kept = self.0.take();
         let next = kept.and_then(|kept| kept.names.iter().find_map(|name| heir(name)));
         if let Some(next) = next {
@@ -83,8 +83,8 @@ impl Focus {
     }
 }
 
-/// Lets go of a button outside the stage and its tools, so that Enter is for the page: it ends the
-/// choice of nodes.
+/// Blurs the focused element unless it is inside the stage, so that Enter reaches the global
+/// handler, which confirms the node selection.
 pub(super) fn leave_for_the_page() {
     let active = document().active_element();
     let active = active.and_then(|active| active.dyn_into::<HtmlElement>().ok());
@@ -109,18 +109,17 @@ fn names(element: &Element) -> Vec<String> {
     let named = |element: &Element| element.closest(&format!("[{NAME}]")).ok().flatten();
     let outwards = std::iter::successors(named(element), |inner| named(&inner.parent_element()?));
     let names = outwards.filter_map(|el| el.get_attribute(NAME));
-    // The whole page is no place to hand the focus on to.
+    // The root is too broad to be a useful fallback.
     names.take_while(|name| name != "run").collect()
 }
 
-/// Whether an element is there to be seen, and so to be focused.
 fn is_seen(element: &Element) -> bool {
     let style = window().get_computed_style(element).ok().flatten();
     let visibility = style.and_then(|style| style.get_property_value("visibility").ok());
     element.get_bounding_client_rect().width() > 0.0 && visibility.is_some_and(|it| it == "visible")
 }
 
-/// What goes by a name now, or the first within it that can have the focus.
+/// Returns the first focusable element that has the given test id or is inside such an element.
 fn heir(name: &str) -> Option<HtmlElement> {
     let selector = ["", " button", " input", " select"]
         .map(|within| format!("[{NAME}=\"{name}\"]{within}"))

@@ -1,5 +1,5 @@
-//! The animation loop. Per frame only the canvas and the clock's text change; the panels follow
-//! when an event has happened.
+//! The animation loop. Most frames update only the canvases and the clock. Panels re-render only
+//! after a simulation event.
 
 use gloo::render::request_animation_frame;
 
@@ -7,14 +7,15 @@ use super::{App, Msg};
 use crate::browser::crash;
 use crate::shell::clock_text;
 
-/// How often the clock's text changes while time passes.
+/// Minimum interval between clock updates during playback.
 const CLOCK_MS: f64 = 90.0;
 
-/// How often a link is packed while time passes: with all branches that can be thousands of deeds.
+/// Minimum interval between recovery link updates during playback. A link covers every branch and
+/// may encode thousands of actions.
 const LINK_MS: f64 = 300.0;
 
 impl App {
-    /// Asks for the next frame, unless one is on its way.
+    /// Requests an animation frame unless one is pending.
     pub(super) fn wake(&mut self) {
         if self.frame.is_none() && !crash::is_dead() {
             let scope = self.scope.clone();
@@ -26,22 +27,22 @@ impl App {
         }
     }
 
+    /// Advances by one frame. Returns `true` if the page must be rendered again.
     pub(super) fn on_frame(&mut self, now_ms: f64) -> bool {
         self.frame = None;
         if let Some(around) = &mut self.around {
             around.wishes = 0;
         }
         let frame_ms = self.last_frame_ms.map_or(0.0, |last| now_ms - last);
-        // Only a page within another shows a link.
+        // Only embedded mode displays the link.
         let mut changed = self.renew_link(now_ms) && self.around.is_some();
         changed |= self.session.frame(frame_ms);
         changed |= self.speak(now_ms);
         if !changed {
-            // A rendering paints by itself when it is done.
+            // Otherwise `rendered` paints.
             self.paint();
         }
-        // Paused with nothing to count down, the page does nothing at all. What was changed just now
-        // may have to be spoken.
+        // Stop the loop when idle. After a change, run one more frame to announce the new status.
         let speaks = self.spoken.text != self.spoken.next;
         if changed || self.session.is_busy() || self.link_is_old || speaks {
             self.last_frame_ms = Some(now_ms);
@@ -52,8 +53,9 @@ impl App {
         changed
     }
 
-    /// Packs the crash card's link when it is old, and not too often. It comes before what happens in
-    /// a frame: if that panics, all that was done by hand is in the link.
+    /// Refreshes a stale recovery link, subject to the rate limit, and returns whether it did.
+    /// Called before the session advances, so that the link has all user actions if the frame
+    /// panics.
     fn renew_link(&mut self, now_ms: f64) -> bool {
         self.link_is_old |= self.session.stage().playing;
         let due = self.link_is_old && now_ms - self.link_kept_ms >= LINK_MS;
@@ -64,9 +66,8 @@ impl App {
         due
     }
 
-    /// The sentence for screen readers, and whether it is time for it.
+    /// Publishes the pending screen reader status if the rate limit allows. Returns whether it did.
     fn speak(&mut self, now_ms: f64) -> bool {
-        /// So long one sentence stands before the next may follow.
         const QUIET_MS: f64 = 2_000.0;
         let spoken = &mut self.spoken;
         if spoken.text == spoken.next || now_ms - spoken.at_ms < QUIET_MS {
@@ -77,7 +78,7 @@ impl App {
         true
     }
 
-    /// Draws the messages and the clock.
+    /// Paints the canvases and the clock, and updates the parent and speaker windows.
     pub(super) fn paint(&mut self) {
         self.report();
         self.tell_speaker();
@@ -91,7 +92,7 @@ impl App {
             self.diagram.paint(run);
         }
         self.timeline.paint(session.stage().focused().run());
-        // New text means a new layout, so a running clock ticks less often than the canvas.
+        // Changing text forces a layout, so the clock updates less often than the canvases.
         let now_ms = web_now();
         if session.stage().playing && now_ms - self.clock_set_ms < CLOCK_MS {
             return;
@@ -103,7 +104,7 @@ impl App {
     }
 }
 
-/// The wall clock in milliseconds.
+/// Returns `performance.now()`, in milliseconds.
 pub fn web_now() -> f64 {
     gloo::utils::window()
         .performance()

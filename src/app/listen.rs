@@ -1,4 +1,4 @@
-//! What the page hears from the window: keys, and links that are followed.
+//! Global event listeners, and synchronization of form controls with the session.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
@@ -30,8 +30,8 @@ pub(super) fn all(link: &Scope<App>, focus: &Focus) -> Vec<EventListener> {
                 if app.is_some_and(|app| app.session.meaning(&key, shift).is_some()) {
                     event.prevent_default();
                 }
-                // What it means is found out when its turn comes: a key before it may be on its
-                // way still, and change what is chosen.
+                // Resolve the key when the message is handled: an earlier key may still be queued
+                // and change the selection.
                 link.send_message(Msg::Key(key, shift));
             },
         )
@@ -46,12 +46,12 @@ pub(super) fn all(link: &Scope<App>, focus: &Focus) -> Vec<EventListener> {
     };
     let stirred = hear(&window(), "pointermove", || Msg::Stirred(true));
     let address = hear(&window(), "popstate", || Msg::Address);
-    // A new version of the page is there, kept and ready; see `boot.js`.
+    // Fired by `boot.js` when a new version of the app is cached.
     let update = hear(&window(), "quorate-update", || {
         Msg::Do(Intent::TellOfUpdate)
     });
-    // The page is hidden or left, and may be brought back; see `reload`.
-    // What is to be kept is written while the browser waits: a message to oneself may come too late.
+    // Save state for a reload synchronously. A queued message might not be handled before the page
+    // unloads.
     let note = |target: &EventTarget, event: &'static str| {
         let link = link.clone();
         EventListener::new(target, event, move |_| {
@@ -63,27 +63,27 @@ pub(super) fn all(link: &Scope<App>, focus: &Focus) -> Vec<EventListener> {
         })
     };
     let leave = note(&document(), "visibilitychange");
-    // A page that nobody sees is not hidden once more when it is left.
+    // Leaving an already hidden page does not fire `visibilitychange`.
     let left = note(&window(), "pagehide");
     let system = [prefs::DARK, prefs::LESS_MOTION].into_iter();
     let system = system.filter_map(prefs::asked);
     let system = system.map(|asked| hear(&asked, "change", || Msg::System));
-    // In full screen a browser keeps Escape for itself, and leaves it.
+    // In full screen the browser consumes Escape, so this event is the only signal.
     let shrunk = hear(&document(), "fullscreenchange", || Msg::Shrunk);
     let all = [key, stirred, address, update, leave, left, shrunk];
     let all = all.into_iter().chain(system);
     all.chain(focus.listen()).collect()
 }
 
-/// Asks `boot.js` for something.
+/// Dispatches a custom event for `boot.js`.
 pub(super) fn ask_boot(event: &str) {
     if let Ok(event) = web_sys::CustomEvent::new(event) {
         window().dispatch_event(&event).unwrap_or_default();
     }
 }
 
-/// Makes every select element and every switch show what is in force. Once somebody has used one,
-/// the browser no longer looks at its attributes, and a refused or undone choice would stay on show.
+/// Resets every `<select>` and switch to the session's value. After user input the browser ignores
+/// their attributes, so a rejected or undone change would stay visible.
 pub(super) fn settle_choices() {
     settle_switches();
     let Ok(selects) = document().query_selector_all("select[data-at]") else {
@@ -116,21 +116,21 @@ fn settle_switches() {
     }
 }
 
-/// Whether a key press is not for some element, the browser or the system.
+/// Returns whether a key press should be treated as an app shortcut, rather than left to the
+/// focused element, the browser or the OS.
 pub fn is_for_the_page(event: &KeyboardEvent) -> bool {
     let taken = crash::is_dead() || event.default_prevented();
     let shortcut = event.ctrl_key() || event.alt_key() || event.meta_key() || event.is_composing();
     let target = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok());
-    // With a dialog open all keys are for it, wherever the focus is.
+    // An open dialog receives all keys, wherever the focus is.
     let dialog = document().query_selector("dialog[open]").ok().flatten();
     let theirs =
         dialog.is_some() || target.is_some_and(|target| has_own_use(&target, &event.key()));
     !taken && !shortcut && !theirs
 }
 
-/// Whether the focused element needs this key for itself.
 fn has_own_use(target: &Element, key: &str) -> bool {
     let within = |selector: &str| target.closest(selector).ok().flatten().is_some();
     let typing = "input:not([type=checkbox]), textarea, select, [contenteditable]";

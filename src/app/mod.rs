@@ -1,5 +1,5 @@
-//! The root component: draws the session, does for it what only a browser can, and owns the one animation
-//! loop.
+//! The root component. It owns the session, renders it, performs its effects and drives the
+//! animation loop.
 
 pub mod announcements;
 pub mod compare;
@@ -43,34 +43,31 @@ pub use reload::forget;
 
 pub enum Msg {
     Do(Intent),
-    /// A key was pressed, with shift or without.
+    /// A key press, and whether Shift was held.
     Key(String, bool),
-    /// The browser is about to draw; its clock in milliseconds.
+    /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
-    /// The address changed under the page: a link was followed.
     Address,
-    /// The system went dark or light, or wants less motion or no longer.
+    /// The system's color scheme or reduced-motion preference changed.
     System,
-    /// The page around this one asks for something.
+    /// A command from the parent window, when embedded.
     Wished(JsValue),
-    /// The speaker's window says something.
     Heard(Word),
     /// The options in the export dialog have changed.
     ExportChoice(Choice),
-    /// A canvas wants to be painted.
+    /// A canvas needs repainting.
     Stale,
-    /// The page fills the screen, or no longer does.
     Shrunk,
-    /// The pointer moved, or has not for a while.
+    /// `true` when the pointer moves, `false` once it has been idle for a while.
     Stirred(bool),
 }
 
-/// What a screen reader was told last, and when.
+/// The rate-limited status text for screen readers.
 #[derive(Default)]
 struct Spoken {
     text: String,
     at_ms: f64,
-    /// What is on the screen now, and to be told.
+    /// The current status, which replaces `text` when the rate limit allows.
     next: String,
 }
 
@@ -78,35 +75,36 @@ pub struct App {
     session: Session,
 
     stage: StageHandle,
-    /// The stage beside it, when two runs are compared.
+    /// The second stage, when two runs are compared.
     second: StageHandle,
     timeline: DiagramHandle,
     diagram: DiagramHandle,
     clock: NodeRef,
-    /// When its text was set last.
     clock_set_ms: f64,
 
     spoken: Spoken,
-    /// What was chosen or done last, in words for a screen reader.
+    /// Screen reader text for the latest selection or action.
     told: String,
-    /// The crash card's link is to an earlier moment, and when that was packed.
+    /// The recovery link for the crash dialog is out of date.
     link_is_old: bool,
+    /// When an animation frame last refreshed the recovery link. Negative infinity bypasses the
+    /// rate limit.
     link_kept_ms: f64,
 
     wall: Wall,
     around: Option<Around>,
-    /// The workers that search, each with its number.
+    /// Search workers and their ids.
     workers: Vec<(usize, Line)>,
-    /// The browser's list of files, kept as long as somebody may choose from it.
+    /// Keeps the listener of the open file picker alive.
     chooser: Option<Chooser>,
     exporter: Exporter,
     on_export_choice: Callback<Choice>,
 
-    /// The frame asked for; dropping it cancels it.
+    /// The pending animation frame request. Dropping it cancels the request.
     frame: Option<AnimationFrame>,
     last_frame_ms: Option<f64>,
     scope: Scope<App>,
-    /// Made once: what is drawn from an equal callback is not drawn again.
+    /// Created once, because a new callback would compare unequal and re-render every child.
     on_intent: Callback<Intent>,
     focus: Focus,
     _listeners: Vec<EventListener>,
@@ -118,7 +116,7 @@ impl Component for App {
 
     fn create(ctx: &Context<Self>) -> Self {
         let scope = ctx.link();
-        // It puts a link into the address bar.
+        // Must come before the fragment is read: this restores the link in the address bar.
         let left = reload::before_reload();
         let around = Around::here(scope);
         let began_ms = left.as_ref().map(|left| left.began_ms);
@@ -137,7 +135,7 @@ impl Component for App {
         });
         let focus = Focus::default();
         let mut listeners = listen::all(scope, &focus);
-        // A file dropped on a frame is not for the run in it.
+        // An embedded app does not accept dropped files.
         if around.is_none() {
             listeners.extend(files::listeners(scope));
         }
@@ -245,7 +243,7 @@ impl App {
         changed
     }
 
-    /// Has the parts of the page hear of what concerns them.
+    /// Registers the repaint callbacks and links stage hovering to the diagram's highlight.
     fn connect(&self) {
         let stale = self.scope.callback(|()| Msg::Stale);
         for stage in [&self.stage, &self.second] {
@@ -259,9 +257,9 @@ impl App {
         self.stage.on_point(light);
     }
 
-    /// Does what somebody wants; there is something to draw anew then.
+    /// Applies `intent` to the session. Always returns `true`, to request a render.
     fn want(&mut self, intent: Intent) -> bool {
-        // A scrubber that is dragged is as quick as time.
+        // Scrubbing produces an intent per frame, so it is rate-limited like playback.
         if !matches!(intent, Intent::GoToTime(_)) {
             self.link_soon();
         }
@@ -269,7 +267,8 @@ impl App {
         self.done(effects)
     }
 
-    /// What is done now goes into the link with the next frame, or before the next thing that somebody wants.
+    /// Ensures that the next action reaches the recovery link on the next frame, or before the
+    /// action after it if that comes first.
     fn link_soon(&mut self) {
         if self.link_is_old && self.link_kept_ms == f64::NEG_INFINITY {
             self.keep_link();
@@ -277,14 +276,14 @@ impl App {
         self.link_kept_ms = f64::NEG_INFINITY;
     }
 
-    /// Something was done, and this is left for the browser to do.
+    /// Performs the effects of a session update. Always returns `true`, to request a render.
     fn done(&mut self, effects: Vec<Effect>) -> bool {
         self.link_is_old = true;
         self.perform(effects);
         true
     }
 
-    /// The address changed: a link was put into the address bar or followed.
+    /// Loads the run in the URL fragment.
     fn follow_address(&mut self) -> bool {
         let Some(address) = Address::parse(&url::fragment()) else {
             return false;
@@ -292,7 +291,7 @@ impl App {
         match self.session.follow_link(&address) {
             Ok(effects) => {
                 self.done(effects);
-                // A frame shows it at once.
+                // An embedded app displays this link immediately.
                 self.keep_link();
                 true
             }
@@ -303,13 +302,13 @@ impl App {
         }
     }
 
-    /// Keeps a link to what is shown, for the crash card.
+    /// Stores a link to the current state for the crash dialog.
     fn keep_link(&mut self) {
         crash::remember(self.session.link(), self.session.lang());
         self.link_is_old = false;
     }
 
-    /// The canvases must read the style sheet's colours again.
+    /// Makes the canvases reload their colors from the style sheet.
     fn recolour(&self) {
         self.stage.theme_changed();
         self.second.theme_changed();

@@ -1,5 +1,4 @@
-//! The page on a wall, in front of people: what shows only while the pointer moves, and the line to the
-//! speaker's window.
+//! Presentation mode: auto-hiding controls and the connection to the speaker window.
 
 use gloo::timers::callback::Timeout;
 use js_sys::Date;
@@ -10,18 +9,18 @@ use yew::html::Scope;
 use super::{App, Msg, web_now};
 use crate::speaker::{self, Here, Line, Script, Word};
 
-/// While time passes the speaker's window follows so often.
+/// Minimum interval between updates to the speaker window during playback.
 const SPEAKER_MS: f64 = 100.0;
 
-/// What begins anew whenever another view is entered.
+/// Presentation state, reset whenever the view changes.
 pub(super) struct Wall {
-    /// The pointer moved a short while ago: what is hidden on a wall is shown.
+    /// The pointer moved recently, so the controls are shown.
     pub awake: bool,
     rest: Option<Timeout>,
-    /// When it began, by the clock that all windows have.
+    /// Milliseconds since the Unix epoch, so that the speaker window can use the value.
     pub began_ms: f64,
     line: Option<Line>,
-    /// What the speaker's window was told, if there is one.
+    /// `None` until a speaker window connects.
     told: Option<Told>,
 }
 
@@ -50,7 +49,7 @@ impl Wall {
     }
 }
 
-/// What stands on the wall in place of a run.
+/// Returns the text of the closing slide or the quorum intersection view, if either is shown.
 fn instead(session: &Session) -> Option<Vec<String>> {
     let lang = session.lang();
     if let Some(lecture) = session.closing_lecture() {
@@ -67,12 +66,11 @@ fn instead(session: &Session) -> Option<Vec<String>> {
 }
 
 impl App {
-    /// Another view was entered.
     pub(super) fn enter(&mut self) {
         self.wall = Wall::begin(self.session.view(), &self.scope);
     }
 
-    /// On a wall the controls show while the pointer moves, and a short while after.
+    /// Shows or hides the controls on pointer activity. Returns whether their visibility changed.
     pub(super) fn stir(&mut self, awake: bool) -> bool {
         const REST_MS: u32 = 2_500;
         if self.session.view() != View::Present {
@@ -84,7 +82,7 @@ impl App {
         std::mem::replace(&mut self.wall.awake, awake) != awake
     }
 
-    /// Keeps the speaker's window, if there is one, at what is on the wall.
+    /// Sends any changes to the speaker window, if one is connected.
     pub(super) fn tell_speaker(&mut self) {
         let (Some(line), Some(told)) = (&self.wall.line, &mut self.wall.told) else {
             return;
@@ -120,7 +118,8 @@ impl App {
         }
     }
 
-    /// The speaker's window has come, or a key was pressed there.
+    /// Handles a message from the speaker window. Returns `true` if the page must be rendered
+    /// again.
     pub(super) fn hear(&mut self, word: Word) -> bool {
         match word {
             Word::Where => self.wall.told = Some(Told::default()),

@@ -1,5 +1,4 @@
-//! A reload brings back what was on the screen: the run as a link, and how the page was set. Both are
-//! kept in the tab's storage while the page is hidden or left.
+//! Preserves the run and the UI state across a reload, using `sessionStorage`.
 
 use gloo::utils::window;
 use quorate_session::Left;
@@ -12,20 +11,19 @@ use crate::browser::url;
 
 const LEFT: &str = "quorate-left";
 
-/// The tab's storage; it may be forbidden.
+/// Returns `None` if storage is forbidden.
 fn storage() -> Option<Storage> {
     window().session_storage().ok()?
 }
 
-/// The next reload begins anew.
 pub fn forget() {
     if let Some(storage) = storage() {
         let _ = storage.remove_item(LEFT);
     }
 }
 
-/// What was on the screen when this page was reloaded, and puts its link into the address bar. Other
-/// ways to the page begin anew, and a page within another shows what that asks for.
+/// Takes the saved state and restores its link in the address bar. Returns `None` in embedded mode
+/// and for any navigation other than a reload.
 pub(super) fn before_reload() -> Option<Left> {
     let query = window().location().search().unwrap_or_default();
     if embed::origin(&query, "", |_| None).is_some() {
@@ -44,7 +42,7 @@ pub(super) fn before_reload() -> Option<Left> {
 }
 
 impl App {
-    /// Keeps what is on the screen for when the page is reloaded. Storage may be full or forbidden.
+    /// Saves the state for a reload. Storage errors are ignored.
     pub(super) fn leave(&self) {
         if self.around.is_some() {
             return;

@@ -1,4 +1,4 @@
-//! How the page is put together: the bar, the stage with what floats over it, the verdict, and time.
+//! The page layout: top bar, stage, floating panels, status line and timeline.
 
 use quorate_core::i18n::{headline, render, t};
 use quorate_core::{key, say};
@@ -21,7 +21,7 @@ use crate::stage::compare::OnSide;
 use crate::stage::{StageHandle, StageView};
 use crate::widgets::icons::{Sign, sign};
 
-/// What the root element says about the run, for tests and measurements.
+/// Values of the root element's `data-*` attributes, for tests and benchmarks.
 pub(super) struct RunFacts {
     pub hash: String,
     pub step: String,
@@ -123,7 +123,7 @@ impl App {
         }
     }
 
-    /// The stage, or two of them side by side.
+    /// Renders the stage, or two stages side by side.
     pub(super) fn stages(&self) -> Html {
         let session = &self.session;
         let Some(beside) = session.stage().comparison.second() else {
@@ -177,11 +177,10 @@ impl App {
         }
     }
 
-    /// The card of the lesson; where one is free to do anything, the tools.
     fn left(&self) -> Html {
         let session = &self.session;
         let is_here = session.view() == View::Learn;
-        // Whoever watches a trial of an exercise comes back to what they chose.
+        // Keep the card mounted while a trial is watched, so that the exercise keeps its inputs.
         let is_kept = is_here || session.stage().learning.beat().is_none();
         html! {
             <>
@@ -194,7 +193,7 @@ impl App {
         }
     }
 
-    /// The program that the nodes run, where somebody can change it.
+    /// Renders the editor if the run uses a scripted protocol and the view allows editing.
     fn program(&self) -> Option<Html> {
         let session = &self.session;
         let stage = session.stage();
@@ -253,22 +252,21 @@ impl App {
         }
     }
 
-    /// Whether the line of time is pulled up.
     fn is_tall(&self) -> bool {
-        // A phone on its side has no room for it.
+        // A phone in landscape is too short for the expanded timeline.
         const LOW: f64 = 500.0;
         let session = &self.session;
         let height = gloo::utils::window().inner_height().ok();
         let height = height.and_then(|height| height.as_f64());
         let is_low = height.is_some_and(|height| height < LOW);
-        // Beside numbers or a program there is none for it, either.
+        // The experiments panel and the editor also need the space.
         let numbers = matches!(session.panel(), Some(Panel::Numbers(_)));
         let writes = session.stage().program().is_some();
         let usual = session.view() == View::Explore && !is_low && !numbers && !writes;
         session.timeline_expanded().unwrap_or(usual)
     }
 
-    /// What is chosen, or what was opened beside the stage.
+    /// Renders the open panel, the inspector for the selection, or the received-values matrix.
     fn right(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();
@@ -340,7 +338,7 @@ impl App {
         }
     }
 
-    /// One sentence on what is happening, or one for each of two runs, and the controls of time.
+    /// Renders a status line for each run, and the playback controls.
     pub(super) fn verdict_line(&self) -> Html {
         let session = &self.session;
         let wall =
@@ -349,7 +347,7 @@ impl App {
                 _ => key!("wall.hands"),
             });
         let line = |shown: &Shown, notice, controls: Html| {
-            // What cannot go on answers most questions before they are asked.
+            // A blocked or violated status would give away the answer to most questions.
             let kind = shown.stage.scene.verdict.kind;
             let tells = matches!(kind, VerdictKind::Blocked | VerdictKind::Broken);
             let guessed = session.stage().learning.answer.is_some();
@@ -389,7 +387,6 @@ impl App {
         html! { <section {class} aria-label={t(session.lang(), key!("verdict.label"))}>{ lines }</section> }
     }
 
-    /// The line of time, thin or pulled up.
     fn time(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();
@@ -412,7 +409,7 @@ impl App {
         }
     }
 
-    /// What happened last, and the ways back.
+    /// Renders the event counter, the last event, and the undo and redo buttons.
     fn over_the_lines(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();

@@ -1,5 +1,4 @@
-//! Canvases: as sharp as the screen allows, in the colours of the style sheet, and how a picture is
-//! painted on one.
+//! Paints a [`Picture`] on a 2D canvas, at device resolution and in the style sheet's colors.
 
 use std::ops::Index;
 
@@ -11,7 +10,7 @@ use quorate_render::picture::{Anchor, Ink, Paint, Picture, Shape, TextStyle, The
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 
-/// A colour for every ink, and the font. Canvases cannot use the style sheet's variables.
+/// Resolved colors and font family. A canvas cannot use CSS variables directly.
 #[derive(Clone, Debug, Default)]
 pub struct Palette {
     colours: Vec<String>,
@@ -19,9 +18,10 @@ pub struct Palette {
 }
 
 impl Palette {
-    /// The page's colours, read once per theme; `paper` is the variable of what the canvas lies on.
+    /// Reads the current theme from the style sheet. `paper` names the CSS variable of the
+    /// background behind the canvas.
     pub fn read(paper: &str) -> Palette {
-        // Without a style (a page that is not shown) canvases keep their own defaults.
+        // A page that is not displayed has no computed style.
         let Ok(Some(style)) = window().get_computed_style(&document_element()) else {
             return Palette::default();
         };
@@ -43,7 +43,7 @@ impl Palette {
         }
     }
 
-    /// The colours of a picture that is saved.
+    /// Returns the fixed palette used for exported images.
     pub fn of(theme: Theme) -> Palette {
         let colours = Ink::ALL.iter().map(|(ink, ..)| ink.hex(theme).to_owned());
         Palette {
@@ -57,14 +57,14 @@ impl Index<Ink> for Palette {
     type Output = str;
 
     fn index(&self, ink: Ink) -> &str {
-        // The first ink is none.
+        // Discriminant 0 is `Ink::None`, which has no entry.
         let place = (ink as usize).checked_sub(1);
         let colour = place.and_then(|place| self.colours.get(place));
         colour.map_or("transparent", String::as_str)
     }
 }
 
-/// A canvas on the page.
+/// An on-screen canvas that resizes to fit its picture.
 pub struct Surface {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
@@ -74,7 +74,7 @@ pub struct Surface {
     ratio: f64,
 }
 
-/// More than this costs time and shows nothing.
+/// Higher ratios cost time with no visible benefit.
 const RATIO_MAX: f64 = 2.5;
 
 impl Surface {
@@ -91,7 +91,7 @@ impl Surface {
         })
     }
 
-    /// Takes a size in CSS pixels; a new one empties the canvas.
+    /// Sets the size in CSS pixels. A size change clears the canvas.
     fn fit(&mut self, width: f64, height: f64) {
         let ratio = window().device_pixel_ratio().clamp(1.0, RATIO_MAX);
         if (width, height, ratio) == (self.width, self.height, self.ratio) {
@@ -100,39 +100,39 @@ impl Surface {
         (self.width, self.height, self.ratio) = (width, height, ratio);
         self.canvas.set_width((width * ratio).round() as u32);
         self.canvas.set_height((height * ratio).round() as u32);
-        // With its size it has forgotten all that was set.
+        // Resizing resets the context's state.
         self.font = None;
     }
 
-    /// Shows a picture, and nothing else; a unit is so many CSS pixels.
+    /// Replaces the contents with `picture`, at `scale` CSS pixels per unit.
     pub fn show(&mut self, picture: &Picture, palette: &Palette, scale: f64) {
         let (w, h) = (picture.width, picture.height);
         self.fit(w * scale, h * scale);
         let context = &self.context;
         let scale = scale * self.ratio;
-        // These fail on no finite numbers, and there are none here.
+        // Canvas calls fail only on invalid numbers, which pictures do not contain.
         context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok();
         context.clear_rect(0.0, 0.0, w + 1.0, h + 1.0);
-        // Numbers that a canvas refuses are in no picture.
         paint(context, picture, palette, &mut self.font).ok();
     }
 }
 
-/// Gives a canvas the size of a picture, so many pixels for each unit, and draws it on paper.
+/// Resizes `canvas` to `picture` at `scale` pixels per unit and paints it on an opaque background,
+/// for export.
 pub fn draw(
     canvas: &HtmlCanvasElement,
     picture: &Picture,
     theme: Theme,
     scale: f64,
 ) -> Result<CanvasRenderingContext2d, JsValue> {
-    // What is saved is read, and of a film many times.
+    // Exports read the pixels back, once per frame for animations.
     let options = js_sys::Object::new();
     js_sys::Reflect::set(&options, &"willReadFrequently".into(), &true.into())?;
     let context = canvas
         .get_context_with_context_options("2d", &options)?
         .ok_or("no canvas")?;
     let context: CanvasRenderingContext2d = context.dyn_into()?;
-    // This empties it, too.
+    // Resizing also clears the canvas.
     canvas.set_width((picture.width * scale).round() as u32);
     canvas.set_height((picture.height * scale).round() as u32);
     context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0)?;
@@ -143,7 +143,8 @@ pub fn draw(
     Ok(context)
 }
 
-/// How the last words were written: naming a font takes the browser longer than writing.
+/// The size, boldness and anchor last set on the context. Cached because setting a font costs more
+/// than drawing text.
 type Font = Option<(f64, bool, Anchor)>;
 
 fn paint(
@@ -175,12 +176,12 @@ struct Brush<'a> {
     context: &'a CanvasRenderingContext2d,
     palette: &'a Palette,
     font: &'a mut Font,
-    /// What the canvas is set to: each word to it costs time.
+    /// The context's current settings, tracked to avoid redundant calls into JavaScript.
     known: Paint,
 }
 
 impl Brush<'_> {
-    /// Tells the canvas what it does not know yet.
+    /// Applies the settings that differ from the current ones.
     fn take(&mut self, paint: Paint) -> Result<(), JsValue> {
         let (context, known) = (self.context, &mut self.known);
         if paint.fill != Ink::None && known.fill != paint.fill {
@@ -267,7 +268,8 @@ impl Brush<'_> {
     }
 }
 
-/// Makes an outline the canvas's own path, or a path by itself where it is written down as one.
+/// Sets the context's current path to `outline`, or returns a `Path2d` if the outline is SVG path
+/// data.
 fn trace(context: &CanvasRenderingContext2d, outline: &Outline) -> Result<Option<Path2d>, JsValue> {
     const TURN: f64 = std::f64::consts::TAU;
     let close = |corners: &mut dyn Iterator<Item = Point>| {
@@ -299,7 +301,7 @@ fn trace(context: &CanvasRenderingContext2d, outline: &Outline) -> Result<Option
         Outline::Polygon(corners) => close(&mut corners.iter().copied()),
         Outline::Marks(Form::Circle, r, places) => {
             for p in places {
-                // Or a line would join one circle to the next.
+                // Without this, a line would connect consecutive circles.
                 context.move_to(p.x + r, p.y);
                 context.arc(p.x, p.y, *r, 0.0, TURN)?;
             }

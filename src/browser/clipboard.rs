@@ -1,11 +1,11 @@
-//! The clipboard, where the browser lets a page have it.
+//! Clipboard access.
 
 use gloo::utils::window;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
-/// Copies a text, and says whether the browser let it.
+/// Copies `text` and calls `told` with whether it succeeded.
 pub fn copy(text: &str, told: impl FnOnce(bool) + 'static) {
-    // Without a secure context there is no clipboard, and asking for it fails.
+    // `navigator.clipboard` is undefined outside secure contexts.
     if !window().is_secure_context() {
         return told(false);
     }

@@ -1,8 +1,8 @@
-//! What a visitor sees when the program breaks: never a dead page.
+//! The panic hook and the crash dialog.
 //!
-//! A panic stops this instance of the program for good, so the card is made of plain DOM, by the
-//! panic hook itself. It names what happened, offers a link that brings the run back, and a button
-//! that starts afresh.
+//! A panic leaves the WebAssembly instance unusable, so the hook builds the dialog from plain DOM
+//! nodes, without Yew. The dialog shows the panic message, a recovery link that restores the run,
+//! and a reset button.
 
 use std::cell::{Cell, RefCell};
 use std::panic::PanicHookInfo;
@@ -21,21 +21,21 @@ thread_local! {
 }
 
 pub fn install() {
-    // Yew would put a hook of its own in place of any other that it does not know of.
+    // Yew would overwrite a hook installed with `std::panic::set_hook`.
     yew::set_custom_panic_hook(Box::new(|info| {
-        // Only the first panic tells the cause; what follows are its consequences.
+        // Later panics are consequences of the first.
         if !DEAD.replace(true) {
             show(info).unwrap_or_default();
         }
     }));
 }
 
-/// Whether the program has panicked: its listeners must not touch its state any more.
+/// Returns whether the app has panicked. If so, listeners must not touch its state.
 pub fn is_dead() -> bool {
     DEAD.get()
 }
 
-/// Keeps what the card needs, since a panic may happen while everything else is borrowed.
+/// Stores the dialog's data in advance, because the app's state may be borrowed during a panic.
 pub fn remember(link: String, lang: Lang) {
     LANG.set(lang);
     LINK.with(|kept| {
@@ -45,7 +45,6 @@ pub fn remember(link: String, lang: Lang) {
     });
 }
 
-/// The link that was kept last.
 pub fn kept_link() -> String {
     LINK.with(|kept| {
         kept.try_borrow()
@@ -69,13 +68,13 @@ fn show(info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     let title = add(&inside, "h1", t(lang, key!("crash.title")))?;
     title.set_attribute("id", "crash-title")?;
     add(&inside, "p", t(lang, key!("crash.what")))?;
-    // It may be too long for a small window, and the keyboard scrolls what it can be in.
+    // Focusable, so that a long message can be scrolled with the keyboard.
     let message = add(&inside, "pre", &info.to_string())?;
     message.set_attribute("tabindex", "0")?;
     if !link.is_empty() {
         let anchor = with_text("a", "", t(lang, key!("crash.link")))?;
         anchor.set_attribute("href", &link)?;
-        // In this tab only the fragment changes, which a dead program does not follow.
+        // Following the link changes only the fragment, which a crashed app cannot react to.
         begin_anew(&anchor, move || crate::browser::url::show(&link));
         let line = element("p", "")?;
         line.append_child(&anchor)?;
@@ -87,13 +86,12 @@ fn show(info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     inside.append_child(&reset)?;
     card.append_child(&inside)?;
     body.append_child(&card)?;
-    // The dead page is no place to be.
     let page = document().get_element_by_id("page");
     if let Some(page) = &page {
         page.set_attribute("inert", "")?;
     }
 
-    // The run may be what broke it: begin without it.
+    // The run may have caused the panic, so restart without it.
     begin_anew(&reset, crate::browser::url::clear);
     if let Ok(button) = wasm_bindgen::JsCast::dyn_into::<HtmlElement>(reset) {
         button.focus()?;
@@ -101,14 +99,14 @@ fn show(info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// A click loads the page again, without what was kept for a reload.
+/// Makes a click on `from` call `go_to`, discard the saved state and reload the page.
 fn begin_anew(from: &Element, go_to: impl Fn() + 'static) {
     let listener = EventListener::new(from, "click", move |_| {
         go_to();
         crate::app::forget();
         window().location().reload().unwrap_or_default();
     });
-    // It must outlive this instance, which nobody will drop.
+    // Leaked: the listener must stay active until the reload.
     listener.forget();
 }
 
@@ -126,7 +124,7 @@ fn element(name: &str, class: &str) -> Result<Element, JsValue> {
     Ok(element)
 }
 
-/// An element with text in it: text only, so nothing in a message can become markup.
+/// Creates an element with text content, so that a message cannot inject markup.
 fn with_text(name: &str, class: &str, text: &str) -> Result<Element, JsValue> {
     let element = element(name, class)?;
     element.set_text_content(Some(text));

@@ -1,4 +1,4 @@
-//! Handing files over to the browser and taking them from it.
+//! Downloading, picking, fetching and reading files.
 
 use gloo::events::EventListener;
 use gloo::file::futures::read_as_bytes;
@@ -16,15 +16,15 @@ use web_sys::{
 };
 use yew::Callback;
 
-/// So long a browser may take to fetch what it is to save.
+/// How long an object URL stays valid for the browser to start the download.
 const KEPT_MS: u32 = 60_000;
 
-/// Has a text saved as a file.
+/// Downloads `text` as a file.
 pub fn save_text(name: &str, kind: &str, text: &str) -> Result<(), JsValue> {
     save_piece(name, kind, &text.into())
 }
 
-/// Has bytes saved as a file.
+/// Downloads `bytes` as a file.
 pub fn save_bytes(name: &str, kind: &str, bytes: &[u8]) -> Result<(), JsValue> {
     save_piece(name, kind, &js_sys::Uint8Array::from(bytes))
 }
@@ -37,7 +37,7 @@ fn save_piece(name: &str, kind: &str, piece: &JsValue) -> Result<(), JsValue> {
     save(name, &blob)
 }
 
-/// Has what is on a canvas saved as a picture.
+/// Downloads the canvas as a PNG. Encoding is asynchronous and reports errors through `failed`.
 pub fn save_canvas(
     name: String,
     canvas: &HtmlCanvasElement,
@@ -57,7 +57,7 @@ fn save(name: &str, blob: &Blob) -> Result<(), JsValue> {
     let link: HtmlAnchorElement = document().create_element("a")?.dyn_into()?;
     link.set_href(&address);
     link.set_download(name);
-    // Some browsers follow a link only where it is in the page.
+    // Some browsers follow only links that are attached to the document.
     body().append_child(&link)?;
     link.click();
     link.remove();
@@ -66,13 +66,13 @@ fn save(name: &str, blob: &Blob) -> Result<(), JsValue> {
     Ok(())
 }
 
-/// The browser's list of files; nothing is heard of it any more when it is dropped.
+/// An open file picker. Dropping it removes the listener.
 pub struct Chooser {
     _input: HtmlInputElement,
     _chosen: EventListener,
 }
 
-/// Shows the browser's list of files. It only does so right after a click or a key.
+/// Opens the file picker. Browsers allow this only right after a user gesture.
 pub fn choose(on_files: Callback<FilesIntent>) -> Result<Chooser, JsValue> {
     let input: HtmlInputElement = document().create_element("input")?.dyn_into()?;
     input.set_type("file");
@@ -92,18 +92,17 @@ pub fn choose(on_files: Callback<FilesIntent>) -> Result<Chooser, JsValue> {
     })
 }
 
-/// Fetches a file that lies with the page, by its name from there.
+/// Fetches a same-origin file. `name` is relative to the page's base URL.
 pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
     let base = document().base_uri().ok().flatten().unwrap_or_default();
     let url = Url::new_with_base(name, &base).ok();
-    // Only what the page's own host has.
     let url = url.filter(|url| Url::new(&base).is_ok_and(|base| base.origin() == url.origin()));
     let Some(url) = url else {
         return on_files.emit(FilesIntent::Refused(say!("file.elsewhere")));
     };
     spawn_local(async move {
         let got = async {
-            // Whoever has just changed the file wants to see that.
+            // Revalidate, so that authors see their latest edits.
             let anew = RequestInit::new();
             anew.set_cache(RequestCache::NoCache);
             let asked = window().fetch_with_str_and_init(&url.href(), &anew);
@@ -119,7 +118,7 @@ pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
     });
 }
 
-/// Reads a file, unless it is too large to be one of ours.
+/// Reads `file`, rejecting it if it exceeds [`FILE_MAX`].
 pub fn take(file: File, on_files: Callback<FilesIntent>) {
     if file.size() > FILE_MAX as f64 {
         let why = say!("file.large", most = (FILE_MAX >> 20) as u32);

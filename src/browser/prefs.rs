@@ -1,4 +1,4 @@
-//! What a visitor chose for good, or asked the system for. Kept in the browser's storage.
+//! User preferences, from `localStorage` and media queries.
 
 use std::rc::Rc;
 
@@ -8,7 +8,7 @@ use quorate_session::storage::{LANGUAGE, THEME};
 use quorate_session::{Storage, Theme};
 use web_sys::MediaQueryList;
 
-/// The browser's storage. It may be forbidden or full; a choice then lasts as long as the page.
+/// `window.localStorage`. If it is forbidden or full, preferences last only until the page closes.
 struct LocalStorage;
 
 impl Storage for LocalStorage {
@@ -26,7 +26,7 @@ pub fn storage() -> Rc<dyn Storage> {
     Rc::new(LocalStorage)
 }
 
-/// The stored language, or the first that the browser asks for and the page speaks.
+/// Returns the stored language, or else the browser's first preferred language that is supported.
 pub fn language() -> Lang {
     let stored = LocalStorage.get(LANGUAGE);
     let asked = window().navigator().languages();
@@ -41,22 +41,20 @@ pub fn theme() -> Theme {
     kept.unwrap_or_default()
 }
 
-/// Tells the document, so that styles, fonts and screen readers follow.
+/// Sets the language and theme on the root element, for styles, fonts and screen readers.
 pub fn apply(lang: Lang, theme: Theme) {
     let root = document_element();
     let set = |name: &str, value: &str| {
         root.set_attribute(name, value)
-            .expect("the names of these attributes are valid");
+            .expect("the attribute name is valid");
     };
     set("lang", lang.tag());
     set("data-theme", theme.word());
 }
 
-/// The visitor asked the system for less motion.
 pub const LESS_MOTION: &str = "(prefers-reduced-motion: reduce)";
 pub const DARK: &str = "(prefers-color-scheme: dark)";
 
-/// What the system says to a question, and may say otherwise later.
 pub fn asked(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()
 }

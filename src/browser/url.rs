@@ -1,20 +1,20 @@
-//! The browser's address bar.
+//! Reads and updates the page URL.
 
 use gloo::utils::window;
 use quorate_session::startup::Query;
 
-/// The fragment, which asks for a run.
+/// Returns the fragment, which encodes a run.
 pub fn fragment() -> String {
     window().location().hash().unwrap_or_default()
 }
 
-/// The page's own address, without its fragment.
+/// Returns the page URL without its fragment.
 pub fn page() -> String {
     let whole = window().location().href().unwrap_or_default();
     whole.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// What the query says, by name.
+/// Returns the decoded `name=value` pairs of the query string.
 pub fn query() -> Query {
     let query = window().location().search().unwrap_or_default();
     let parts = query.trim_start_matches('?').split('&');
@@ -26,12 +26,12 @@ pub fn query() -> Query {
     read.collect()
 }
 
-/// Opens the page with another query.
+/// Reloads the page with a new query string.
 pub fn go_to(query: &str) {
     window().location().set_search(query).unwrap_or_default();
 }
 
-/// Takes the run out of the address bar.
+/// Resets the URL to its path if it has a fragment.
 pub fn clear() {
     let location = window().location();
     if location.hash().is_ok_and(|hash| !hash.is_empty()) {
@@ -39,10 +39,10 @@ pub fn clear() {
     }
 }
 
-/// Puts a link into the address bar without loading anything.
+/// Replaces the URL without navigating.
 pub fn show(link: &str) {
     if let Ok(history) = window().history() {
-        // A page opened from a file may not change its address; the link still works.
+        // This can fail for `file:` pages. The link itself is still valid.
         history
             .replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(link))
             .unwrap_or_default();

@@ -1,5 +1,5 @@
-//! The card of a lesson: one thing at a time. First what is the case and a question; after a guess what
-//! happened, and why.
+//! The lesson card. Each step shows a situation and a question, then the outcome and its
+//! explanation.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::Words;
@@ -38,10 +38,10 @@ pub fn Card(props: &CardProps) -> Html {
     };
     html! {
         <article data-testid="card" data-lesson={lesson.id.clone()} data-beat={(learning.beat_index + 1).to_string()}>
-            // A question that came with a link has no place in the course.
+            // A quiz from a link is not part of the course.
             if lesson.number > 0 {
                 <div class="where">
-                    // Nor has a lesson of one's own.
+                    // User-defined lessons have no course number.
                     if lesson.built_in_index().is_some() {
                         <span class="eyebrow">{ render(&say!("learn.where", n = u32::from(lesson.number), of = super::of_all()), page.lang) }</span>
                     }
@@ -54,7 +54,6 @@ pub fn Card(props: &CardProps) -> Html {
     }
 }
 
-/// How far one is in the lesson.
 fn steps(lesson: &Lesson, here: usize) -> Html {
     let step = |at: usize| {
         let class = match at {
@@ -90,7 +89,7 @@ fn asked(beat: &Beat, answer: Option<Answer>, asking: bool, page: &Page) -> Html
     }
 }
 
-/// What can be answered, and what was.
+/// Renders the answer buttons, marking the chosen one.
 pub fn options(beat: &Beat, answer: Option<Answer>, lang: Lang) -> Html {
     let option = |(at, choice): (usize, &lesson::Choice)| {
         let guessed = answer == Some(Answer::Guessed(at));
@@ -139,7 +138,7 @@ fn told(beat: &Beat, lesson: &Lesson, learning: &Learning, page: &Page) -> Html 
     }
 }
 
-/// The right answer, and the one that was given if that is another.
+/// Renders the correct answer, and the learner's guess if it was wrong.
 pub fn outcome(beat: &Beat, answer: Option<Answer>, page: &Page) -> Html {
     let lang = page.lang;
     let right = beat.options.iter().position(|choice| choice.right);
@@ -171,7 +170,7 @@ struct EndProps {
     learning: Learning,
 }
 
-/// After the last beat: something to do, where the rule is at work, and what comes next.
+/// The page after the last step: exercises, real-world uses and the next lesson.
 #[component]
 fn End(props: &EndProps) -> Html {
     let page = use_page();
@@ -179,7 +178,7 @@ fn End(props: &EndProps) -> Html {
     let working = use_state_eq(|| false);
     let lesson = &props.learning.lesson;
     let next = match &lesson.next {
-        // After one's own comes another of one's own, if any.
+        // A user-defined lesson names its successor explicitly.
         Some(next) => {
             let asks = format!("?lesson={}", js_sys::encode_uri_component(next));
             let onclick = move |_: MouseEvent| url::go_to(&asks);
@@ -232,7 +231,7 @@ fn End(props: &EndProps) -> Html {
                 <Button id="learn-overlap" class="outline" wants={Intent::Overlap(OverlapIntent::Why)}>{ page.t(key!("overlap.why_three")) }</Button>
             }
             { next }
-            // It asks about majorities and about splits.
+            // The review quiz covers majorities and partitions, so it needs the first lessons.
             if lesson.id != "again" && lesson.number >= 3 {
                 <p class="aside middle">
                     <Button id="learn-again" class="link" wants={Intent::Learn(LearnIntent::Again)}>{ page.t(key!("again.begin")) }</Button>
@@ -246,6 +245,7 @@ fn End(props: &EndProps) -> Html {
     }
 }
 
+/// Offers to return to the lesson after the learner has changed the run.
 fn astray(page: &Page) -> Html {
     html! {
         <>

@@ -1,4 +1,4 @@
-//! The question of a run within another page: as little as can be answered.
+//! A minimal quiz for embedded mode.
 
 use quorate_session::course::position::Learning;
 use yew::prelude::*;

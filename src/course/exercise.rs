@@ -1,4 +1,5 @@
-//! What a learner does on the card: settings to choose, which are tried by runs, and things to sort.
+//! Exercises on the lesson card: choosing parameters, which simulated trials then check, and
+//! classifying items.
 
 use quorate_core::i18n::render;
 use quorate_core::localized::Words;
@@ -99,13 +100,14 @@ pub struct SortingProps {
     pub sort: Sort,
 }
 
-/// One thing after the other; what was not right is said, and counts.
+/// Asks for the category of each item in turn, with feedback on the previous answer and a final
+/// score.
 #[component]
 pub fn Sorting(props: &SortingProps) -> Html {
     let page = use_page();
     let lang = page.lang;
     let sort = &props.sort;
-    // What was answered to each so far, from 1.
+    // The 1-based category chosen for each item so far.
     let answers = use_state(Vec::<usize>::new);
     let right = answers.iter().zip(&sort.things);
     let right = right.filter(|(answer, thing)| **answer == thing.kind);

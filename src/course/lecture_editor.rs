@@ -1,5 +1,4 @@
-//! The sheet on which a lecture of one's own is put together: its moments in order, and what belongs to
-//! the one that is open.
+//! The lecture editor: the slide list and a form for the selected slide.
 
 use std::rc::Rc;
 
@@ -28,16 +27,16 @@ use crate::widgets::rich;
 pub struct DeskProps {
     pub open: bool,
     pub lecture: Option<Rc<Lecture>>,
-    /// The moment that is open.
+    /// Index of the selected slide.
     pub moment: usize,
     pub can_undo: bool,
-    /// The browser does not keep it.
+    /// The lecture could not be saved to browser storage.
     pub only_here: bool,
-    /// Why the last file was refused.
+    /// Why the last file failed to load.
     pub refused: Option<Say>,
 }
 
-/// A component, so that what is being typed stays when the page around is drawn anew.
+/// The editor dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub fn Desk(props: &DeskProps) -> Html {
     let (page, open) = (&use_page(), props.open);
@@ -151,7 +150,7 @@ fn put_together(lecture: &Rc<Lecture>, open: usize, page: &Page) -> Html {
     }
 }
 
-/// What can be said of the moment that is open.
+/// The form for the selected slide.
 struct Form {
     page: Page,
     at: usize,
@@ -191,7 +190,7 @@ impl Form {
         }
     }
 
-    /// What is on the wall beside the run.
+    /// Renders the fields of a user-defined step: card text, question and options.
     fn own(&self, beat: &Beat) -> Html {
         let lang = self.page.lang;
         let name = |words: &Words, text: &str| words.is_empty().then(|| text.to_owned());
@@ -214,7 +213,6 @@ impl Form {
         }
     }
 
-    /// An answer and whether it is right.
     fn option(&self, beat: &Beat, at: usize) -> Html {
         let lang = self.page.lang;
         let letter = char::from(b'A' + at as u8).to_string();
@@ -252,7 +250,7 @@ impl Form {
         }
     }
 
-    /// Where it stops on the way, and what is said there.
+    /// Renders the timed captions at which playback pauses.
     fn stops(&self) -> Html {
         let lang = self.page.lang;
         let row = |(at, caption): (usize, &Caption)| {
@@ -296,7 +294,7 @@ impl Form {
         }
     }
 
-    /// From where to where it plays, in milliseconds.
+    /// Renders the start and end time fields.
     fn times(&self) -> Html {
         let Shows::Own(beat) = &self.moment.beat else {
             return Html::default();
@@ -353,7 +351,7 @@ impl Form {
         }
     }
 
-    /// Does this to the moment, and keeps it.
+    /// Returns a callback that applies `change` to a copy of the slide and dispatches the result.
     fn change<T: 'static>(&self, change: impl Fn(&mut Moment, T) + 'static) -> Callback<T> {
         let (page, at, moment) = (self.page.clone(), self.at, self.moment.clone());
         Callback::from(move |with| {
@@ -373,14 +371,14 @@ impl Form {
     }
 }
 
-/// Nobody shows a later time, in milliseconds.
+/// One hour: the upper bound of the time fields.
 const LATEST: u32 = 3_600_000;
 
 fn ms(at: Micros) -> u32 {
     (at.0 / 1_000) as u32
 }
 
-/// What stands in the field that was left.
+/// Returns the value of the `<input>` or `<textarea>` that fired `event`.
 fn typed(event: &Event) -> String {
     let line = event.target_dyn_into::<web_sys::HtmlInputElement>();
     let lines = event.target_dyn_into::<web_sys::HtmlTextAreaElement>();

@@ -1,4 +1,4 @@
-//! Lessons: where one is in them, and the card beside the stage.
+//! Components for lessons, exercises and lectures.
 
 pub mod card;
 pub mod embedded_quiz;
@@ -19,7 +19,7 @@ pub use lecture_editor::Desk;
 pub use presentation::{MomentList, closing, head, letters};
 pub use task::task_line;
 
-/// What a beat is called: its question, or else what is to be seen, or at least which protocol runs.
+/// Returns a step's question, falling back to its card text and then to its protocol's name.
 pub fn name_of(beat: &Beat, lang: Lang) -> String {
     let mut words = [&beat.ask, &beat.card].into_iter();
     if let Some(words) = words.find(|words| !words.is_empty()) {
@@ -30,7 +30,6 @@ pub fn name_of(beat: &Beat, lang: Lang) -> String {
     protocol.map_or(String::new(), |(_, name, _)| t(lang, *name).to_owned())
 }
 
-/// What a moment of a lecture is called.
 pub fn called(moment: &Moment, lang: Lang) -> String {
     match moment.beat.beat() {
         _ if moment.overlap => t(lang, key!("overlap.title")).to_owned(),
@@ -39,7 +38,7 @@ pub fn called(moment: &Moment, lang: Lang) -> String {
     }
 }
 
-/// How many lessons the course has, with those that are still to come.
+/// Returns the number of lessons in the course, including planned ones.
 pub fn of_all() -> u32 {
     (lesson::all().len() + lesson::coming().len()) as u32
 }

@@ -1,5 +1,5 @@
-//! A lesson or a lecture in front of people: the question in large letters, its options, and what whoever
-//! speaks needs while the pointer moves.
+//! The audience's view of a lesson or lecture: header, answer options, closing slide and slide
+//! list.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::{key, say};
@@ -20,7 +20,7 @@ use crate::dialogs::share::picture;
 use crate::widgets::icons::{Sign, sign};
 use crate::widgets::{rich, unbroken};
 
-/// The question, or what the run is called, and what can be done here.
+/// Renders the question or the run's name, and the presenter's controls.
 pub fn head(session: &Session, page: &Page) -> Html {
     let learning = session
         .lesson()
@@ -28,7 +28,8 @@ pub fn head(session: &Session, page: &Page) -> Html {
         .then_some(&session.stage().learning);
     let beat = learning.and_then(Learning::beat);
     let words = learning.and_then(|learning| question(learning, page.lang));
-    // Without a question what is to be seen stands in its place; once that was seen, what came of it.
+    // A step without a question already uses its card text as the title. Otherwise the subtitle is
+    // the card text, and later the outcome.
     let card = beat.filter(|beat| !beat.ask.is_empty()).map(|beat| {
         let is_over = learning.is_some_and(|learning| learning.seen);
         match is_over && !beat.happened.is_empty() {
@@ -65,7 +66,7 @@ pub fn head(session: &Session, page: &Page) -> Html {
     }
 }
 
-/// The question of a beat, with what it is about where both fit into a line.
+/// Returns the step's question, prefixed with the lesson title if both fit on one line.
 fn question(learning: &Learning, lang: Lang) -> Option<String> {
     let beat = learning.beat()?;
     if let Some(Shows::Own(_)) = learning.of_lecture().map(|moment| &moment.beat) {
@@ -75,7 +76,7 @@ fn question(learning: &Learning, lang: Lang) -> Option<String> {
     let title = learning.lesson.title.in_lang(lang);
     let stop = if lang == Lang::Zh { "。" } else { ". " };
     let both = width(ask, 1.0) + width(title, 1.0) < 30.0;
-    // Two questions at once would confuse, and what a lesson is about is said once.
+    // Show the title only on the first step, and not if it is itself a question.
     Some(
         match both && learning.beat_index == 0 && !title.ends_with(['?', '？']) {
             true => format!("{title}{stop}{ask}"),
@@ -84,10 +85,10 @@ fn question(learning: &Learning, lang: Lang) -> Option<String> {
     )
 }
 
-/// The end of a lecture: what is to be remembered, and where everybody finds the page.
+/// Renders the closing slide: the takeaways and a QR code for the app.
 pub fn closing(lecture: &Lecture, address: &str, page: &Page) -> Html {
     let lang = page.lang;
-    // Not to the lecture, which is for whoever speaks.
+    // Drop the query, so that the audience gets the app rather than the lecture.
     let address = address.split('?').next().unwrap_or_default();
     let code = is_for_phones(address).then(|| qr::code(address)).flatten();
     html! {
@@ -106,7 +107,7 @@ pub fn closing(lecture: &Lecture, address: &str, page: &Page) -> Html {
     }
 }
 
-/// The options of the question, lettered as lecturers call them.
+/// Renders the answer options, labeled A, B, C and so on.
 pub fn letters(learning: &Learning, lang: Lang) -> Html {
     let Some(beat) = learning.beat() else {
         return Html::default();

@@ -1,4 +1,4 @@
-//! What the learner is asked to bring about, over the stage, and how far that is.
+//! The banner above the stage that shows a challenge's goal and progress.
 
 use quorate_core::i18n::render;
 use quorate_core::localized::Say;
@@ -10,9 +10,10 @@ use yew::prelude::*;
 
 use crate::context::{Button, Page};
 
-/// `number` says which of the lesson's tasks it is.
+/// Renders the banner. `number` is the index of the challenge within the lesson.
 pub fn task_line(session: &Session, task: &Task, number: usize, page: &Page) -> Html {
-    // The search has tried as well, and found no way.
+    // An impossible challenge counts as done once the model checker has also failed to reach the
+    // goal.
     let searched = task.is_in_vain() && session.search().found_nothing_in(session.stage().run());
     let (said, class, over) = match session.stage().grader.judgement() {
         Judgement::NotYet if searched => (Some(say!("task.in_vain")), Some("done"), false),

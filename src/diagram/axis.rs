@@ -1,5 +1,5 @@
-//! A diagram on the page, and the stretch of time that it shows: this follows the run until a person
-//! chooses another.
+//! The visible time window of a diagram, and the hook that mounts a diagram. The window follows the
+//! run until the user zooms or pans.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use quorate_core::ids::Micros;
@@ -18,23 +18,24 @@ use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_page;
 use crate::stage::measure::{type_scale, use_size};
 
-/// No more than this is shown by itself: it could not be read.
+/// The longest window chosen automatically, in microseconds. Longer ones are unreadable.
 const READABLE: u64 = 4_000_000;
 
 pub struct TimeAxis {
     pub size: Size,
-    /// In CSS pixels.
+    /// Width and height in CSS pixels.
     pub pixels: (f64, f64),
-    /// How many pixels a unit is. The page's type grows when it is presented, and the diagram with it.
+    /// CSS pixels per diagram unit. Scales with the font size, which is larger in presentation
+    /// mode.
     pub unit: f64,
-    /// How many nodes and clients have a line.
+    /// The number of nodes and of clients.
     pub peers: (usize, usize),
     pub window: Window,
-    /// Chosen by a person; else the length follows the run.
+    /// The user chose the zoom level. Otherwise it adapts to the run's length.
     zoomed: bool,
-    /// Moved by a person; holds until the cursor moves.
+    /// The user moved the window. It stops following the cursor until the cursor moves.
     held: bool,
-    /// What is shown has to be chosen: the diagram was just opened, or the run is another.
+    /// The diagram was just opened or the run was replaced, so the window must be chosen again.
     is_new: bool,
     end: Micros,
     beginning: Micros,
@@ -74,7 +75,7 @@ impl TimeAxis {
         self.sheet().lines()
     }
 
-    /// Turns to the moment that the player shows; true when that is another time.
+    /// Updates the window for the run's cursor. Returns whether the cursor moved.
     pub fn turn_to(&mut self, player: &Run) -> bool {
         let now = player.moment().at;
         let moves = now != self.now;
@@ -98,14 +99,15 @@ impl TimeAxis {
         moves
     }
 
-    /// The time of the run that is nearest to a place.
+    /// Returns the time at `x`, clamped to the window and the run.
     pub fn nearest_time(&self, x: f64) -> Micros {
         let part = self.lines().part(x).clamp(0.0, 1.0);
         let time = self.window.time(part);
         time.min(self.end).max(self.beginning)
     }
 
-    /// Shows a stretch so many times as long; the time at a place, or the cursor, stays where it is.
+    /// Multiplies the window's length by `factor`, keeping the time at x coordinate `around` (or
+    /// the cursor) fixed.
     pub fn zoom(&mut self, around: Option<f64>, factor: f64) {
         let around = around.map_or(self.now, |x| self.window.time(self.lines().part(x)));
         self.window = self.window.zoomed(around, factor, self.beginning);
@@ -113,26 +115,27 @@ impl TimeAxis {
         self.held = true;
     }
 
-    /// Shows what lies before or after, by parts of the length shown.
+    /// Shifts the window by a signed fraction of its length.
     pub fn pan(&mut self, parts: f64) {
         self.window = self.window.panned(parts, self.beginning);
         self.held = true;
     }
 
-    /// Shows the whole run.
+    /// Zooms to the whole run.
     pub fn fit(&mut self) {
         self.window = Window::fitting(self.beginning, self.end, u64::MAX);
         self.zoomed = true;
         self.held = true;
     }
 
-    /// Forgets what a person chose, and shows what happened last.
+    /// Discards the user's zoom and pan.
     pub fn begin_anew(&mut self) {
         (self.zoomed, self.held, self.is_new) = (false, false, true);
     }
 }
 
-/// A diagram on the page: the element that it fills, what belongs into that, and what is told of it.
+/// A mounted diagram: its container, the container's children, and data for the surrounding
+/// components.
 pub struct Axis {
     pub root: NodeRef,
     pub inside: Html,
@@ -207,8 +210,8 @@ pub fn use_axis(handle: &DiagramHandle, size: Size, nodes: usize, clients: usize
     }
 }
 
-/// Turning the wheel zooms, sideways pans. Yew's own handlers are passive and could not keep the
-/// page from scrolling.
+/// Zooms on vertical scrolling and pans on horizontal scrolling. Yew's listeners are passive, so
+/// they could not stop the page from scrolling.
 fn wheel(root: &Element, handle: DiagramHandle) -> EventListener {
     let element = root.clone();
     let options = EventListenerOptions::enable_prevent_default();

@@ -1,13 +1,13 @@
-//! An element that is moved sideways every frame.
+//! Moves an element horizontally on every frame, cheaply.
 //!
-//! Setting its `transform` would make the browser sort all layers of the page anew, every time. The
-//! place in a paused animation can be set for a quarter of that: the layers stay as they are.
+//! Setting `transform` makes the browser recompute all compositing layers. Seeking in a paused Web
+//! Animation leaves the layers intact and costs about a quarter as much.
 
 use js_sys::{Array, Function, Object, Reflect};
 use wasm_bindgen::JsCast;
 use web_sys::{Animation, HtmlElement};
 
-/// Farther than any screen is wide. A pixel of the way is a millisecond of the animation.
+/// Wider than any screen. One millisecond of the animation is one pixel.
 const FARTHEST: u32 = 32_768;
 
 pub struct Glide {
@@ -16,7 +16,7 @@ pub struct Glide {
 }
 
 impl Glide {
-    /// `None` where the browser has no such animations; the element then stays where it is.
+    /// Returns `None` if the browser lacks the Web Animations API.
     pub fn new(element: HtmlElement) -> Option<Glide> {
         let ends = Array::of2(
             &"translateX(0)".into(),
@@ -24,7 +24,7 @@ impl Glide {
         );
         let frames = Object::new();
         Reflect::set(&frames, &"transform".into(), &ends).ok()?;
-        // web-sys counts this among what may still change.
+        // web-sys exposes `Element.animate` only as an unstable API.
         let animate: Function = Reflect::get(&element, &"animate".into())
             .ok()?
             .dyn_into()
@@ -38,13 +38,13 @@ impl Glide {
         Some(Glide { element, animation })
     }
 
-    /// So many pixels to the right of where it stands.
+    /// Offsets the element `x` pixels to the right of its layout position.
     pub fn move_to(&self, x: f64) {
         self.animation.set_current_time(Some(x));
     }
 
     pub fn show(&self, shown: bool) {
-        // The names and values are valid.
+        // Cannot fail: the class name is valid.
         self.element
             .class_list()
             .toggle_with_force("away", !shown)

@@ -1,4 +1,4 @@
-//! How the page's one animation loop reaches a diagram, past Yew.
+//! Lets the animation loop paint a diagram directly, without a Yew render.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -24,7 +24,7 @@ struct Inner {
     on_stale: RefCell<Option<Callback<()>>>,
 }
 
-/// Made once by the root for each diagram, and given to its view.
+/// A shared handle to a diagram's painter. The root component creates one per diagram.
 #[derive(Clone, Default)]
 pub struct DiagramHandle(Rc<Inner>);
 
@@ -35,18 +35,18 @@ impl PartialEq for DiagramHandle {
 }
 
 impl DiagramHandle {
-    /// Calls back when the diagram has to be painted, even if the run stands still.
+    /// Sets the callback that requests a repaint when something other than the run changes.
     pub fn on_stale(&self, callback: Callback<()>) {
         *self.0.on_stale.borrow_mut() = Some(callback);
     }
 
-    /// Calls back with what the words around the diagram are about.
+    /// Sets the callback that receives changed data for the surrounding components.
     pub(super) fn on_told(&self, callback: Option<Callback<Told>>) {
         *self.0.on_told.borrow_mut() = callback;
         *self.0.told.borrow_mut() = Told::default();
     }
 
-    /// Paints the moment shown. Called once a frame, and at least once after playing has stopped.
+    /// Paints the run at its cursor. Called on every frame, and at least once after playback stops.
     pub fn paint(&self, player: &Run) {
         let mut painter = self.0.painter.borrow_mut();
         painter.paint(player, web_now);
@@ -55,24 +55,23 @@ impl DiagramHandle {
         }
         let told = painter.told.clone();
         self.0.told.replace(told.clone());
-        // The callback may come back here.
+        // Release the borrow, because the callback may re-enter this handle.
         drop(painter);
         if let Some(callback) = self.0.on_told.borrow().clone() {
             callback.emit(told);
         }
     }
 
-    /// The stretch of time that is shown.
+    /// Returns the visible time window.
     pub fn window(&self) -> Window {
         self.ask(|painter| painter.axis.window)
     }
 
-    /// The colours of the style sheet are others now.
     pub fn theme_changed(&self) {
         self.tell(|painter| painter.palette = Palette::read("--panel"));
     }
 
-    /// Another run is on the stage: what was chosen and filtered in the one before is not in it.
+    /// Clears the selection, filters and zoom, for a new run.
     pub fn forget(&self) {
         self.tell(|painter| {
             painter.chosen = None;
@@ -82,7 +81,7 @@ impl DiagramHandle {
         });
     }
 
-    /// Shows what is pointed at on the stage.
+    /// Highlights the element that is hovered on the stage.
     pub fn light(&self, target: Option<Target>) {
         if self.ask(|painter| painter.lit) != target {
             self.0.painter.borrow_mut().lit = target;
@@ -90,7 +89,7 @@ impl DiagramHandle {
         }
     }
 
-    /// Changes what the painter has to know.
+    /// Mutates the painter and requests a repaint.
     pub(super) fn tell(&self, change: impl FnOnce(&mut Painter)) {
         {
             let mut painter = self.0.painter.borrow_mut();
@@ -106,17 +105,15 @@ impl DiagramHandle {
         }
     }
 
-    /// Looks at what is painted.
     pub(super) fn ask<T>(&self, look: impl FnOnce(&Painter) -> T) -> T {
         look(&self.0.painter.borrow())
     }
 
-    /// Shows another stretch of time.
     pub(super) fn turn(&self, turn: impl FnOnce(&mut TimeAxis)) {
         self.tell(|painter| turn(&mut painter.axis));
     }
 
-    /// The pointer is here, over this.
+    /// Records the pointer position and the element under it.
     pub(super) fn point(&self, pointer: Option<Point>, hover: Option<Found>) {
         let before = {
             let mut painter = self.0.painter.borrow_mut();
@@ -138,7 +135,7 @@ impl DiagramHandle {
         self.tell(|painter| painter.chosen = step);
     }
 
-    /// Where a pointer is, in units.
+    /// Returns the pointer position in diagram units.
     pub(super) fn place(&self, event: &MouseEvent) -> Option<Point> {
         self.ask(|painter| {
             let rect = painter.parts.as_ref()?.root.get_bounding_client_rect();
@@ -150,17 +147,16 @@ impl DiagramHandle {
         })
     }
 
-    /// Hears of a pointer that came down here wherever it goes.
+    /// Captures the pointer, so that a drag continues outside the diagram.
     pub(super) fn hold(&self, event: &PointerEvent) {
         self.ask(|painter| {
             if let Some(parts) = &painter.parts {
-                // Fails when the pointer is gone already; then there is nothing to follow.
+                // Fails only if the pointer is already gone.
                 parts.root.set_pointer_capture(event.pointer_id()).ok();
             }
         });
     }
 
-    /// What is at a place.
     pub(super) fn found(&self, p: Point, reach: f64) -> Option<Found> {
         self.ask(|painter| painter.diagram.found(&painter.axis.lines(), p, reach))
     }

@@ -1,4 +1,4 @@
-//! What pointers, fingers and keys do in the diagram.
+//! Mouse, touch and keyboard input for the full-size diagram.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -17,16 +17,16 @@ use super::handle::DiagramHandle;
 use super::painter::MOUSE;
 use crate::stage::StageHandle;
 
-/// A finger is not as exact as a mouse.
+/// Hit tolerance for touch and pen input, in diagram units.
 const FINGER: f64 = 15.0;
-/// A pointer that moves less than this has clicked.
+/// A pointer that moves less than this is a click rather than a drag.
 const STILL: f64 = 4.0;
 
-/// The pointers that are down.
 #[derive(Default)]
 pub struct Grip {
-    /// Where each was last, and the first also where it came down.
+    /// The id and last position of each pressed pointer.
     pointers: Vec<(i32, Point)>,
+    /// Where the first pointer was pressed.
     from: Point,
     moved: bool,
 }
@@ -92,7 +92,7 @@ impl Handlers {
         drop(grip);
         self.let_go();
         match other.filter(|_| several) {
-            // Two fingers stretch time, and take it along.
+            // Two fingers pinch to zoom and pan together.
             Some(other) => {
                 let wide = |a: Point| (a.x - other.x).abs().max(20.0);
                 let middle = f64::midpoint(p.x, other.x);
@@ -154,7 +154,7 @@ impl Handlers {
         }
     }
 
-    /// A double click goes to the time under it.
+    /// Seeks to the time under a double click.
     pub fn double(&self, event: &MouseEvent) {
         if let Some(p) = self.handle.place(event) {
             self.go_to(p);
@@ -197,12 +197,12 @@ impl Handlers {
             }
             _ => return,
         }
-        // Or the page would step, play or scroll as well.
+        // Otherwise the global handler would also step, play or scroll.
         event.prevent_default();
         event.stop_propagation();
     }
 
-    /// Chooses the event that comes next on a way through the events that are shown.
+    /// Selects the visible event that `next` picks, given the current selection.
     fn walk(&self, next: impl FnOnce(&[Spot], Option<&Spot>, &[Peer]) -> Option<Spot>) {
         let found = self.handle.ask(|painter| {
             let events = painter.diagram.events.iter();
@@ -225,7 +225,7 @@ impl Handlers {
     }
 }
 
-/// What the stage has of it.
+/// Returns the stage element that corresponds to a diagram element.
 fn target(found: Found) -> Option<Target> {
     match found {
         Found::Event(spot) => Some(spot.peer.into()),
@@ -235,7 +235,8 @@ fn target(found: Found) -> Option<Target> {
     }
 }
 
-/// The event before or after the chosen one on its line; at first the first of all.
+/// Returns the next or previous event on the selected event's lifeline, or the first event if none
+/// is selected.
 fn beside(spots: &[Spot], chosen: Option<&Spot>, on: bool) -> Option<Spot> {
     let Some(chosen) = chosen else {
         return spots.first().copied();
@@ -249,7 +250,7 @@ fn beside(spots: &[Spot], chosen: Option<&Spot>, on: bool) -> Option<Spot> {
     next.copied()
 }
 
-/// The event nearest in time on the next line that has any.
+/// Returns the event closest in time on the nearest non-empty lifeline in direction `by`.
 fn across(spots: &[Spot], chosen: Option<&Spot>, peers: &[Peer], by: isize) -> Option<Spot> {
     let Some(chosen) = chosen else {
         return spots.first().copied();
@@ -293,7 +294,7 @@ mod tests {
         assert_eq!(beside(&spots, Some(&spots[0]), true), Some(spots[2]));
         assert_eq!(beside(&spots, Some(&spots[2]), true), None);
         assert_eq!(beside(&spots, Some(&spots[3]), false), Some(spots[1]));
-        // Nothing happens on the line between.
+        // The middle lifeline has no events and is skipped.
         assert_eq!(across(&spots, Some(&spots[2]), &peers, 1), Some(spots[1]));
         assert_eq!(across(&spots, Some(&spots[3]), &peers, -1), Some(spots[2]));
         assert_eq!(across(&spots, Some(&spots[0]), &peers, -1), None);

@@ -1,5 +1,5 @@
-//! Branches as lanes under the diagram, on the same axis of time. A lane is a button that goes
-//! there.
+//! Draws the run's branches as lanes under the timeline, on the same time axis. Clicking a lane
+//! switches to its branch.
 
 use quorate_core::i18n::render;
 use quorate_core::key;
@@ -13,20 +13,20 @@ use yew::prelude::*;
 use crate::context::{Page, use_page};
 use crate::stage::num;
 
-/// What the lanes are drawn from.
 #[derive(Clone, PartialEq, Default)]
 pub struct LanesShown {
     lanes: Vec<Lane>,
     current: BranchId,
-    /// That of the diagram above them, and how many pixels a unit of it is.
+    /// The geometry of the diagram above.
     sheet: Sheet,
+    /// CSS pixels per diagram unit.
     unit: f64,
 }
 
 impl LanesShown {
     pub fn of(player: &Run, sheet: Sheet, unit: f64) -> LanesShown {
         let lanes = player.lanes();
-        // A single lane is the run itself and needs no drawing.
+        // A run with one branch shows no lanes.
         if lanes.len() < 2 {
             return LanesShown::default();
         }
@@ -78,12 +78,12 @@ fn one(page: &Page, shown: &LanesShown, row: usize, lane: &Lane) -> Html {
     };
     let y = |row: usize| PITCH * (row as f64 + 0.5) + 2.0;
     let from = lane.parent.map_or(lines.left, |(_, parted)| x(parted.at));
-    // What a link brought may not have been run as far as that yet.
+    // A branch loaded from a link may not have been simulated up to its fork yet.
     let to = x(lane.end.at).max(from);
     let parent_row = lane
         .parent
         .and_then(|(parent, parted)| row_of(shown, owner(shown, parent, parted)));
-    // From the parent's lane down to this one, then on.
+    // Down from the parent's lane, then to the right.
     let path = match parent_row {
         Some(parent) => format!(
             "M{} {}V{}H{}",
@@ -103,7 +103,7 @@ fn one(page: &Page, shown: &LanesShown, row: usize, lane: &Lane) -> Html {
         || page.t(key!("stage.first_lane")).to_owned(),
         |name| render(name, page.lang),
     );
-    // Beside the end of the lane, or over it when there is no room.
+    // Place the label after the end of the lane, or over it if there is no space.
     let room = total * 0.45;
     let words = shorten(&name, TEXT, room);
     let wide = width(&words, TEXT) + 8.0;
@@ -134,11 +134,12 @@ fn one(page: &Page, shown: &LanesShown, row: usize, lane: &Lane) -> Html {
     }
 }
 
-/// In whose lane a moment of a branch is drawn: what lies before a branch parted is drawn in its
-/// parent's.
+/// Returns the branch whose lane shows `moment`. Positions before a branch's fork belong to an
+/// ancestor.
 fn owner(shown: &LanesShown, branch: BranchId, moment: Moment) -> BranchId {
     let mut owner = branch;
-    // A branch is younger than its parent, so this ends; the count is for broken data.
+    // Parents are older than their children, so this terminates. The bound guards against corrupt
+    // data.
     for _ in 0..shown.lanes.len() {
         let lane = shown.lanes.iter().find(|lane| lane.id == owner);
         match lane.and_then(|lane| lane.parent) {

@@ -1,5 +1,5 @@
-//! The space-time diagram on the page, twice: small, as the line of time under the stage, and large,
-//! where one can choose an event and see what may have led to it and what may have followed from it.
+//! The space-time diagram. It appears twice: small, as the timeline under the stage, and full size,
+//! where selecting an event highlights its causal past and future (the happens-before relation).
 
 pub mod axis;
 pub mod glide;
@@ -76,7 +76,7 @@ pub fn DiagramView(props: &DiagramProps) -> Html {
     }
 }
 
-/// What is shown and how closely.
+/// Renders the title and the filter and zoom controls.
 fn head(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
     let zoom = |id: &'static str, path, label, act: fn(&mut TimeAxis)| {
         let (label, handle) = (t(lang, label), handle.clone());
@@ -113,7 +113,7 @@ fn head(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
     }
 }
 
-/// A choice of the kinds of messages to show.
+/// Renders the message kind filter.
 fn kinds(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
     let hidden = &told.hidden;
     let label = match hidden.len() as u32 {
@@ -147,7 +147,7 @@ fn kinds(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
     }
 }
 
-/// A text with its gaps open: what all messages of a kind have in common.
+/// Replaces each placeholder in a message template with an ellipsis.
 fn outline_of(text: &str) -> String {
     let mut outline = String::new();
     let mut rest = text;
@@ -160,7 +160,7 @@ fn outline_of(text: &str) -> String {
     outline
 }
 
-/// What the chosen event is and has to do with the others, or what one can do here.
+/// Describes the selected event and its causal past and future, or shows a usage hint.
 fn words(told: &Told, lang: Lang, handlers: &Handlers) -> Html {
     let handlers = handlers.clone();
     html! {

@@ -1,4 +1,4 @@
-//! Shows a diagram of the run on the page, and draws it anew when it has changed.
+//! Paints a space-time diagram on its canvas, throttling redraws during playback.
 
 use quorate_core::i18n::{Lang, TextKey, render, span};
 use quorate_core::say;
@@ -18,19 +18,19 @@ use super::lanes::LanesShown;
 use super::recorded_history::RealShown;
 use crate::browser::canvas::{Palette, Surface};
 
-/// While playing, what happened is drawn anew this often, and the longer drawing takes, the less
-/// often; only the cursor moves every frame.
+/// Minimum interval between redraws during playback. Only the cursor moves on every frame.
 const PERIOD_MS: f64 = 90.0;
+/// The interval is also at least this multiple of the last redraw's duration.
 const TIMES_ITS_COST: f64 = 20.0;
-/// Until the cursor has come on by so many pixels, hardly anything is new, and it can wait for longer.
+/// Until the cursor has moved this far, little is new and the redraw waits [`NEAR_MS`] longer.
 const NEAR: f64 = 8.0;
 const NEAR_MS: f64 = 600.0;
-/// While playing, the cursor goes in steps of so many pixels: half the work, and nobody sees it.
+/// During playback the cursor moves in steps of this size, which halves the work imperceptibly.
 const STEP: f64 = 1.5;
-/// How near to something a mouse has to be, in units.
+/// Hit tolerance for the mouse, in diagram units.
 pub const MOUSE: f64 = 8.0;
 
-/// What is said about the event that was chosen.
+/// The selected event and the sizes of its causal past and future.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Chosen {
     pub event: EventLine,
@@ -38,34 +38,33 @@ pub struct Chosen {
     pub followed: usize,
 }
 
-/// What the page around the diagram is about.
+/// Diagram state that the surrounding Yew components display.
 #[derive(Clone, PartialEq, Default)]
 pub struct Told {
     pub chosen: Option<Chosen>,
-    /// Every kind of message that was seen, in the order in which they came.
+    /// Every non-background message kind seen so far, in order of appearance.
     pub kinds: Vec<TextKey>,
     pub any_background: bool,
-    /// Kinds of messages that are not shown.
+    /// Message kinds that the user has filtered out.
     pub hidden: Vec<TextKey>,
-    /// Messages in the background are shown one by one, not counted.
+    /// Background messages are drawn individually instead of as counts.
     pub unfolded: bool,
     pub lanes: LanesShown,
     pub real: RealShown,
 }
 
-/// What a diagram consists of on the page.
+/// The DOM elements of a mounted diagram.
 pub struct Parts {
     pub root: Element,
     pub surface: Surface,
-    /// For what is pointed at: it changes with every move of the pointer, and the rest does not.
+    /// A separate layer for highlights, which change with every pointer move.
     pub under: Option<Surface>,
-    /// The cursor, with what lies over the time ahead of it.
+    /// The cursor and the shading over the future.
     pub cursor: Option<Glide>,
-    /// For words on what is pointed at.
     pub tip: HtmlElement,
 }
 
-/// What is painted now; anything else means painting anew.
+/// The inputs of the last redraw.
 #[derive(Clone, Copy, PartialEq)]
 struct Painted {
     revision: u64,
@@ -80,27 +79,29 @@ pub struct Painter {
     pub palette: Palette,
     pub lang: Lang,
     pub told: Told,
+    /// The step number of the selected event.
     pub chosen: Option<u64>,
     causes: Option<Causes>,
     pub diagram: Diagram,
-    /// Pointed at here, and where the pointer is.
+    /// The element hovered in the diagram.
     pub hover: Option<Found>,
     pub pointer: Option<Point>,
-    /// Pointed at on the stage.
+    /// The element hovered on the stage.
     pub lit: Option<Target>,
+    /// Incremented whenever something other than the run changes.
     look: u64,
     painted: Option<Painted>,
-    /// What is painted as pointed at no longer is.
     pointed_is_stale: bool,
-    /// When it may be drawn again, and where the cursor was then.
+    /// The earliest time of the next redraw during playback.
     due_ms: f64,
+    /// The cursor's x position at the last redraw, in pixels.
     drawn_at: f64,
-    /// Where the cursor is and whether it can be seen.
+    /// The cursor's last x position and visibility.
     placed: Option<(f64, bool)>,
 }
 
 impl Painter {
-    /// Something other than the run has changed.
+    /// Forces a redraw after a change to something other than the run.
     pub fn soil(&mut self) {
         self.look += 1;
         self.placed = None;
@@ -110,7 +111,7 @@ impl Painter {
         self.pointed_is_stale = true;
     }
 
-    /// Paints the moment that the player shows.
+    /// Paints the run at its cursor. `clock` returns wall-clock milliseconds.
     pub fn paint(&mut self, player: &Run, clock: impl Fn() -> f64) {
         let moves = self.axis.turn_to(player);
         if self.parts.is_none() || self.axis.pixels.0 == 0.0 {
@@ -179,7 +180,7 @@ impl Painter {
             causes: self.causes.as_ref(),
         };
         self.diagram = Diagram::new(content, &sheet, wanted, &player.labels());
-        // A mark is known by its place among the marks, and these are others now.
+        // Markers are identified by index, which the redraw has invalidated.
         if let Some(Found::Mark(_)) = self.hover {
             let mark = self.pointer.and_then(|p| self.diagram.mark_at(p, MOUSE));
             self.hover = mark.map(Found::Mark);
@@ -187,14 +188,12 @@ impl Painter {
         if let Some(parts) = &mut self.parts {
             let picture = &self.diagram.picture;
             parts.surface.show(picture, &self.palette, self.axis.unit);
-            // For tests and measurements.
+            // Exposed for tests and benchmarks.
             let count = self.diagram.ways.len().to_string();
-            // The name is valid.
             parts.root.set_attribute("data-shown", &count).ok();
         }
     }
 
-    /// Puts the cursor where the moment shown is.
     fn place_cursor(&mut self, moves: bool) {
         let lines = self.axis.lines();
         let x = lines.x(self.axis.window, self.axis.now);
@@ -213,7 +212,7 @@ impl Painter {
         self.placed = Some((x, shown));
     }
 
-    /// Shows what is pointed at, here or on the stage, and says what it is.
+    /// Paints the hover highlight and updates the tooltip.
     fn point_out(&mut self, player: &Run) {
         let words = self.pointer.and_then(|_| self.words(player));
         let Some(parts) = &mut self.parts else { return };
@@ -231,7 +230,6 @@ impl Painter {
             let left = place.x.clamp(half, (self.axis.pixels.0 - half).max(half));
             let style = parts.tip.style();
             for (name, pixels) in [("left", left), ("top", place.y)] {
-                // The names and values are valid.
                 style.set_property(name, &format!("{pixels:.0}px")).ok();
             }
         }

@@ -1,4 +1,5 @@
-//! What clients of real servers saw, under the diagram of the run with the same plan and on its axis of time.
+//! Shows the client history recorded from real servers under the diagram of the same scenario, on
+//! the same time axis.
 
 use quorate_core::i18n::{Lang, command, render};
 use quorate_core::op::Command;
@@ -15,12 +16,12 @@ use crate::stage::num;
 const PITCH: f64 = 20.0;
 const TEXT: f64 = 12.0;
 
-/// What the lanes are drawn from.
 #[derive(Clone, PartialEq, Default)]
 pub struct RealShown {
     recorded: Option<&'static Recorded>,
-    /// That of the diagram above, and how many pixels a unit of it is.
+    /// The geometry of the diagram above.
     sheet: Sheet,
+    /// CSS pixels per diagram unit.
     unit: f64,
 }
 
@@ -39,7 +40,7 @@ pub struct RealProps {
     pub shown: RealShown,
 }
 
-/// A paler lane for each client.
+/// Renders one muted lane per client.
 #[component]
 pub fn RealLanes(props: &RealProps) -> Html {
     let lang = use_page().lang;
@@ -63,7 +64,7 @@ pub fn RealLanes(props: &RealProps) -> Html {
     let (wide, high) = (sheet.room.0, PITCH * clients.len() as f64 + 2.0);
     let lane = |(row, client)| {
         let y = PITCH * (row as f64 + 0.5);
-        // Words end where the next operation begins, or are left out.
+        // A label is omitted if it would reach the client's next operation.
         let own = recorded.saw.iter().filter(|it| it.client == client);
         let own: Vec<&Operation> = own.collect();
         let x = |at| lines.x(sheet.window, at).clamp(lines.left, lines.right);
@@ -117,7 +118,7 @@ fn stretched(recorded: &Recorded, lang: Lang) -> String {
     )
 }
 
-/// "x = 7 ✓", "x → 4", "x = 7 ✕".
+/// Formats an operation and its result, such as `x = 7 ✓`, `x → 4` or `x = 7 ✕`.
 fn words(operation: &Operation, lang: Lang) -> String {
     let asked = command(operation.command, lang);
     match (operation.outcome, operation.command, operation.value) {

@@ -1,4 +1,4 @@
-//! The timeline: a slider over the time of the run, drawn as its space-time diagram.
+//! The timeline: a time slider drawn as a small space-time diagram.
 
 use quorate_core::i18n::{span, t};
 use quorate_core::ids::Micros;
@@ -21,10 +21,10 @@ pub struct TimelineProps {
     pub handle: DiagramHandle,
     pub nodes: usize,
     pub clients: usize,
-    /// For the slider; the cursor itself is moved by the handle.
+    /// Used for the slider's ARIA value. The handle moves the visible cursor.
     pub now: Micros,
     pub end: Micros,
-    /// One line for all, and only what was asked, decided and broken.
+    /// Collapse to a single line that shows only requests, decisions and violations.
     #[prop_or_default]
     pub thin: bool,
 }
@@ -38,7 +38,6 @@ pub fn TimelineView(props: &TimelineProps) -> Html {
     let Axis { root, inside, told } = use_axis(handle, size, props.nodes, props.clients);
     let handlers = Handlers {
         handle: handle.clone(),
-        // The pointer is down, and whether it has moved since.
         scrub: use_mut_ref(|| None::<bool>),
         on_intent: page.on_intent,
     };
@@ -74,7 +73,7 @@ pub fn TimelineView(props: &TimelineProps) -> Html {
                 { zoom("zoom-out", "−", key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
                 { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
-                // Where the controls of time have no room for it.
+                // For narrow windows, where these do not fit in the playback controls.
                 <Button key="diagram" id="diagram-narrow" wants={Intent::Use(Tool::Diagram)}
                     icon={filled_icons::DIAGRAM} label={t(lang, key!("transport.diagram"))} class="narrow-only" />
                 <Button key="branches" id="branches-narrow" wants={Intent::Use(Tool::Branches)}
@@ -89,10 +88,11 @@ fn millis(at: Micros) -> String {
     (at.0 / 1_000).to_string()
 }
 
-/// What pointers and keys do: they go through time.
+/// Pointer and keyboard handlers that seek through the run.
 #[derive(Clone)]
 struct Handlers {
     handle: DiagramHandle,
+    /// `Some(moved)` while the pointer is down.
     scrub: std::rc::Rc<std::cell::RefCell<Option<bool>>>,
     on_intent: Callback<Intent>,
 }
@@ -103,7 +103,7 @@ impl Handlers {
         self.on_intent.emit(Intent::GoToTime(time));
     }
 
-    /// The mark at a place, and the event that it stands for.
+    /// Returns the marker at `p` and the step number of its event.
     fn mark(&self, p: Point) -> Option<(Found, u64)> {
         self.handle.ask(|painter| {
             let mark = painter.diagram.mark_at(p, MOUSE)?;
@@ -140,7 +140,7 @@ impl Handlers {
 
     fn release(&self, event: &PointerEvent) {
         let moved = self.scrub.borrow_mut().take();
-        // A click on a mark goes to its event, not just to its time.
+        // Clicking a marker seeks to its exact event, not just its time.
         if moved == Some(false)
             && let Some(p) = self.handle.place(event)
             && let Some((_, step)) = self.mark(p)
@@ -169,7 +169,7 @@ impl Handlers {
             "End" => Intent::GoToEnd,
             _ => return,
         };
-        // Or the page would step or scroll as well.
+        // Otherwise the global handler would also step or scroll.
         event.prevent_default();
         event.stop_propagation();
         self.on_intent.emit(intent);

@@ -1,4 +1,4 @@
-//! The sheet of branches: what each is, and to show, compare, name or delete it.
+//! The branches dialog: switch to, compare, rename or delete a branch of the run.
 
 use quorate_core::i18n::{Lang, headline, render, t};
 use quorate_core::{key, say};
@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::help::Dialog;
 use crate::context::{Button, Page, use_page};
 
-/// What an open sheet shows.
+/// The data shown in the open dialog.
 #[derive(PartialEq)]
 pub struct Tree {
     sheet: BranchSheet,
@@ -35,11 +35,11 @@ impl Tree {
 
 #[derive(PartialEq, Properties)]
 pub struct BranchesProps {
-    /// `None` when it is closed.
+    /// `None` while the dialog is closed.
     pub tree: Option<Tree>,
 }
 
-/// A component, so that what is being typed stays when the page around is drawn anew.
+/// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub fn Branches(props: &BranchesProps) -> Html {
     let (page, tree) = (&use_page(), props.tree.as_ref());
@@ -69,7 +69,7 @@ pub fn Branches(props: &BranchesProps) -> Html {
     }
 }
 
-/// Each under the one that it left, and how deep it stands.
+/// Returns the branches in depth-first order, each with its depth.
 fn in_order(lanes: &[Lane]) -> impl Iterator<Item = (usize, &Lane)> {
     let mut ordered: Vec<(usize, &Lane)> = Vec::new();
     for lane in lanes {
@@ -82,7 +82,7 @@ fn in_order(lanes: &[Lane]) -> impl Iterator<Item = (usize, &Lane)> {
             continue;
         };
         let depth = ordered[above].0 + 1;
-        // Behind everything that hangs from the same one.
+        // Insert after the parent's existing descendants.
         let below = ordered[above + 1..].iter();
         let family = below.take_while(|(deep, _)| *deep >= depth).count();
         ordered.insert(above + 1 + family, (depth, lane));
@@ -152,7 +152,7 @@ fn row(page: &Page, tree: &Tree, depth: usize, lane: &Lane) -> Html {
     }
 }
 
-/// The field for a name. With nothing in it the branch gets back the name that it has by itself.
+/// Renders the rename form. Submitting an empty name restores the default.
 fn naming(page: &Page, lane: &Lane) -> Html {
     let (lang, id) = (page.lang, lane.id);
     let keep = page.on_intent.clone();
@@ -165,7 +165,6 @@ fn naming(page: &Page, lane: &Lane) -> Html {
             keep.emit(Intent::Lanes(LaneIntent::Rename(id, field.value())));
         }
     });
-    // The field is there for this alone.
     let onfocus = |event: FocusEvent| {
         let input: web_sys::HtmlInputElement = event.target_unchecked_into();
         input.select();
@@ -182,6 +181,7 @@ fn naming(page: &Page, lane: &Lane) -> Html {
     }
 }
 
+/// Describes how many events the run retains and how many it has discarded.
 fn kept(kept: Kept, lang: Lang) -> String {
     let size = (kept.bytes / 1_000_000).max(1) as u32;
     let count = |events: usize| grouped(events as u64);

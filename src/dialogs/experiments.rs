@@ -1,5 +1,5 @@
-//! "Numbers": a question, sliders, a picture of the answers, and a thousand runs that test them. It opens
-//! beside the stage, which shows one of these runs.
+//! The experiments panel. It plots closed-form results for adjustable parameters and checks them
+//! against Monte Carlo runs, any of which can be opened on the stage.
 
 use std::rc::Rc;
 
@@ -21,10 +21,10 @@ use crate::context::Page;
 use crate::search::worker_handle::Line;
 use crate::widgets::chosen_option;
 
-/// So many runs of each number across.
+/// Runs per x value.
 const SEEDS: u32 = 1_000;
 
-/// Begins with the question `about`.
+/// Renders the panel, starting with the experiment at index `about`.
 pub fn numbers(about: usize, dark: bool, page: Page) -> Html {
     html! { <Desk key={about} {page} {about} {dark} /> }
 }
@@ -38,11 +38,12 @@ struct DeskProps {
 
 enum Msg {
     Ask(usize),
+    /// Sets the parameter at the given index.
     Turn(usize, u32),
     Look(u32),
-    /// The pointer is so far from the window's left edge.
+    /// The pointer's x position in client coordinates.
     Point(i32),
-    /// Puts the run of a seed on the stage.
+    /// Opens the run with this seed on the stage.
     Watch(u64),
     Begin,
     Pause,
@@ -52,11 +53,12 @@ enum Msg {
 
 struct Desk {
     question: usize,
+    /// The value of each of the experiment's parameters.
     set: Vec<u32>,
     here: u32,
     summaries: Vec<Summary>,
     runs: u32,
-    /// To the worker, while it runs. The first thing it hears waits until it listens.
+    /// Present while a sweep is running. The job is sent once the worker reports that it is ready.
     line: Option<Line>,
     paused: bool,
     failed: Option<String>,
@@ -79,7 +81,7 @@ impl Component for Desk {
                 let range = (self.question().range)(&self.set);
                 self.here = self.here.min(range[range.len() - 1]);
                 (self.summaries, self.runs, self.failed) = (Vec::new(), 0, None);
-                // What was running goes on with the new settings.
+                // Restart a running sweep with the new parameters.
                 if self.line.take().is_some() {
                     self.begin(ctx);
                 }
@@ -154,7 +156,7 @@ impl Component for Desk {
     }
 }
 
-/// On a phone the picture is narrow, for words that can be read.
+/// Returns the plot width. It is narrower on phones, to keep the labels legible.
 fn width() -> f64 {
     const PHONE: f64 = 700.0;
     let inner = window().inner_width().ok().and_then(|width| width.as_f64());
@@ -202,7 +204,7 @@ impl Desk {
         (self.question().runs.sweep)(&self.set, across)
     }
 
-    /// A worker of its own, so that no frame waits for it.
+    /// Starts the sweep in a dedicated worker, so that rendering is not blocked.
     fn begin(&mut self, ctx: &Context<Desk>) {
         (self.summaries, self.runs, self.paused, self.failed) = (Vec::new(), 0, false, None);
         match Line::open(ctx.link().callback(Msg::Word)) {
@@ -244,7 +246,7 @@ impl Desk {
         of.draw(ctx, move |value| Msg::Turn(at, value))
     }
 
-    /// Which number across is looked at, and its values for a screen reader.
+    /// Renders the slider for the x value, and the values at that point for screen readers.
     fn across(&self, ctx: &Context<Desk>) -> Html {
         let (lang, question) = (ctx.props().page.lang, self.question());
         let range = (question.range)(&self.set);
@@ -307,7 +309,7 @@ impl Desk {
         }
     }
 
-    /// Runs behind the number that is looked at.
+    /// Renders links to sample runs for the selected x value.
     fn to_watch(&self, ctx: &Context<Desk>) -> Html {
         let range = (self.question().range)(&self.set);
         let place = range.iter().position(|across| *across == self.here);
@@ -349,13 +351,13 @@ impl Desk {
 struct Slider<'a> {
     id: &'static str,
     name: &'a str,
-    /// The first two and the last are asked for.
+    /// Only the first two values, which give the step, and the last are used.
     range: &'a [u32],
     value: u32,
 }
 
 impl Slider<'_> {
-    /// While it is moved the picture follows; where it is let go, the stage does.
+    /// Renders the slider. The plot updates while it is dragged, and the stage when it is released.
     fn draw(&self, ctx: &Context<Desk>, turn: impl Fn(u32) -> Msg + 'static) -> Html {
         let (first, last) = (self.range[0], self.range[self.range.len() - 1]);
         let step = self.range.get(1).map_or(1, |second| second - first);
@@ -397,7 +399,7 @@ fn table(answers: &Answers<'_>) -> Html {
 
 fn save(name: String, kind: &'static str, text: String) -> Callback<MouseEvent> {
     Callback::from(move |_| {
-        // What a browser refuses to save it says itself.
+        // The browser reports failed downloads itself.
         save_text(&name, kind, &text).ok();
     })
 }

@@ -1,4 +1,4 @@
-//! Dialogs, and the sheet of keys.
+//! The modal dialog component, and the keyboard shortcuts dialog.
 
 use gloo::utils::document;
 use quorate_core::i18n::t;
@@ -17,19 +17,19 @@ pub struct DialogProps {
     pub id: &'static str,
     pub open: bool,
     pub title: AttrValue,
-    /// What closes it.
+    /// Dispatched to close the dialog.
     pub closes: Intent,
     pub children: Html,
 }
 
-/// A modal dialog: the browser keeps the focus inside and closes it on Esc.
+/// A native modal `<dialog>`. The browser traps the focus and closes it on Escape.
 #[component]
 pub fn Dialog(props: &DialogProps) -> Html {
     let page = use_page();
     let node = use_node_ref();
     use_effect_with((props.open, node.clone()), |(open, node)| {
         if let Some(dialog) = node.cast::<HtmlDialogElement>() {
-            // A dialog can refuse when it is no longer in the page; nothing is lost then.
+            // Fails only if the element is detached, which is harmless.
             match (*open, dialog.open()) {
                 (true, false) => dialog.show_modal().unwrap_or_default(),
                 (false, true) => dialog.close(),
@@ -39,8 +39,9 @@ pub fn Dialog(props: &DialogProps) -> Html {
     });
     let title_id = format!("{}-title", props.id);
     let label = page.t(key!("dialog.close"));
-    // Closed by Esc, the page must hear of it, and at once, for the next key; closed by the page, it
-    // knows. A browser may close it without asking: then there is only the second event.
+    // Escape fires `cancel` immediately, which updates the session before the next key. A browser
+    // may also close the dialog with only a `close` event. If the app closed it, `open` is already
+    // false.
     let onclose = {
         let (open, closes) = (props.open, props.closes.clone());
         move |_: Event| {
@@ -63,7 +64,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
     }
 }
 
-/// What is typed counts once its field is left, and that may be gone in a moment.
+/// Blurs the focused field, so that its `change` event fires before it is removed.
 fn leave_field() {
     let active = document().active_element();
     if let Some(field) = active.and_then(|active| active.dyn_into::<HtmlElement>().ok()) {

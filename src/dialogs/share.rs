@@ -1,4 +1,4 @@
-//! The sheet for sharing: a link to the moment shown, what it is to hold, and its QR code.
+//! The share dialog: a permalink to the current position, its options and its QR code.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::{key, say};
@@ -15,11 +15,11 @@ use crate::widgets::{Switch, rich};
 
 #[derive(PartialEq, Properties)]
 pub struct ShareSheetProps {
-    /// `None` when it is closed.
+    /// `None` while the dialog is closed.
     pub sharing: Option<Sharing>,
 }
 
-/// A component, so that what is being typed stays when the page around is drawn anew.
+/// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub fn ShareSheet(props: &ShareSheetProps) -> Html {
     let (page, sharing) = (&use_page(), props.sharing.as_ref());
@@ -35,7 +35,7 @@ pub fn ShareSheet(props: &ShareSheetProps) -> Html {
     }
 }
 
-/// What works in which kind of slides.
+/// Renders the ways to put a run into web, office or printed slides.
 fn slides(page: &Page, sharing: &Sharing) -> Html {
     let button = |id: &'static str, class: &'static str, words, wants| {
         html! { <Button {id} {class} {wants}>{ page.t(words) }</Button> }
@@ -64,7 +64,7 @@ fn slides(page: &Page, sharing: &Sharing) -> Html {
     }
 }
 
-/// The whole page as one file, where its host has that.
+/// Returns the URL of the single-file build, if the host provides one.
 pub fn one_file() -> Option<String> {
     let link = gloo::utils::document().get_element_by_id("one-file")?;
     link.get_attribute("href")
@@ -150,7 +150,7 @@ fn body(page: &Page, sharing: &Sharing) -> Html {
     }
 }
 
-/// Where others find the page, for whoever has it as a file.
+/// Renders a field for the app's public URL, for users whose own copy is unreachable from phones.
 fn public_address(page: &Page, link: &str) -> Html {
     let known =
         is_for_phones(link).then(|| link.split(['?', '#']).next().unwrap_or_default().to_owned());
@@ -165,7 +165,7 @@ fn public_address(page: &Page, link: &str) -> Html {
     }
 }
 
-/// The link, which is selected when it gets the focus.
+/// Renders the link in a read-only field that selects its text on focus.
 fn link_field(link: &str, lang: Lang) -> Html {
     let onfocus = |event: FocusEvent| {
         let input: web_sys::HtmlInputElement = event.target_unchecked_into();
@@ -177,7 +177,7 @@ fn link_field(link: &str, lang: Lang) -> Html {
     }
 }
 
-/// Black on white in every theme: that is what readers expect.
+/// Renders a QR code, black on white in every theme, as scanners expect.
 pub fn picture(code: &Code, link: &str, lang: Lang) -> Html {
     let side = code.side.to_string();
     html! {
@@ -190,7 +190,7 @@ pub fn picture(code: &Code, link: &str, lang: Lang) -> Html {
     }
 }
 
-/// Why there is no code, and what would help.
+/// Explains that the link is too long for a QR code, and offers to omit the branches.
 fn too_long(sharing: &Sharing, link: &str, lang: Lang) -> Html {
     let (count, most) = (link.len() as u32, qr::LETTERS_MAX as u32);
     let why = if sharing.opens() {

@@ -1,4 +1,4 @@
-//! The task above the program that is written for it.
+//! The description and hints of a coding exercise, shown above the editor.
 
 use quorate_core::key;
 use quorate_session::Intent;

@@ -1,14 +1,13 @@
-//! A program in colours. It is made for texts that somebody is still writing, so it never refuses one.
+//! Syntax highlighting. It accepts any input, because the program is usually incomplete while being
+//! edited.
 
-/// What a part of a line is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Kind {
     Plain,
-    /// `for`, `return`.
     Keyword,
-    /// A method's name where it is defined.
+    /// The name in a `def` or `class` statement.
     Name,
-    /// What Quorate adds to Python: `nodes`, `ask`.
+    /// A name that is special in scripted protocols, such as `nodes` or `ask`.
     Ours,
     Text,
     Comment,
@@ -24,9 +23,9 @@ pub const OURS: [&str; 10] = [
     "nodes", "others", "majority", "ask", "sleep", "random", "decide", "lead", "self", "print",
 ];
 
-/// The lines of a program, each in parts.
+/// Splits a program into lines of classified tokens.
 pub fn lines(text: &str) -> Vec<Vec<(Kind, &str)>> {
-    // The quotes that a text of several lines began with.
+    // The delimiter of an unterminated triple-quoted string.
     let mut open = None;
     text.split('\n')
         .map(|line| parts(line, &mut open))
@@ -44,7 +43,7 @@ fn parts<'a>(line: &'a str, open: &mut Option<&'static str>) -> Vec<(Kind, &'a s
         let (kind, length) = next(rest, defines, open);
         let (part, after) = rest.split_at(length);
         match parts.last_mut() {
-            // Blanks and signs in a row are one part.
+            // Merge adjacent plain tokens.
             Some((Kind::Plain, last)) if kind == Kind::Plain => {
                 let from = line.len() - rest.len() - last.len();
                 *last = &line[from..line.len() - after.len()];
@@ -56,7 +55,7 @@ fn parts<'a>(line: &'a str, open: &mut Option<&'static str>) -> Vec<(Kind, &'a s
     parts
 }
 
-/// What comes first, and how long it is.
+/// Returns the class and byte length of the first token in `rest`.
 fn next(rest: &str, defines: bool, open: &mut Option<&'static str>) -> (Kind, usize) {
     if let Some(quotes) = *open {
         return match rest.find(quotes) {
@@ -97,7 +96,7 @@ fn next(rest: &str, defines: bool, open: &mut Option<&'static str>) -> (Kind, us
     (kind, length)
 }
 
-/// How long a text in quotes is; one that is not closed goes on to the end of the line.
+/// Returns the byte length of a string literal. An unterminated one extends to the end of the line.
 fn quoted(rest: &str, quote: char) -> usize {
     let mut is_escaped = false;
     for (at, c) in rest.char_indices().skip(1) {

@@ -1,13 +1,12 @@
-//! What keys do in a program besides writing letters: lines are indented by four blanks. Places are counted as
-//! the browser does, in UTF-16.
+//! Automatic indentation by four spaces. Offsets are in UTF-16 code units, as in the DOM.
 
-/// Puts a text in the place of what is between two places, and selects a part of it.
+/// Replaces the range `from..to` with new text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Edit {
     pub from: usize,
     pub to: usize,
     pub with: String,
-    /// From where on the new text is selected; otherwise the cursor stands at its end.
+    /// Select the new text instead of placing the cursor after it.
     pub select: bool,
 }
 
@@ -15,7 +14,8 @@ const STEP: usize = 4;
 const BLANK: u16 = b' ' as u16;
 const LINE: u16 = b'\n' as u16;
 
-/// What a key does to a program in which this is selected; `None` when the browser knows what to do.
+/// Returns the edit for a key press with the given selection, or `None` to keep the browser's
+/// default behavior.
 pub fn typed(key: &str, shift: bool, text: &str, (from, to): (usize, usize)) -> Option<Edit> {
     let text: Vec<u16> = text.encode_utf16().collect();
     let (from, to) = (from.min(text.len()), to.min(text.len()));
@@ -61,7 +61,7 @@ pub fn typed(key: &str, shift: bool, text: &str, (from, to): (usize, usize)) -> 
     }
 }
 
-/// Where a line begins, without its blanks, and where it ends. Lines are counted from 1.
+/// Returns the offsets of a 1-based line, excluding its indentation.
 pub fn place_of(line: u32, text: &str) -> (usize, usize) {
     let length = |text: &str| text.encode_utf16().count();
     let before = text.split_inclusive('\n').take(line as usize - 1);
@@ -75,12 +75,17 @@ pub fn place_of(line: u32, text: &str) -> (usize, usize) {
 mod tests {
     use super::*;
 
-    /// The program after a key, with `[` and `]` around what is selected.
+    /// Returns `program` after pressing `key`. Brackets in `program` mark the selection.
     fn after(key: &str, shift: bool, program: &str) -> String {
-        let from = program.find('[').expect("a selection begins");
-        let to = program.find(']').expect("and ends") - 1;
+        let from = program
+            .find('[')
+            .expect("the input marks the selection start");
+        let to = program
+            .find(']')
+            .expect("the input marks the selection end")
+            - 1;
         let text = program.replace(['[', ']'], "");
-        let edit = typed(key, shift, &text, (from, to)).expect("the key does something");
+        let edit = typed(key, shift, &text, (from, to)).expect("the key produces an edit");
         format!("{}{}{}", &text[..edit.from], edit.with, &text[edit.to..])
     }
 

@@ -1,4 +1,4 @@
-//! A protocol of one's own: the program beside the stage on which it runs.
+//! The editor panel for scripted protocols, which users write in a subset of Python.
 
 pub mod exercise;
 pub mod highlight;
@@ -27,26 +27,26 @@ use text_area::{Editor, go_to_line};
 #[derive(Properties, PartialEq)]
 pub struct ProgramProps {
     pub text: AttrValue,
-    /// What is wrong with it, and in which line.
+    /// The program's error and its line.
     pub wrong: Option<(u32, Say)>,
-    /// At which line each node is, and whether it waits there.
+    /// Each node's current line, and whether the node is blocked there.
     pub at: Vec<(NodeId, u32, bool)>,
     pub examples: Vec<Offer>,
     pub exercise: Option<Exercise>,
-    /// The tasks that are done.
+    /// The completed exercises.
     pub solved: Progress,
-    /// What the run is about, if it came with the page.
+    /// The description of a built-in example.
     pub about: Option<AttrValue>,
-    /// How far the searches have come that try to break it.
+    /// The status of the counterexample searches on this program.
     pub attack: Option<Say>,
     pub attacking: bool,
-    /// What they found is on the stage.
+    /// A counterexample is being replayed on the stage.
     pub watching: bool,
-    /// The line that led to what they found.
+    /// The line that the counterexample is attributed to.
     pub mend: Option<u32>,
 }
 
-/// Words that a program can have and Python does not, with what they mean.
+/// Names with a special meaning in scripted protocols, and their help texts.
 const WORDS: [(&str, TextKey); 15] = [
     ("ask", key!("own.word.ask")),
     ("nodes", key!("own.word.nodes")),
@@ -70,7 +70,7 @@ pub fn Program(props: &ProgramProps) -> Html {
     let page = use_page();
     let lang = page.lang;
     let word = use_state_eq(String::new);
-    // A narrow window has room for the program or the stage.
+    // Narrow windows show either the program or the stage.
     let is_open = use_state_eq(|| true);
     let tab = |open: bool, key: TextKey, id: &'static str| {
         let is_open = is_open.clone();
@@ -90,7 +90,7 @@ pub fn Program(props: &ProgramProps) -> Html {
         (false, Some(_)) => (HuntIntent::Attack, key!("own.check")),
         (false, None) => (HuntIntent::Attack, key!("own.break")),
     };
-    // What was found is to be watched.
+    // Switch to the stage when there is a counterexample to watch.
     {
         let is_open = is_open.setter();
         use_effect_with(props.watching || props.mend.is_some(), move |watching| {
@@ -158,7 +158,7 @@ pub fn Program(props: &ProgramProps) -> Html {
     }
 }
 
-/// Programs to begin with, each with the run that shows what it is about.
+/// Renders the example picker. Each example comes with a run that demonstrates it.
 fn examples(examples: &[Offer], page: &Page) -> Html {
     let scenarios: Vec<_> = examples.iter().map(|it| it.scenario.clone()).collect();
     let onchange = page.on_intent.reform(move |event: Event| {
@@ -178,7 +178,7 @@ fn examples(examples: &[Offer], page: &Page) -> Html {
     }
 }
 
-/// Protocols to write, with a mark at those that are done.
+/// Renders the exercise picker, with completed exercises checked.
 fn tasks(solved: &Progress, page: &Page) -> Html {
     let onchange =
         page.on_intent

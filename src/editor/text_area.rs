@@ -1,5 +1,5 @@
-//! A text area with line numbers and colours. The browser does the writing, and so has undo, input methods and a
-//! screen reader's ways; what one sees is drawn behind it.
+//! A code editor with line numbers and syntax highlighting. A native `<textarea>` provides editing,
+//! undo, input methods and accessibility, and the highlighted text is drawn behind it.
 
 use gloo::utils::document;
 use quorate_core::ids::NodeId;
@@ -14,19 +14,19 @@ use super::indent::{Edit, place_of, typed};
 pub struct EditorProps {
     pub text: AttrValue,
     pub label: AttrValue,
-    /// A line in which something is wrong, from 1.
+    /// The 1-based line that has an error.
     pub wrong: Option<u32>,
-    /// At which line a node is, and whether it waits there.
+    /// Each node's current line, and whether the node is blocked there.
     pub at: Vec<(NodeId, u32, bool)>,
     pub on_write: Callback<String>,
-    /// The word at the cursor.
+    /// Receives the word at the cursor.
     pub on_word: Callback<String>,
 }
 
 #[component]
 pub fn Editor(props: &EditorProps) -> Html {
     let area = use_node_ref();
-    // After Escape the next Tab leaves the editor.
+    // Tab directly after Escape moves the focus, so that the editor is not a keyboard trap.
     let leaves = use_mut_ref(|| false);
     let onkeydown = {
         let area = area.clone();
@@ -71,7 +71,7 @@ pub fn Editor(props: &EditorProps) -> Html {
         Callback::from(move |_: KeyboardEvent| look())
     };
     let onclick = Callback::from(move |_: MouseEvent| look());
-    // A program that nobody has typed here is read from its beginning.
+    // Scroll to the top when the text is replaced rather than typed.
     use_effect_with((area.clone(), props.text.clone()), |(area, _)| {
         let area = area.cast::<HtmlTextAreaElement>();
         let others = area.filter(|area| document().active_element().as_ref() != Some(area));
@@ -99,7 +99,7 @@ pub fn Editor(props: &EditorProps) -> Html {
 fn line_number(props: &EditorProps, number: u32) -> Html {
     let here = props.at.iter().filter(|(_, line, _)| *line == number);
     let mut here: Vec<_> = here.collect();
-    // A method that calls itself is at its line many times.
+    // A recursive method has several frames on the same line.
     here.dedup_by_key(|(node, ..)| *node);
     let badge = |(node, _, waits): &(NodeId, u32, bool)| {
         let class = if *waits { "waits" } else { "was" };
@@ -131,7 +131,7 @@ fn selected(area: &HtmlTextAreaElement) -> (usize, usize) {
     (place(area.selection_start()), place(area.selection_end()))
 }
 
-/// Selects a line, for whoever wants to change it.
+/// Focuses the editor, selects `line` and scrolls to it.
 pub fn go_to_line(line: u32) {
     let area = document()
         .query_selector(".written textarea")
@@ -146,13 +146,13 @@ pub fn go_to_line(line: u32) {
     area.set_selection_range(from as u32, to as u32)
         .unwrap_or_default();
     if let Ok(Some(code)) = area.closest(".code") {
-        // A few lines above it are in sight, too.
+        // Keep a few preceding lines visible.
         let lines = text.split('\n').count() as i32;
         code.set_scroll_top(code.scroll_height() * (line as i32 - 4) / lines);
     }
 }
 
-/// Writes as if it were typed, so that the browser can take it back.
+/// Applies `edit` with `execCommand` where possible, which keeps the browser's undo history.
 fn carry_out(area: &HtmlTextAreaElement, edit: &Edit) {
     let (from, to) = (edit.from as u32, edit.to as u32);
     area.set_selection_range(from, to).unwrap_or_default();
@@ -186,7 +186,7 @@ fn bubbling() -> web_sys::EventInit {
     init
 }
 
-/// The word around a place, counted in UTF-16.
+/// Returns the word around a UTF-16 offset.
 fn word_at(text: &str, place: usize) -> String {
     let is_word = |c: &char| c.is_alphanumeric() || *c == '_';
     let mut passed = 0;

@@ -1,5 +1,5 @@
-//! Making a film: the run is played once more, painted picture by picture, and the page stays alive
-//! in between.
+//! GIF export. The run is replayed and painted frame by frame, yielding between frames to keep the
+//! page responsive.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -32,7 +32,6 @@ pub struct FilmButtonProps {
     pub export: Rc<Export>,
 }
 
-/// What a film is made of.
 struct Job {
     scenario: Scenario,
     shots: Vec<Shot>,
@@ -104,7 +103,8 @@ fn words(said: &Caption, lang: Lang) -> &str {
     either(lang, &said.en, &said.zh).0
 }
 
-/// The film, unless somebody stops it.
+/// Encodes the GIF, or returns `None` if `stop` is set. Reports (finished, total) frames through
+/// `done`.
 async fn film(
     job: &Job,
     stop: &Rc<Cell<bool>>,
@@ -124,7 +124,7 @@ async fn film(
     let mut known: Option<(Occasion, Advice)> = None;
     for (number, shot) in job.shots.iter().enumerate() {
         done.set(Some((number, job.shots.len())));
-        // The page draws, and hears whether to stop.
+        // Yield, so that the page can render and handle the stop button.
         TimeoutFuture::new(0).await;
         if stop.get() {
             return Ok(None);

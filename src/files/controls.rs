@@ -1,4 +1,4 @@
-//! What to save, and how.
+//! The format and option controls of the export dialog.
 
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::key;
@@ -8,11 +8,11 @@ use yew::prelude::*;
 
 use crate::widgets::number_field::NumberField;
 
-/// The longest span that can be typed, in milliseconds: a day.
+/// One day: the upper bound of the time fields.
 const MS_MAX: u32 = 86_400_000;
 const EVENTS_MAX: u32 = 100_000;
 
-/// Everything that can be saved, each with what it is for.
+/// Renders the list of export formats with their descriptions.
 pub fn what_list(lang: Lang, choice: Choice, set: &Callback<Choice>) -> Html {
     let option = |what: What| {
         let (name, about) = what.texts();
@@ -37,7 +37,7 @@ pub fn what_list(lang: Lang, choice: Choice, set: &Callback<Choice>) -> Html {
     }
 }
 
-/// What can be chosen about it; `span` is the part of the run that is chosen now.
+/// Renders the options of the selected format. `span` is the currently selected part of the run.
 pub fn options(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -> Html {
     let fold = set.reform(move |_: Event| Choice {
         folded: !choice.folded,

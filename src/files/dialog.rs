@@ -1,4 +1,4 @@
-//! The sheet of files: one to open, and everything that the run can be saved as.
+//! The files dialog: open a file or export the run.
 
 use std::rc::Rc;
 
@@ -51,7 +51,7 @@ pub fn FilesSheet(props: &FilesSheetProps) -> Html {
     }
 }
 
-/// Opening, and why that did not work.
+/// Renders the open button and the last load error.
 fn head(refused: Option<&Say>, lang: Lang) -> Html {
     html! {
         <div class="files-open">
@@ -81,7 +81,6 @@ fn Output(props: &OutputProps) -> Html {
     let (choice, theme) = (export.choice, export.setting.theme);
     let canvas = use_node_ref();
     let failed = page.wants::<()>(Intent::Files(FilesIntent::Refused(say!("file.unsaved"))));
-    // What is saved is what is seen.
     let save = {
         let (export, failed) = (export.clone(), failed.clone());
         move |_: MouseEvent| {

@@ -1,4 +1,4 @@
-//! Files: opening and saving scenarios, and everything that a run can be made into.
+//! Opening scenario files and exporting runs.
 
 pub mod animation;
 pub mod controls;

@@ -1,4 +1,4 @@
-//! What will be saved, to look at: the picture itself, or the beginning of a text.
+//! The export preview: the image, or the beginning of the text.
 
 use std::rc::Rc;
 
@@ -21,13 +21,12 @@ pub enum Made {
 pub struct PreviewProps {
     pub made: Made,
     pub theme: Theme,
-    /// The canvas that a picture is painted on.
+    /// The canvas on which an image is painted. PNG export reads it back.
     pub canvas: NodeRef,
 }
 
-/// Pixels for each unit, so that a slide can show a picture large.
+/// Pixels per unit, high enough for a full-size slide.
 const SCALE: f64 = 2.0;
-/// So many characters of a text are shown.
 const SHOWN_MAX: usize = 40_000;
 
 #[component]
@@ -36,12 +35,12 @@ pub fn Preview(props: &PreviewProps) -> Html {
     let drawn = (props.made.clone(), props.theme, props.canvas.clone());
     use_effect_with(drawn, |(made, theme, canvas)| {
         if let (Made::Picture(picture), Some(canvas)) = (made, canvas.cast::<HtmlCanvasElement>()) {
-            // Numbers that a canvas refuses are in no picture, and a refusal would leave it blank.
+            // Canvas calls fail only on invalid numbers, which pictures do not contain.
             draw(&canvas, picture, *theme, SCALE).ok();
         }
     });
     match &props.made {
-        // Wider than a phone, it can be scrolled, by keys as well.
+        // Focusable, so that a wide image can be scrolled with the keyboard.
         Made::Picture(picture) => html! {
             <div key="picture" class="files-room" tabindex="0" role="group"
                 aria-label={t(lang, key!("export.preview"))}>

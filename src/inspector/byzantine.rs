@@ -1,4 +1,5 @@
-//! Lying: what a liar tells whom, and who is to hear something else from now on.
+//! The Byzantine section of the node panel. Shows which peers each twin of a Byzantine node talks
+//! to, and lets the user make the node equivocate.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{ClientId, NodeId, Peer, Peers};
@@ -75,7 +76,7 @@ pub fn Lies(props: &LiesProps) -> Html {
     }
 }
 
-/// The colour of one of a liar's stories, here and on its links.
+/// Returns the CSS class that colors a twin, here and on its links.
 pub fn story_class(story: usize) -> &'static str {
     ["story-1", "story-2", "story-3"][story % 3]
 }

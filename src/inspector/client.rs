@@ -1,4 +1,4 @@
-//! A client: what it waits for, and a form to ask for more.
+//! The client panel: its pending request and a form for sending more.
 
 use std::rc::Rc;
 
@@ -20,13 +20,11 @@ use crate::widgets::number_field::NumberField;
 #[derive(PartialEq, Properties)]
 pub struct ClientPanelProps {
     pub detail: ClientDetail,
-    /// Which requests the protocol serves.
     pub spec: Rc<Spec>,
     pub nodes: u8,
     pub next_value: u32,
 }
 
-/// The largest value that the form takes.
 const VALUE_MAX: u32 = 9_999;
 
 #[component]
@@ -35,7 +33,7 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
     let lang = page.lang;
     let ClientPanelProps { detail, spec, .. } = props;
     let key = use_state_eq(|| Key(0));
-    // What was typed; until something is, the next value that was not asked for yet.
+    // `None` until the user types a value. The default is the next unused one.
     let typed = use_state_eq(|| None::<u32>);
     let wrong = use_state_eq(|| false);
     let target = use_state_eq(|| None::<NodeId>);
@@ -55,7 +53,7 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
     let ask = |command: Command| {
         let (page, typed) = (page.clone(), typed.setter());
         let (client, node) = (detail.id, *target);
-        // A value that is refused is not to be taken for another.
+        // With invalid input, report the error instead of sending the last valid value.
         let refused = *wrong && matches!(command, Command::Write { .. } | Command::Swap { .. });
         move |_: MouseEvent| {
             if refused {
@@ -83,7 +81,7 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
         let wrong = wrong.setter();
         move |now| wrong.set(now)
     };
-    // The first choice is any node.
+    // Option 0 means any node.
     let on_target = {
         let target = target.setter();
         move |event: Event| target.set((chosen_option(&event) as u8).checked_sub(1).map(NodeId))

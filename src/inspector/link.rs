@@ -1,4 +1,4 @@
-//! A link: both of its directions, and what can be done to each.
+//! The link panel: the state of both directions, with controls to cut, heal and degrade them.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::Peer;
@@ -11,8 +11,9 @@ use yew::prelude::*;
 use crate::context::{Button, use_page};
 use crate::widgets::peer_name;
 
-/// How slow a slow link is, in percent, and how lossy a lossy one, in thousandths.
+/// Latency of a slow link, as a percentage of normal.
 const SLOW_PERCENT: u32 = 500;
+/// Loss rate of a lossy link, in thousandths.
 const LOSSY_PERMILLE: u16 = 300;
 
 #[derive(Properties, PartialEq)]

@@ -1,4 +1,5 @@
-//! A message: what is in it, where it comes from, what became of it, and what can be done to it.
+//! The message panel: contents, cause, delivery status, and controls to deliver, drop, delay or
+//! duplicate it.
 
 use quorate_core::i18n::{Lang, headline, render, span, t};
 use quorate_core::ids::Micros;
@@ -12,7 +13,6 @@ use super::{field_rows, row};
 use crate::context::{Button, use_page};
 use crate::widgets::{peer_name, tone_class};
 
-/// How much later a delayed message arrives.
 const DELAY_BY: Micros = Micros::from_millis(200);
 
 #[derive(Properties, PartialEq)]
@@ -26,10 +26,10 @@ pub fn MessagePanel(props: &MessagePanelProps) -> Html {
     let (detail, now) = (&props.detail, props.now);
     let lang = use_page().lang;
     let key = detail.key;
-    // Only what has not arrived can be changed.
+    // Only a message in flight can be changed.
     let elsewhere = now < detail.sent || detail.due <= now;
     let settled = elsewhere || matches!(detail.fate, Fate::Delivered(_) | Fate::Lost(..));
-    // To after the event, when it has been sent.
+    // Seek to just after the event that sent the message.
     let cause = detail.cause.step + 1;
     let (class, fate) = match now < detail.sent {
         true => ("plain", t(lang, key!("fate.not_sent")).to_owned()),
@@ -77,10 +77,10 @@ pub fn MessagePanel(props: &MessagePanelProps) -> Html {
     }
 }
 
-/// What became of it, and the class that goes with it.
+/// Returns the CSS class and the label for a delivery status.
 fn fate(fate: Fate, due: Micros, now: Micros, lang: Lang) -> (&'static str, String) {
     match fate {
-        // It has been delivered at this very moment, and the clock stands still.
+        // Due at exactly the current time, while playback is paused.
         Fate::UnderWay if due <= now => ("yes", t(lang, key!("fate.arrives")).to_owned()),
         Fate::UnderWay => {
             let left = due.minus(now);

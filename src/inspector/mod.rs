@@ -1,4 +1,4 @@
-//! The inspector: what is selected, and what can be done to it.
+//! The inspector panel: details and actions for the selected node, client, link or message.
 
 pub mod byzantine;
 pub mod client;
@@ -27,19 +27,18 @@ use link::LinkPanel;
 use message::MessagePanel;
 use node::NodePanel;
 
-/// What is chosen, and what there is to say of it.
 #[derive(Properties, PartialEq)]
 pub struct InspectorProps {
     pub selection: Selection,
     pub stage: Rc<Stage>,
-    /// What the protocol is, and which requests it serves.
     pub spec: Rc<Spec>,
-    /// The message selected, if one is and the run still knows it.
+    /// The selected message, if the run still retains it.
     pub message: Option<MessageDetail>,
-    /// The clock, for what is left of timers: renewed a few times a second.
+    /// The current time for timer countdowns, updated a few times per second.
     pub now: Micros,
+    /// The user is selecting nodes for a partition.
     pub splitting: bool,
-    /// The value that the next write by button would have.
+    /// The default value for the next write.
     pub next_value: u32,
 }
 
@@ -99,7 +98,7 @@ fn nothing(lang: Lang, splitting: bool) -> Html {
     }
 }
 
-/// What is selected, in words.
+/// Returns a short description of the selection.
 pub fn title(selection: Selection, lang: Lang) -> String {
     match selection {
         Selection::Nothing => String::new(),
@@ -112,7 +111,7 @@ pub fn title(selection: Selection, lang: Lang) -> String {
     }
 }
 
-/// The lines of a protocol's own making.
+/// Renders protocol-defined fields.
 fn field_rows(fields: &[Field], lang: Lang) -> Html {
     html! {
         for (at, field) in fields.iter().enumerate() {
@@ -124,7 +123,6 @@ fn field_rows(fields: &[Field], lang: Lang) -> Html {
     }
 }
 
-/// One line of the page's own making.
 fn row(name: &'static str, value: impl Into<AttrValue>) -> Html {
     html! {
         <div class="field">

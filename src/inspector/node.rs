@@ -1,4 +1,4 @@
-//! A node: its role, what it knows, its timers, and what can be done to it.
+//! The node panel: role, state, timers and fault injection controls.
 
 use std::rc::Rc;
 
@@ -17,10 +17,10 @@ use super::{field_rows, row};
 use crate::context::{Button, Page, use_page};
 use crate::widgets::{chosen_option, tone_class};
 
-/// Names for tests of the buttons that ring a timer.
+/// Test ids of the buttons that fire a timer.
 const RINGS: [&str; 4] = ["ring-0", "ring-1", "ring-2", "ring-more"];
 
-/// Timers may be set to run this much slower or faster, in thousandths.
+/// Clock skew options in thousandths. Positive values make timers slower.
 const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
 
 #[derive(Properties, PartialEq)]
@@ -36,7 +36,7 @@ pub fn NodePanel(props: &NodePanelProps) -> Html {
     let page = &use_page();
     let lang = page.lang;
     let who = detail.id;
-    // That a node runs goes without saying.
+    // A running node needs no badge.
     let condition = match detail.condition {
         Condition::Up => None,
         Condition::Paused => Some(("wait", key!("node.paused"))),
@@ -118,7 +118,7 @@ pub fn NodePanel(props: &NodePanelProps) -> Html {
     }
 }
 
-/// What an administrator can tell this node.
+/// Renders the admin commands that the node accepts.
 fn orders(detail: &NodeDetail, lang: Lang) -> Html {
     let tell = |order| {
         Intent::Act(Action::Order {
@@ -138,7 +138,6 @@ fn orders(detail: &NodeDetail, lang: Lang) -> Html {
     }
 }
 
-/// A clock that runs fast or slow.
 fn skew(node: NodeId, runs: i16, page: &Page) -> Html {
     let lang = page.lang;
     let at = SKEWS.iter().position(|permille| *permille == runs);

@@ -1,4 +1,4 @@
-//! The promises and how they stand, and what the clients saw.
+//! The status of each property, and the history of client operations.
 
 use quorate_core::i18n::{Lang, command, render, span, t, written};
 use quorate_core::op::{Command, Response};
@@ -33,7 +33,7 @@ fn promise_row(state: &PromiseState, lang: Lang) -> Html {
         Standing::Broken => ("bad", "broken", key!("promises.broken")),
         Standing::NotMade => ("plain", "not_made", key!("promises.not_made")),
     };
-    // What was overdue broke at a time and by no event.
+    // A missed deadline has a time but no event.
     let to_break = |moment: Moment| match moment.step {
         0 => Intent::GoToTime(moment.at),
         step => Intent::GoToStep(step),
@@ -61,9 +61,8 @@ fn promise_row(state: &PromiseState, lang: Lang) -> Html {
     }
 }
 
-/// With one client its letter says nothing.
+/// Renders the client operations, newest first. Clients are named only if there are several.
 pub fn history(history: &[Seen], many_clients: bool, lang: Lang) -> Html {
-    // The newest first: that is what one waits for.
     let newest_first = history.iter().rev();
     html! {
         <section class="card" data-panel="promises" data-testid="history">
@@ -146,7 +145,7 @@ fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
                 }
             </span>
             <span class="row-end">
-                // Why it was answered so is in the message that brought the answer, and in what came before.
+                // Jumps to the response message, whose causes explain the result.
                 if seen.answered.is_some() {
                     <Button id="show-answer" wants={Intent::ShowAnswer(seen.client, seen.number)}
                         class="tiny" hint={t(lang, key!("history.look_hint"))}>
@@ -159,7 +158,7 @@ fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
     }
 }
 
-/// How long the answer took, when there is one.
+/// Returns the operation's latency, or an empty string while it is pending.
 fn span_if(seen: &Seen, lang: Lang) -> String {
     match seen.answered {
         Some((at, _)) => span(at.minus(seen.asked), lang),

@@ -1,4 +1,5 @@
-//! Who heard what from whom, while somebody lies: a cell fills when its message arrives.
+//! The matrix of values that each node has received from each other node in a Byzantine run. A cell
+//! fills when its message arrives.
 
 use quorate_core::i18n::t;
 use quorate_core::key;

@@ -1,5 +1,4 @@
-//! Who has said what to a node that is counting: a cell for everybody who has a seat. It fills as answers
-//! arrive.
+//! The vote tally of a node that is collecting a quorum, with one cell per voter.
 
 use quorate_core::i18n::{Lang, TextKey, headline, t};
 use quorate_core::ids::NodeId;
@@ -31,7 +30,7 @@ fn lies(stage: &Stage, node: NodeId) -> bool {
     node.is_some_and(|node| !node.stories.is_empty())
 }
 
-/// What a node has said, or why nothing is to be expected of it.
+/// Returns the CSS class and label for a node's vote, or for the reason that none is expected.
 fn said(tally: &Tally, stage: &Stage, node: NodeId) -> (&'static str, TextKey) {
     let condition = stage.nodes.get(node.index()).map(|node| node.condition);
     match condition {

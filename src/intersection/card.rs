@@ -1,4 +1,4 @@
-//! Beside the picture: what to try, which groups were tried, and what comes next.
+//! The card beside the picture: instructions, the quorums tried so far and the next step.
 
 use quorate_core::i18n::render;
 use quorate_core::ids::{NodeId, NodeSet};
@@ -13,7 +13,7 @@ use super::rules::rules;
 use crate::context::{Button, Page};
 use crate::widgets::rich;
 
-/// After so many groups one may have had enough of trying.
+/// After this many attempts, the button that tries all remaining quorums is emphasized.
 const ENOUGH: usize = 3;
 
 pub fn card(groups: &Groups, of_run: &[Overlap], told: &Told, is_first: bool, page: &Page) -> Html {
@@ -64,7 +64,7 @@ fn steps(here: Step, page: &Page) -> Html {
     html! { <nav class="overlap-steps" aria-label={page.t(key!("overlap.steps"))}>{ for Step::ALL.map(step) }</nav> }
 }
 
-/// All groups that can be the second, each to be tried.
+/// Renders a button for every candidate second quorum, marking those already tried.
 fn tried(groups: &Groups, page: &Page) -> Html {
     let all = groups.all_seconds();
     let (n, of) = (groups.tried.len() as u32, all.len() as u32);
@@ -87,7 +87,7 @@ fn tried(groups: &Groups, page: &Page) -> Html {
     }
 }
 
-/// A group as five small dots; what it shares with the first is the largest.
+/// Draws a quorum as five dots. Once it has been tried, nodes shared with `one` are the largest.
 fn glyph(group: NodeSet, one: NodeSet, was_tried: bool) -> Html {
     let dot = |node: u8| {
         let turn = f64::from(node) / 5.0 - 0.25;
@@ -103,7 +103,8 @@ fn glyph(group: NodeSet, one: NodeSet, was_tried: bool) -> Html {
     html! { <svg viewBox="0 0 36 36" aria-hidden="true">{ for (0..5).map(dot) }</svg> }
 }
 
-/// Six seats and only five nodes.
+/// Illustrates the pigeonhole argument: two quorums of three need six seats, but there are five
+/// nodes.
 fn seats() -> Html {
     let seat = |at: u8| {
         let (x, class) = (20 + 40 * u32::from(at), (at == 2).then_some("both"));
@@ -119,7 +120,7 @@ fn seats() -> Html {
     }
 }
 
-/// The one filled button, once there is something to go on to.
+/// Renders the button for the next step, once that is available.
 fn next(groups: &Groups, is_first: bool, page: &Page) -> Html {
     let go = |id: &'static str, text, filled: bool, wants| {
         let class = if filled {
@@ -147,7 +148,7 @@ fn next(groups: &Groups, is_first: bool, page: &Page) -> Html {
                 Intent::Overlap(OverlapIntent::TryRest),
             )
         }
-        // That was the reason; the course has it all again, and more.
+        // The intro ends here, so offer the course.
         Step::Two if apart && is_first => html! {
             <>
                 { go("overlap-lesson", key!("overlap.lesson"), true, Intent::View(View::Learn)) }

@@ -1,4 +1,4 @@
-//! One sentence on whether the quorums of a run overlap, which opens the picture.
+//! A button that states whether the run's quorums intersect and opens the intersection view.
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::context::Button;
 
-/// Nothing where the run has no quorums.
+/// Renders the button, or nothing if the protocol has no quorums.
 pub fn overlap_line(spec: &Spec, lang: Lang) -> Html {
     if spec.overlaps.is_empty() {
         return Html::default();

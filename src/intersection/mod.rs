@@ -1,4 +1,5 @@
-//! Two groups of nodes that one pulls apart, with what is said of them: in place of the stage while it is open.
+//! The interactive quorum intersection view, in which the user tries to pull two quorums apart. It
+//! replaces the stage while open.
 
 pub mod card;
 pub mod line;
@@ -25,10 +26,10 @@ use crate::widgets::rich;
 #[derive(Properties, PartialEq)]
 pub struct OverlapProps {
     pub groups: Groups,
-    /// The rules of the run on the stage.
+    /// The quorum rules of the current run.
     pub of_run: Vec<Overlap>,
     pub reduced_motion: bool,
-    /// A first visitor has come here, who has seen no lesson yet.
+    /// Opened from the first-visit intro, before any lesson.
     #[prop_or_default]
     pub is_first: bool,
 }
@@ -40,7 +41,7 @@ pub fn OverlapView(props: &OverlapProps) -> Html {
     let told = groups.told();
     let (root, ground) = (use_node_ref(), use_node_ref());
     let (w, h) = use_size(ground.clone()).unwrap_or_default();
-    // What had the focus is hidden now.
+    // Take the focus, because the previously focused element is now hidden.
     use_effect_with(root.clone(), |root| {
         if let Some(root) = root.cast::<HtmlElement>() {
             root.focus().unwrap_or_default();

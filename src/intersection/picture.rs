@@ -1,4 +1,4 @@
-//! The nodes and their two groups, drawn anew with every frame while they move.
+//! The animated picture of two quorums. It re-renders on every frame while anything moves.
 
 use gloo::render::{AnimationFrame, request_animation_frame};
 use quorate_core::i18n::render;
@@ -18,26 +18,26 @@ use crate::widgets::peer_name;
 pub struct PictureProps {
     pub pair: Pair,
     pub room: Room,
-    /// What each node is called.
     pub names: Vec<String>,
-    /// What each has, in short lines under its name, where that matters.
+    /// Each node's stored state, as short lines under its name, in the steps that show it.
     pub has: Vec<Option<Vec<String>>>,
-    /// What each replies to the client, and what that wants or has.
+    /// Each node's reply to the client.
     pub replies: Vec<Option<String>>,
+    /// The client's request or result.
     pub client: Option<String>,
     pub calm: bool,
-    /// Each group decides a value.
+    /// Label each quorum with the value that it decided, once they are disjoint.
     pub decided: bool,
     pub page: Page,
 }
 
 pub enum Msg {
     Frame(f64),
-    /// A finger goes down here, moves to there, and is lifted.
+    /// Carries the pointer's x position in client coordinates.
     Hold(f64),
+    /// Carries the x position and the pointer id.
     Drag(f64, i32),
     LetGo,
-    /// A node was clicked, or pressed by a key.
     Click(NodeId),
     Press(NodeId),
 }
@@ -47,12 +47,13 @@ pub struct Picture {
     root: NodeRef,
     frame: Option<AnimationFrame>,
     last_ms: Option<f64>,
-    /// Where a finger went down, and whether it has gone far enough to be no press.
+    /// The x position where the pointer went down.
     held: Option<f64>,
+    /// The pointer has moved too far for a click.
     dragged: bool,
 }
 
-/// A finger that moves no further than this presses.
+/// A pointer that moves at most this many pixels is a click.
 const STILL: f64 = 7.0;
 
 impl Component for Picture {
@@ -115,7 +116,7 @@ impl Component for Picture {
                 };
                 if !self.dragged && (x - from).abs() > STILL {
                     self.dragged = true;
-                    // From now on it may leave the picture; before that, it would be no click.
+                    // Capture the pointer only now, because capturing would suppress a click.
                     if let Some(root) = self.root.cast::<Element>() {
                         root.set_pointer_capture(finger).unwrap_or_default();
                     }
@@ -123,7 +124,7 @@ impl Component for Picture {
                 if self.dragged {
                     self.motion.drag(x - from);
                 }
-                // Whoever pulls at groups that still stand together parts them.
+                // Dragging quorums that are still together pulls them apart.
                 let pair = &ctx.props().pair;
                 if self.dragged && pair.closed[1] && pair.apart_ms.is_none_or(|ms| ms < 0.0) {
                     let part = Intent::Overlap(OverlapIntent::Part(true));
@@ -194,6 +195,7 @@ impl Component for Picture {
     }
 }
 
+/// The CSS classes of the two quorums.
 const SIDES: [&str; 2] = ["a", "b"];
 
 fn px(length: f64) -> String {
@@ -258,7 +260,7 @@ impl Picture {
             })
         });
         let r = node.r;
-        // A little beyond the rim, which would shine through.
+        // Slightly larger than the disc, whose outline would otherwise show through.
         let half = |way: u8| {
             format!(
                 "M0 {0:.1}A{1:.1} {1:.1} 0 0 {way} 0 {1:.1}Z",
@@ -287,7 +289,7 @@ impl Picture {
     }
 }
 
-/// Its name, and what it has under that.
+/// Renders a node's name and stored state. Very small nodes get no text.
 fn name(r: f64, name: &str, has: Option<&[String]>) -> Html {
     let line = |size: f64, y: f64, words: &str| {
         html! { <text font-size={px(r * size)} y={px(r * y)}>{ words }</text> }

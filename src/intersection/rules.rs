@@ -1,4 +1,4 @@
-//! Rules of one's own: how many nodes there are, and how many are enough for each group.
+//! Controls for user-defined quorum systems: cluster size, quorum sizes, weights and grids.
 
 use quorate_core::i18n::{headline, render, t};
 use quorate_core::localized::Say;
@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::context::{Button, Page};
 
-/// Of clusters as large as these it is shown how many nodes may be down.
+/// The cluster sizes for which the number of tolerated failures is shown.
 const SMALL: std::ops::RangeInclusive<u8> = 3..=9;
 const WEIGHT_MAX: u8 = 7;
 
@@ -39,7 +39,7 @@ pub fn rules(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
     }
 }
 
-/// A run can have several rules, and one comes back to them from one's own.
+/// Renders buttons that select, or return to, the current run's own quorum rules.
 fn of_run(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
     let Some(here) = groups.of_run else {
         return Html::default();
@@ -63,7 +63,8 @@ fn of_run(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
     }
 }
 
-/// Both groups laid over one row of nodes, from either end: where they overlap even so, they always share.
+/// Lays the two quorums over one row of nodes, from opposite ends. If they overlap even then, they
+/// always intersect.
 fn ruler(groups: &Groups, page: &Page) -> Html {
     let [one, other] = groups.needed();
     let by_size = groups.kind() == Kind::Sizes;
@@ -78,7 +79,7 @@ fn ruler(groups: &Groups, page: &Page) -> Html {
                 <svg viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true">
                     <rect x={format!("{x:.2}")} y="0" width={format!("{part:.2}")} height="10" />
                 </svg>
-                // From the right end, the second bar grows to the left.
+                // The second bar is anchored on the right and grows to the left.
                 <input type="range" min="1" max={n.to_string()} value={need.to_string()} dir={if class == "a" { "ltr" } else { "rtl" }}
                     aria-label={words(label)} data-testid={format!("overlap-size-{class}")} oninput={slid(page, wants)} />
             </div>
@@ -115,7 +116,7 @@ fn weight(groups: &Groups, page: &Page) -> Html {
     }
 }
 
-/// How many nodes, and over each number how many of them may be down.
+/// Renders the cluster size buttons, each showing how many failures that size tolerates.
 fn nodes(groups: &Groups, page: &Page) -> Html {
     let step = |n: u8| {
         let here = n == groups.rule.nodes;

@@ -1,5 +1,5 @@
-//! The library: lessons, real systems, protocols, known failures, and what the articles say, with a search
-//! over all of them.
+//! The searchable library of lessons, real systems, protocols, known failures and the source
+//! articles' claims.
 
 pub mod systems;
 
@@ -26,14 +26,14 @@ use crate::widgets::icons::{Sign, sign};
 pub struct LibraryProps {
     pub open: bool,
     pub progress: Progress,
-    /// The lesson that one is in.
+    /// Index of the current lesson.
     pub here: Option<usize>,
     pub offers: Rc<Offers>,
-    /// The visitor's own lectures.
+    /// User-defined lectures.
     pub own: Vec<Rc<Lecture>>,
 }
 
-/// What is on show while nothing is searched for.
+/// The tab that is shown when the search field is empty.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Shelf {
     Systems,
@@ -46,7 +46,7 @@ pub fn Library(props: &LibraryProps) -> Html {
     let page = use_page();
     let wanted = use_state(String::new);
     let shelf = use_state(|| Shelf::Systems);
-    // Closed it is drawn for nobody, and there is much in it.
+    // The content is large, so skip it while closed.
     if !props.open {
         return html! {
             <Dialog id="library-sheet" open=false title={page.t(key!("bar.library"))} closes={Intent::CloseLibrary}>
@@ -62,7 +62,7 @@ pub fn Library(props: &LibraryProps) -> Html {
         })
     };
     let onkeydown = |event: KeyboardEvent| {
-        // Enter also takes over what an input method offers. Safari says only by the code that it does.
+        // Enter also confirms an IME candidate. Safari signals that only with key code 229.
         let is_composing = event.is_composing() || event.key_code() == 229;
         if event.key() == "Enter" && !is_composing {
             open_first();
@@ -245,7 +245,7 @@ fn list<'a>(
     found.map(offer).collect()
 }
 
-/// Opens what was found first.
+/// Opens the first search result.
 fn open_first() {
     let found = ".library-lessons ol button, .library-shelf button";
     let first = gloo::utils::document().query_selector(found).ok().flatten();

@@ -1,4 +1,4 @@
-//! Cards of real systems, and what the source articles say beside what is true.
+//! Cards for real systems, and the source articles' claims with their corrections.
 
 use quorate_core::i18n::render;
 use quorate_core::{key, say};
@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::context::{Button, Page};
 use crate::shell::seats;
 
-/// So many are shown before one asks for the others.
+/// Further systems are collapsed, except in search results.
 const SHOWN: usize = 12;
 
 pub fn systems(all: &'static [System], wanted: &str, page: &Page) -> Vec<Html> {
@@ -65,7 +65,7 @@ fn card(system: &'static System, page: &Page) -> Html {
     html! { <li key={system.id.clone()}>{ card }</li> }
 }
 
-/// What real servers did.
+/// Summarizes the experiments run against real servers, if there are any.
 fn tried(system: &System, page: &Page) -> Option<Html> {
     let told = |tried: &Tried| {
         let (writes, confirmed, lost) = (tried.writes, tried.confirmed, tried.lost);

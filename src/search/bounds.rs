@@ -1,4 +1,4 @@
-//! What may go wrong, as steppers in plain words.
+//! The form for the search's bounds: fault budgets, client requests, and state and memory limits.
 
 use quorate_check::cluster::budgets::Cost;
 use quorate_core::i18n::{Lang, render, span, t};
@@ -13,11 +13,12 @@ use crate::context::Page;
 use crate::widgets::number_field::NumberField;
 use crate::widgets::{Switch, rich};
 
-/// Nothing is allowed more often than this.
+/// The upper bound of every fault budget.
 const MOST: u32 = 9;
 const REQUESTS_MOST: u32 = 4;
-/// Thousands of states, and megabytes.
+/// Minimum and maximum state limit, in thousands.
 const STATES: (u32, u32) = (1, 20_000);
+/// Minimum and maximum memory limit.
 const MEGABYTES: (u32, u32) = (32, 3_000);
 
 pub fn bounds(page: &Page, desk: &Desk) -> Html {
@@ -72,7 +73,7 @@ fn change(page: &Page, wants: impl Fn(u32) -> HuntIntent + 'static) -> Callback<
         .reform(move |number| Intent::Hunt(wants(number)))
 }
 
-/// What speaks against finding anything within these bounds.
+/// Warns about settings under which the search is unlikely to find a counterexample.
 fn warnings(subject: &Subject, lang: Lang) -> Html {
     let mut notes: Vec<String> = Vec::new();
     let lacking = subject.job.lacking(&subject.scenario);

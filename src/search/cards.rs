@@ -1,4 +1,4 @@
-//! What came of a hunt: what was found, what was covered, or why it broke off.
+//! The results of a search: counterexamples, coverage, or a worker failure.
 
 use quorate_check::cluster::budgets::Cost;
 use quorate_core::i18n::{Lang, headline, render, t};
@@ -66,7 +66,7 @@ fn card(subject: &Subject, at: usize, finding: &Finding, lang: Lang) -> Html {
     }
 }
 
-/// What was covered and what was not, once it is over.
+/// Reports what a finished search did and did not cover.
 pub fn coverage(desk: &Desk, lang: Lang) -> Html {
     let told = desk.coverage.as_ref().zip(desk.subject.as_ref());
     let Some((coverage, subject)) = told.filter(|_| desk.status == Status::Done) else {
@@ -105,7 +105,7 @@ fn not_covered(desk: &Desk, coverage: &Coverage, subject: &Subject, lang: Lang) 
     let offers = desk.offers();
     let allowed = labels::budgets(&coverage.budgets, &offers, lang);
     let mut notes = vec![render(&say!("hunt.not.budget", list = &*allowed), lang)];
-    // Of the rare ones more is always possible, and hardly ever tells anything new.
+    // Skip the rare fault kinds: their budgets always run out, and raising them seldom finds more.
     let ran_out = coverage.ran_out.iter().copied();
     let ran_out: Vec<Cost> = ran_out
         .filter(|cost| labels::USUAL.contains(cost))
@@ -129,7 +129,7 @@ fn not_covered(desk: &Desk, coverage: &Coverage, subject: &Subject, lang: Lang) 
     notes
 }
 
-/// The worker is gone: what that means, and what it said.
+/// Explains a worker failure and shows its error message.
 pub fn failure(failed: &Failure, lang: Lang) -> Html {
     let why = match failed.began {
         true => key!("hunt.failed.why"),

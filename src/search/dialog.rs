@@ -1,4 +1,4 @@
-//! The sheet: what may go wrong, how far the search has come, and what came of it.
+//! The search dialog: bounds, progress and results.
 
 use std::rc::Rc;
 
@@ -53,7 +53,7 @@ pub fn SearchDialog(props: &SearchDialogProps) -> Html {
                     } }
                     { coverage(desk, lang) }
                     { what_next(desk, lang) }
-                    // Said once, and not with every count.
+                    // Announces status changes only, not every progress update.
                     <p class="sr-only" role="status" data-testid="hunt-said">{ said(desk, lang) }</p>
                 </div>
             }
@@ -61,7 +61,7 @@ pub fn SearchDialog(props: &SearchDialogProps) -> Html {
     }
 }
 
-/// Where the run is another by now.
+/// Offers to return to the searched run if another one is open.
 fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
     let subject = desk.subject.as_ref();
     let away = subject.filter(|_| !here && desk.status != Status::SetUp);
@@ -80,7 +80,6 @@ fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
     }
 }
 
-/// The line that says how far it has come, and what stops it.
 fn progress(desk: &Desk, lang: Lang) -> Html {
     let Some(now) = desk.progress else {
         let starting = desk.status == Status::Starting || desk.status == Status::Searching;
@@ -106,7 +105,6 @@ fn progress(desk: &Desk, lang: Lang) -> Html {
     }
 }
 
-/// The figures, each under its number.
 fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
     let most = say!("hunt.count.of", most = &*labels::grouped(now.most.into()));
     let speed = desk
@@ -156,13 +154,13 @@ fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
     }
 }
 
-/// The buttons that fit how it stands.
+/// Renders the buttons that apply to the current status.
 fn what_next(desk: &Desk, lang: Lang) -> Html {
     let stop = ("hunt-stop", key!("hunt.stop"), HuntIntent::Stop);
     let go_on = |label| ("hunt-go-on", label, HuntIntent::GoOn);
     let again = |less, label| ("hunt-again", label, HuntIntent::Again { less });
     let set_up = ("hunt-set-up", key!("hunt.begin_anew"), HuntIntent::SetUp);
-    // Whether the first of them is what one wants most, and all of them.
+    // `main` says whether the first button is styled as primary.
     let (main, buttons) = match &desk.status {
         Status::SetUp => (
             true,
@@ -194,7 +192,7 @@ fn what_next(desk: &Desk, lang: Lang) -> Html {
     }
 }
 
-/// What a screen reader is told.
+/// Returns the status text for screen readers.
 fn said(desk: &Desk, lang: Lang) -> String {
     let key = match desk.status {
         Status::SetUp => return String::new(),

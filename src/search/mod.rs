@@ -1,7 +1,7 @@
-//! "Can this break?": the sheet that asks for a search and tells what came of it.
+//! The user interface of the counterexample search ("Can this break?"), which runs the model
+//! checker in a web worker.
 //!
-//! [`line`] is the wire to the worker, [`at_work`] the other end of that wire: the same program, started
-//! in a worker.
+//! [`worker_handle`] is the page's end of the connection, and [`crate::worker`] the worker's.
 
 pub mod bounds;
 pub mod cards;

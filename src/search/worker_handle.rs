@@ -1,4 +1,4 @@
-//! The wire between the page and its worker, from the page's side.
+//! The page's end of the connection to a web worker.
 
 use gloo::events::EventListener;
 use gloo::utils::document;
@@ -8,18 +8,18 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
-/// A worker, for as long as this is there.
+/// A running worker. Dropping the handle terminates it.
 pub struct Line {
     worker: Worker,
     _heard: [EventListener; 3],
 }
 
 impl Line {
-    /// Starts a worker. If it dies, that is the last that it says.
+    /// Starts a worker. Errors are delivered as [`FromWorker::Failed`].
     pub fn open(on_word: Callback<FromWorker>) -> Result<Line, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
-        // Which program to run: the one that runs here.
+        // The worker's name carries the URLs of the page's own JavaScript and WebAssembly modules.
         let program = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
         let program = program.map(|link| address(link, "href"));
         options.set_name(&program.join(" "));
@@ -47,7 +47,7 @@ impl Line {
 
     pub fn say(&self, message: &ToWorker) {
         let bytes = Uint8Array::from(&*to_bytes(message));
-        // What cannot be sent is noticed by the answer that does not come.
+        // A failed send shows up only as a missing reply.
         self.worker.post_message(&bytes).unwrap_or_default();
     }
 }
@@ -58,7 +58,7 @@ impl Drop for Line {
     }
 }
 
-/// The whole address of a file that the page names.
+/// Returns the absolute URL in an attribute of the element that matches `selector`.
 fn address(selector: &str, attribute: &str) -> String {
     let named = document().query_selector(selector).ok().flatten();
     let file = named.and_then(|named| named.get_attribute(attribute));
@@ -67,7 +67,7 @@ fn address(selector: &str, attribute: &str) -> String {
     address.map(|address| address.href()).unwrap_or_default()
 }
 
-/// Bytes are a message; a word is the end of it.
+/// Decodes a message. Anything but valid bytes is a failure, and a string is its description.
 fn meaning(data: &JsValue) -> FromWorker {
     let bytes = data.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec);
     let message = bytes.and_then(|bytes| from_bytes(&bytes));

@@ -1,5 +1,5 @@
-//! The settings: what the run is made from. Every change is a whole new scenario, which the root
-//! checks and opens or refuses; a refusal comes back as `bad` and is shown at its field.
+//! The settings panel. Every change dispatches a complete new scenario, which the session
+//! validates. A validation error comes back as a prop and is shown at its field.
 
 mod network;
 mod params;
@@ -25,13 +25,13 @@ use crate::widgets::{filled_icons, icon, rich};
 pub struct SettingsProps {
     pub scenario: Rc<Scenario>,
     pub spec: Rc<Spec>,
-    /// Why the last change was refused.
+    /// Why the last change was rejected.
     pub bad: Option<BadParam>,
-    /// Whether anything was done by hand since the run was opened.
+    /// The user has applied manual actions since the run was opened.
     pub touched: bool,
 }
 
-/// What the parts of the panel have in common.
+/// State shared by the sections of the panel.
 struct Form {
     page: Page,
     scenario: Rc<Scenario>,
@@ -40,7 +40,7 @@ struct Form {
 }
 
 impl Form {
-    /// Wants the run begun anew from a changed copy of the scenario.
+    /// Returns a callback that restarts the run from a copy of the scenario modified by `set`.
     fn change<T: 'static>(&self, set: impl Fn(&mut Scenario, T) + 'static) -> Callback<T> {
         let scenario = self.scenario.clone();
         self.page.on_intent.reform(move |value| {
@@ -85,7 +85,7 @@ pub fn Settings(props: &SettingsProps) -> Html {
     }
 }
 
-/// How many clients there are, how patient and how busy.
+/// Renders the client count, timeout and workload mix.
 fn clients(form: &Form) -> Html {
     let lang = form.page.lang;
     let clients = form.scenario.clients;
@@ -136,12 +136,12 @@ fn clients(form: &Form) -> Html {
     }
 }
 
-/// What two shares leave of a hundred.
+/// Returns the percentage left over by two other shares.
 fn room(one: u8, other: u8) -> u32 {
     100 - u32::from(one) - u32::from(other)
 }
 
-/// Chance, as a number that can be repeated, and a dice for another.
+/// Renders the RNG seed and a button that picks a random one.
 fn seed(form: &Form) -> Html {
     let lang = form.page.lang;
     let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
@@ -168,7 +168,7 @@ fn dice() -> u32 {
     (js_sys::Math::random() * 10_000.0) as u32
 }
 
-/// What this protocol is, and what its simulation leaves out.
+/// Renders the protocol's description and the simplifications of its simulation.
 fn about(spec: &Spec, lang: Lang) -> Html {
     let essay = t(lang, spec.essay);
     html! {

@@ -1,4 +1,4 @@
-//! The network: how long messages take, and what can become of them.
+//! Network settings: the latency distribution, loss, duplication and reordering.
 
 use std::ops::RangeInclusive;
 
@@ -13,10 +13,9 @@ use super::Form;
 use crate::widgets::number_field::NumberField;
 use crate::widgets::{Switch, chosen_option};
 
-/// The longest delay that the form takes, in milliseconds.
 const DELAY_MAX: u32 = 10_000;
 
-/// The shapes by their place in the select element, each with numbers to begin with.
+/// Returns the distribution at an index of [`SHAPES`], with default parameters.
 fn shape(at: usize) -> Delay {
     let ms = Micros::from_millis;
     match at {
@@ -70,7 +69,7 @@ pub fn network(form: &Form) -> Html {
                     }
                 </select>
             </div>
-            // Another shape has other fields, with nothing typed in them.
+            // The key discards half-typed input when the distribution changes.
             <div key={shape}>{ numbers(form, network.delay) }</div>
             { percent(form, "loss", key!("network.loss"), |network| &mut network.loss_permille) }
             { percent(form, "duplicate", key!("network.duplicate"), |network| &mut network.duplicate_permille) }
@@ -81,7 +80,7 @@ pub fn network(form: &Form) -> Html {
     }
 }
 
-/// The fields of a shape.
+/// Renders the parameter fields of a distribution.
 fn numbers(form: &Form, delay: Delay) -> Html {
     match delay {
         Delay::Fixed(span) => {
@@ -156,7 +155,6 @@ fn to_ms(span: Micros) -> u32 {
     (span.0 / 1_000).min(u64::from(DELAY_MAX)) as u32
 }
 
-/// A field for one of the times of a shape.
 fn millis(
     form: &Form,
     id: &'static str,
@@ -175,7 +173,7 @@ fn millis(
     }
 }
 
-/// A field for a share in a hundred, kept in thousandths.
+/// Renders a percentage field for a value stored in thousandths.
 fn percent(
     form: &Form,
     id: &'static str,

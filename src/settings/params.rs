@@ -1,4 +1,4 @@
-//! The protocol's own parameters: a form made from its spec.
+//! The form for protocol parameters, generated from the protocol's description.
 
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, say};
@@ -25,7 +25,8 @@ pub fn params(form: &Form) -> Html {
     }
 }
 
-/// Which protocol runs. What was done to the cluster is kept: one sees how another bears it.
+/// Renders the protocol picker. Scheduled actions are kept, so that protocols can be compared under
+/// the same faults.
 fn protocol(form: &Form) -> Html {
     let lang = form.page.lang;
     let onchange = form.change(|scenario, event: Event| {
@@ -76,7 +77,7 @@ fn field(form: &Form, param: &ParamSpec) -> Html {
                 </label>
             }
         }
-        // It stands beside the stage.
+        // Programs are edited in their own panel.
         ParamKind::Program => Html::default(),
         ParamKind::Choice(words) => {
             let offered: Vec<&'static str> = words.iter().map(|(word, _)| *word).collect();
@@ -109,8 +110,8 @@ fn field(form: &Form, param: &ParamSpec) -> Html {
     }
 }
 
-/// Why the last change was refused, at the field whose value is out of range then, and at the one
-/// that was changed.
+/// Returns the error to show at field `id`. An error appears both at the invalid field and at the
+/// field whose change made it invalid.
 fn refusal(form: &Form, id: &str) -> Option<String> {
     let bad = form.bad.as_ref()?;
     if bad.id == id {

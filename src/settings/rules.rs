@@ -1,4 +1,4 @@
-//! Switches that break one rule of the protocol on purpose.
+//! Switches that disable a protocol rule, to inject a bug on purpose.
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
@@ -40,7 +40,7 @@ fn switch(form: &Form, rule: &Rule) -> Html {
     }
 }
 
-/// The names of the promises that a rule guards.
+/// Renders the names of the properties that can be violated without a rule.
 fn threatened(spec: &Spec, ids: &[PropertyId], lang: Lang) -> Html {
     html! {
         for promise in spec.promises.iter().filter(|promise| ids.contains(&promise.id)) {

@@ -1,5 +1,4 @@
-//! The bar at the top: the library, how the promises stand, the views of the page, and what concerns all
-//! of it.
+//! The top bar: library, property status, view switcher and menu.
 
 use std::rc::Rc;
 
@@ -20,12 +19,12 @@ pub struct BarProps {
     pub view: View,
     pub theme: Theme,
     pub promises: Rc<Vec<PromiseState>>,
-    /// A question is open, and what is broken might answer it.
+    /// Hide violations, which could give away the answer to a quiz question.
     pub secret: bool,
     pub panel: Option<Panel>,
-    /// What the run on the stage is called.
+    /// The name of the current run.
     pub run: AttrValue,
-    /// A first visitor has yet to see what there is to guarantee.
+    /// Show the reduced bar of the first-visit intro.
     #[prop_or_default]
     pub plain: bool,
 }
@@ -76,8 +75,9 @@ pub fn Bar(props: &BarProps) -> Html {
     }
 }
 
-/// "4 guarantees hold", or the name of the one that is broken. What is still open counts as holding; what these
-/// settings do not promise is said from the beginning.
+/// Renders the property badge: the first violated invariant, or else how many properties hold.
+/// Pending properties count as holding, and those that the settings do not guarantee are counted
+/// separately.
 fn standings(promises: &[PromiseState], secret: bool, open: bool, page: &Page) -> Html {
     let mut broken = promises
         .iter()

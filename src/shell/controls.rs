@@ -1,5 +1,4 @@
-//! The controls of time that are always at hand. The ends of time, undo and branches have keys, and their
-//! places over the tall timeline.
+//! The playback controls: step, play and speed.
 
 use quorate_core::i18n::{Lang, span};
 use quorate_core::ids::Micros;
@@ -29,7 +28,7 @@ pub fn Controls(props: &ControlsProps) -> Html {
         true => (key!("transport.pause"), Sign::Pause),
         false => (key!("transport.play"), Sign::Play),
     };
-    // Elsewhere something else is what one does next.
+    // In the other views, another button is the primary action.
     let kind = match props.view {
         View::Explore => "primary",
         _ => "outline",
@@ -57,7 +56,7 @@ fn pace(chosen: Speed, automatic: bool, page: &Page) -> Html {
         let at = usize::try_from(select.selected_index()).unwrap_or_default();
         match Speed::ALL.get(at) {
             Some(chosen) => Intent::Speed(*chosen),
-            // The last entry is no speed: what is chosen stays chosen.
+            // The last option toggles automatic pacing and leaves the speed unchanged.
             None => {
                 select.set_selected_index(chosen as i32);
                 Intent::AutoPace(!automatic)
@@ -80,7 +79,7 @@ fn pace(chosen: Speed, automatic: bool, page: &Page) -> Html {
     }
 }
 
-/// What the clock shows: a number that does not dance, so whole milliseconds.
+/// Formats the clock, rounded to whole milliseconds so that its width stays steady.
 pub fn clock_text(at: Micros, lang: Lang) -> String {
     span(Micros((at.0 + 500) / 1_000 * 1_000), lang)
 }

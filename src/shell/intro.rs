@@ -1,4 +1,4 @@
-//! What a first visitor reads: one sentence under the nodes, and a button once there is something to explain.
+//! The first-visit intro: a prompt under the nodes, and later a button that explains the result.
 
 use quorate_core::i18n::render;
 use quorate_core::key;
@@ -21,7 +21,7 @@ pub fn welcome(session: &Session, told: &Told, page: &Page) -> Html {
         true => (Sign::Pause, key!("transport.pause")),
         false => (Sign::Play, key!("transport.play")),
     };
-    // Each sentence comes in by itself, so each is an element of its own.
+    // Each sentence is a keyed element, so that it animates in separately.
     let what = render(&told.what, page.lang);
     let more = told.more.as_ref().map(|more| render(more, page.lang));
     html! {

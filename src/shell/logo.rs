@@ -1,15 +1,16 @@
-//! A few seats in a half circle, some of them filled: how many copies are enough, and the sign of the product.
+//! A small semicircular quorum gauge, which is also the logo.
 
 use std::f64::consts::PI;
 
 use quorate_render::geometry::{Point, at};
 use yew::prelude::*;
 
-/// The sign: three of five.
+/// Renders the logo: three of five segments filled.
 pub fn mark() -> Html {
     seats(3, 5, "mark")
 }
 
+/// Renders a gauge with `filled` out of `of` segments filled.
 pub fn seats(filled: u8, of: u8, class: &'static str) -> Html {
     const R: f64 = 10.0;
     const GAP: f64 = 0.12;

@@ -1,4 +1,4 @@
-//! What frames the stage: the bar at the top, the tools, the verdict with the controls of time.
+//! The frame around the stage: top bar, toolbar, status line and playback controls.
 
 pub mod bar;
 pub mod controls;

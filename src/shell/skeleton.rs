@@ -1,5 +1,6 @@
-//! The first frame: what stands in `index.html` until the program is there, without a word, so that it
-//! suits every language. `tests/first_frame.rs` writes it, and refuses one that is old.
+//! The loading skeleton that `index.html` shows until the app starts. `tests/it/skeleton.rs`
+//! renders it without text, so that it suits every language, and fails if `index.html` is out of
+//! date.
 
 use quorate_session::course::position::Learning;
 use quorate_session::{ActiveRun, Selection, intro};

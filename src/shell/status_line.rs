@@ -1,4 +1,4 @@
-//! The line under the stage: one plain sentence on what is happening and what is still possible, and why.
+//! The status line under the stage: what is happening, what is still possible, and why.
 
 use std::rc::Rc;
 
@@ -19,21 +19,20 @@ use crate::widgets::{kind_word, unbroken};
 #[derive(Properties, PartialEq)]
 pub struct VerdictProps {
     pub scene: Scene,
-    /// What kinds of quorum there are.
     pub spec: Rc<Spec>,
-    /// A question is open: nothing here may answer it.
+    /// Show a quiz prompt instead of the status, which could give away the answer.
     #[prop_or_default]
     pub waits: bool,
-    /// One is free to look into anything.
+    /// Show the quorum intersection button, as in the Explore view.
     #[prop_or_default]
     pub free: bool,
-    /// What is asked of people who sit in front of it.
+    /// Replaces the quiz prompt in presentation mode.
     #[prop_or_default]
     pub wall: Option<TextKey>,
-    /// A question is to come: what can still happen would answer it.
+    /// Hide the second line, which could give away the answer to an upcoming question.
     #[prop_or_default]
     pub secret: bool,
-    /// What has to be told just now takes the place of the second line, so that it covers nothing.
+    /// A toast. It replaces the second line, so that it covers nothing else.
     #[prop_or_default]
     pub notice: Option<Toast>,
     #[prop_or_default]
@@ -84,7 +83,7 @@ pub fn Verdict(props: &VerdictProps) -> Html {
     }
 }
 
-/// What was refused, what was done, and how to take it back.
+/// Renders a toast with its optional action, such as undo.
 pub fn notice(notice: Option<&Toast>, page: &Page) -> Html {
     let inside = notice.map(|notice| {
         let action = notice.action.clone().map(|(label, wants)| {
@@ -112,8 +111,8 @@ pub fn notice(notice: Option<&Toast>, page: &Page) -> Html {
     }
 }
 
-/// What a screen reader is told: all that the line says, but not who may still reply while votes come in
-/// one by one.
+/// Returns the status for screen readers. The second line is omitted while votes arrive, because it
+/// changes with each one.
 pub fn spoken(scene: &Scene, lang: Lang) -> String {
     let verdict = &scene.verdict;
     let more = verdict.more.as_ref();
@@ -124,7 +123,7 @@ pub fn spoken(scene: &Scene, lang: Lang) -> String {
     sentences.join(gap(lang))
 }
 
-/// What stands between two sentences: Chinese full stops bring their own space.
+/// Returns the sentence separator. Chinese full stops include their own spacing.
 fn gap(lang: Lang) -> &'static str {
     match lang {
         Lang::En => " ",

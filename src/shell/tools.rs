@@ -1,4 +1,4 @@
-//! What one can do to the cluster, and what is wrong with it now.
+//! The fault injection toolbar, the layout switcher and the summary of current faults.
 
 use std::rc::Rc;
 
@@ -63,7 +63,6 @@ pub fn Tools(props: &ToolsProps) -> Html {
     }
 }
 
-/// How the stage is laid out.
 pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
     let offered = Layout::ALL
         .into_iter()
@@ -133,7 +132,7 @@ pub fn Faults(props: &FaultsProps) -> Html {
     }
 }
 
-/// What is wrong with the nodes and between them, in at most three sentences.
+/// Describes the current node and link faults in at most three sentences.
 fn wrong(stage: &Stage) -> Vec<Say> {
     let of = |condition: Condition| -> NodeSet {
         let nodes = stage
@@ -143,7 +142,7 @@ fn wrong(stage: &Stage) -> Vec<Say> {
         nodes.map(|node| node.id).collect()
     };
     let (down, paused) = (of(Condition::Down), of(Condition::Paused));
-    // Of a node that is down nobody expects to hear.
+    // Crashed nodes are not also reported as partitioned.
     let apart = cut_off(&stage.islands).iter();
     let apart = apart
         .fold(NodeSet::EMPTY, |all, side| all.union(*side))
@@ -166,7 +165,7 @@ fn wrong(stage: &Stage) -> Vec<Say> {
     wrong
 }
 
-/// The first link between nodes that is not as it should be.
+/// Returns the endpoints of the first faulty link between two nodes.
 fn first_link(stage: &Stage) -> Option<(NodeId, NodeId)> {
     stage
         .faults

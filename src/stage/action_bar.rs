@@ -1,4 +1,4 @@
-//! The few things one does most, next to the node that is selected.
+//! A floating toolbar with the most common actions for the selected node.
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;
@@ -17,11 +17,11 @@ use crate::context::{Button, use_page};
 pub struct ActionBarProps {
     pub node: NodeId,
     pub condition: Condition,
-    /// Where it goes, in pixels.
+    /// Position in CSS pixels.
     pub place: Rect,
 }
 
-/// As on a power switch: a cross would read as "close".
+/// A power symbol, because a cross would suggest "close".
 const KILL: &str = "M8 1.8V8M4.7 4A5.4 5.4 0 1 0 11.3 4";
 const RESTART: &str = "M12.6 6.2A5 5 0 1 0 13 9.2M13 2.8V6.4H9.4";
 const PAUSE: &str = "M5.5 3V13M10.5 3V13";
@@ -32,7 +32,7 @@ const ISOLATE: &str = "M8 5.2A2.8 2.8 0 1 0 8 10.8A2.8 2.8 0 1 0 8 5.2M1.6 1.6 4
 pub fn ActionBar(props: &ActionBarProps) -> Html {
     let lang = use_page().lang;
     let bar = use_node_ref();
-    // The content policy forbids style attributes, but not the style object.
+    // The Content Security Policy forbids `style` attributes but allows the CSSOM.
     use_effect_with((bar.clone(), props.place), |(bar, place)| {
         let Some(element) = bar
             .get()
@@ -42,7 +42,6 @@ pub fn ActionBar(props: &ActionBarProps) -> Html {
         };
         let (left, top) = (place.centre().x, place.y);
         let style = element.style();
-        // The names and values are valid.
         style.set_property("left", &format!("{left:.0}px")).ok();
         style.set_property("top", &format!("{top:.0}px")).ok();
     });

@@ -1,4 +1,4 @@
-//! What nodes and clients are called for screen readers.
+//! Accessible names for nodes and clients.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
@@ -8,13 +8,13 @@ use quorate_render::picture::Shape;
 use quorate_render::stage::{Group, tally_words};
 use quorate_run::view_model::{ClientDetail, NodeDetail, Stage};
 
-/// All that its place, shape and badge say.
+/// Describes everything that a node's position, shape and badges convey visually.
 pub fn node_name(node: &NodeDetail, stage: &Stage, chosen: bool, lang: Lang) -> String {
     parts(node, stage, chosen, lang).join(", ")
 }
 
-/// The same for a node as it is drawn. The words of the picture come first: whoever speaks to the page says
-/// what is there to read.
+/// Like [`node_name`], but with the visible text first, so that voice control users can say what
+/// they see.
 pub fn drawn_name(
     groups: &[Group],
     node: &NodeDetail,
@@ -47,7 +47,7 @@ fn parts(node: &NodeDetail, stage: &Stage, chosen: bool, lang: Lang) -> Vec<Stri
         Condition::Paused => parts.push(t(lang, key!("stage.paused")).to_owned()),
         Condition::Down => parts.push(t(lang, down(node)).to_owned()),
     }
-    // A role may say the same already.
+    // The role may repeat the status.
     parts.dedup();
     let marks = [
         (stage.is_cut_off(node.id), key!("stage.cut_off")),

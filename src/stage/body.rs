@@ -1,4 +1,4 @@
-//! A node or a client as something that has a name and takes the focus.
+//! A node or client on the stage, as a focusable SVG button.
 
 use quorate_core::ids::Peer;
 use quorate_protocols::view_model::Condition;
@@ -13,15 +13,15 @@ use super::svg::draw_group;
 pub struct BodyProps {
     pub peer: Peer,
     pub groups: Vec<Group>,
-    /// Round what is selected, chosen, or has the focus.
+    /// The outline of the selection and focus ring.
     pub ring: Outline,
-    /// Of a node.
+    /// `None` for clients.
     pub condition: Option<Condition>,
     pub selected: bool,
-    /// Chosen to be cut off.
+    /// Part of the set of nodes being selected for a partition.
     pub chosen: bool,
     pub tab_stop: bool,
-    /// For screen readers.
+    /// The accessible name.
     pub name: String,
     pub on_focus: Callback<Peer>,
 }
@@ -55,7 +55,7 @@ pub fn Body(props: &BodyProps) -> Html {
     }
 }
 
-/// The ring round a peer: outside the votes that it may wear.
+/// Returns the selection ring's outline, which leaves space for the vote markers around a node.
 pub fn ring(plan: &Plan, peer: Peer) -> Option<Outline> {
     Some(match peer {
         Peer::Node(node) => {
@@ -70,7 +70,7 @@ pub fn ring(plan: &Plan, peer: Peer) -> Option<Outline> {
     })
 }
 
-/// For finding an element again.
+/// Returns the `data-peer` attribute that identifies a peer's element.
 pub fn peer_word(peer: Peer) -> String {
     match peer {
         Peer::Node(node) => format!("n{}", node.0),

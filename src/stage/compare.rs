@@ -1,4 +1,4 @@
-//! Two runs side by side.
+//! Routes intents to one of two compared runs.
 
 use quorate_session::{Intent, Side};
 use yew::prelude::*;
@@ -7,16 +7,16 @@ use crate::context::{Page, use_page};
 
 #[derive(PartialEq, Properties)]
 pub struct OnSideProps {
-    /// `None` while there is one run.
+    /// `None` when there is no comparison.
     pub side: Option<Side>,
     pub children: Html,
 }
 
-/// What is wanted below this is meant for one of the two runs.
+/// Directs its children's selection and settings intents to one side of a comparison.
 #[component]
 pub fn OnSide(props: &OnSideProps) -> Html {
     let page = use_page();
-    // The same page every time: from a new one, all below would be drawn anew.
+    // Memoized, because a new context would re-render all children.
     let page = use_memo((page, props.side), |(page, side)| match *side {
         None => page.clone(),
         Some(side) => Page {

@@ -1,5 +1,5 @@
-//! What a pointer does on the stage, as a small machine: press and let go is a click; press on
-//! empty ground and draw is a cut, or a lasso when nodes are being chosen.
+//! The state machine for pointer gestures on the stage. Press and release is a click. Dragging from
+//! the background draws a line that cuts links, or a lasso that selects nodes.
 
 use gloo::events::EventListener;
 use quorate_core::ids::{NodeSet, Peer};
@@ -25,15 +25,14 @@ pub enum Gesture {
     Lasso(Vec<Point>),
 }
 
-/// The gesture under way, and what ends it from outside.
+/// The gesture in progress.
 #[derive(Default)]
 pub struct Drag {
     pub gesture: Gesture,
-    /// Waits for the Escape key while something is drawn.
+    /// Listens for Escape, which cancels the drag.
     pub escape: Option<EventListener>,
 }
 
-/// What a gesture came to.
 #[derive(Debug)]
 pub enum Outcome {
     Nothing,
@@ -42,7 +41,7 @@ pub enum Outcome {
     Chosen(NodeSet),
 }
 
-/// Shorter ways are a hand that shakes.
+/// Shorter movements are treated as jitter.
 const SLACK: f64 = 7.0;
 
 impl Drag {
@@ -51,12 +50,12 @@ impl Drag {
         self.gesture = Gesture::Pressed { at, on, lasso };
     }
 
-    /// Follows the pointer; true when drawing has just begun.
+    /// Follows the pointer. Returns `true` if this movement starts a cut or lasso.
     pub fn move_to(&mut self, p: Point) -> bool {
         match &mut self.gesture {
             Gesture::Idle => false,
             Gesture::Pressed { at, on, lasso } => {
-                // Bodies are not dragged, and a line that starts on one is not meant to cut.
+                // Nodes cannot be dragged, and a drag that starts on one does not cut.
                 let on_ground = matches!(on, None | Some(Target::Link(..)));
                 if !on_ground || at.distance(p) < SLACK {
                     return false;
@@ -90,7 +89,7 @@ impl Drag {
             Gesture::Pressed { on, .. } => Outcome::Click(on),
             Gesture::Cutting { from, to } => cut([from, to]),
             Gesture::Lasso(points) => match (cut::caught(plan, &points), &points[..]) {
-                // Who draws a line between nodes, not a ring around some, wants it cut there.
+                // A lasso that encloses no node is treated as a cut.
                 (NodeSet::EMPTY, [from, .., to]) => cut([*from, *to]),
                 (caught, _) => Outcome::Chosen(caught),
             },
@@ -106,7 +105,7 @@ impl Drag {
         matches!(self.gesture, Gesture::Cutting { .. } | Gesture::Lasso(_))
     }
 
-    /// The line drawn so far as the `d` of a path.
+    /// Returns SVG path data for the line drawn so far.
     pub fn line(&self) -> String {
         match &self.gesture {
             Gesture::Lasso(points) => Outline::Polygon(points.clone()).path(),
@@ -115,7 +114,7 @@ impl Drag {
         }
     }
 
-    /// What would be cut or chosen now, as lines and circles.
+    /// Returns SVG path data that highlights the links or nodes that releasing would affect.
     pub fn victims(&self, plan: &Plan, links: &[(Peer, Peer)]) -> String {
         match &self.gesture {
             Gesture::Cutting { from, to } => {
@@ -135,7 +134,7 @@ impl Drag {
     }
 }
 
-/// How exactly a kind of pointer points.
+/// Returns the hit tolerance for a `PointerEvent.pointerType`.
 pub fn reach(pointer_type: &str) -> Reach {
     if pointer_type == "touch" {
         Reach::TOUCH

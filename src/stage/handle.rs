@@ -1,4 +1,4 @@
-//! How the page's one animation loop reaches the stage's canvas, past Yew.
+//! Lets the animation loop paint the stage's canvases directly, without a Yew render.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -13,7 +13,8 @@ use yew::Callback;
 use super::painter::StagePainter;
 use crate::browser::canvas::Palette;
 
-/// Made once by the root and given to [`super::StageView`].
+/// A shared handle to the painter of a [`super::StageView`]. The root component creates one per
+/// stage.
 #[derive(Clone, Default)]
 pub struct StageHandle(Rc<Inner>);
 
@@ -35,23 +36,22 @@ impl StageHandle {
         StageHandle::default()
     }
 
-    /// Calls back when the canvas no longer shows what it should (after a change of size, say)
-    /// and has to be painted, even if the run stands still.
+    /// Sets the callback that requests a repaint when something other than the run changes, such as
+    /// the size.
     pub fn on_stale(&self, callback: Callback<()>) {
         *self.0.on_stale.borrow_mut() = Some(callback);
     }
 
-    /// Draws the messages in flight at the moment shown. Called once a frame.
+    /// Paints the messages in flight at the run's cursor. Called on every frame.
     pub fn paint(&self, player: &Run) {
         self.0.painter.borrow_mut().paint(player);
     }
 
-    /// The colours of the style sheet are others now.
     pub fn theme_changed(&self) {
         self.tell(|painter| painter.palette = Palette::read("--stage"));
     }
 
-    /// Calls back with what the pointer is over.
+    /// Sets the callback that receives the element under the pointer.
     pub fn on_point(&self, callback: Callback<Option<Target>>) {
         *self.0.on_point.borrow_mut() = Some(callback);
     }
@@ -62,21 +62,21 @@ impl StageHandle {
         }
     }
 
-    /// Marks nodes that are not the same on a stage beside this one.
+    /// Marks the nodes that differ from the compared run.
     pub fn mark(&self, nodes: NodeSet) {
         if self.0.painter.borrow().differing != nodes {
             self.tell(|painter| painter.differing = nodes);
         }
     }
 
-    /// Shows what is pointed at elsewhere.
+    /// Highlights the element that is hovered in the diagram.
     pub fn light(&self, target: Option<Target>) {
         if self.0.painter.borrow().lit != target {
             self.tell(|painter| painter.lit = target);
         }
     }
 
-    /// Changes what the painter has to know.
+    /// Mutates the painter and requests a repaint.
     pub(super) fn tell(&self, change: impl FnOnce(&mut StagePainter)) {
         {
             let mut painter = self.0.painter.borrow_mut();
@@ -88,7 +88,6 @@ impl StageHandle {
         }
     }
 
-    /// Looks at where the messages are.
     pub(super) fn with_places<T>(&self, look: impl FnOnce(&[(MessageNo, Point)]) -> T) -> T {
         look(self.0.painter.borrow().places())
     }

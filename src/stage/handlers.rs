@@ -1,4 +1,4 @@
-//! What a pointer and a keyboard do on the stage.
+//! Pointer and keyboard input for the stage.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -20,7 +20,6 @@ use super::body::peer_word;
 use super::gesture::{Drag, Outcome, reach};
 use super::handle::StageHandle;
 
-/// What the event handlers need.
 #[derive(Clone)]
 pub struct Handlers {
     pub wrapper: NodeRef,
@@ -76,7 +75,7 @@ impl Handlers {
 
     fn begin_drawing(&self, pointer: i32) {
         if let Some(wrapper) = self.wrapper.cast::<Element>() {
-            // Fails when the pointer is gone already; then the drawing ends with it.
+            // Fails only if the pointer is already gone, which also ends the drag.
             wrapper.set_pointer_capture(pointer).ok();
         }
         let handlers = self.clone();
@@ -128,7 +127,7 @@ impl Handlers {
         self.show_drawing();
     }
 
-    /// Screen readers press a button without a pointer.
+    /// Handles the synthetic clicks of screen readers, which come without pointer events.
     pub fn press_of_a_reader(&self, event: &MouseEvent) {
         if event.detail() != 0 {
             return;
@@ -178,7 +177,7 @@ impl Handlers {
             "Enter" | " " => None,
             _ => return,
         };
-        // The toolbar's buttons have keys of their own.
+        // Ignore keys aimed at anything but a node or client, such as the toolbar's buttons.
         let target = event.target();
         let target = target.and_then(|target| target.dyn_into::<Element>().ok());
         let peer = target.and_then(|target| peer_of(&target));
@@ -187,7 +186,7 @@ impl Handlers {
         else {
             return;
         };
-        // Or the page would play, step or scroll as well.
+        // Otherwise the global handler would also play, step or scroll.
         event.prevent_default();
         event.stop_propagation();
         match way {
@@ -208,17 +207,16 @@ impl Handlers {
             .and_then(|wrapper| wrapper.query_selector(&selector).ok().flatten())
             .and_then(|element| element.dyn_into::<SvgElement>().ok());
         if let Some(element) = element {
-            // Fails only for what cannot have the focus.
             element.focus().ok();
         }
     }
 
-    /// Puts the line being drawn on the screen, past Yew: a pointer moves often.
+    /// Updates the gesture preview in the DOM directly, because pointer moves are too frequent for
+    /// a Yew render.
     fn show_drawing(&self) {
         let drag = self.drag.borrow();
         let set = |node: &NodeRef, path: &str| {
             if let Some(element) = node.cast::<Element>() {
-                // The attribute's name is valid.
                 element.set_attribute("d", path).ok();
             }
         };
@@ -226,7 +224,7 @@ impl Handlers {
         set(&self.victims, &drag.victims(&self.plan, &self.links));
     }
 
-    /// The pointer's shape says whether a click would select something.
+    /// Reports the hovered element, and sets the cursor style if it is selectable.
     fn show_what_is_under(&self, p: Point) {
         let target = self.hit(p, Reach::MOUSE);
         self.handle.point(target);
@@ -239,7 +237,7 @@ impl Handlers {
     }
 }
 
-/// Whom an element stands for.
+/// Parses an element's `data-peer` attribute.
 fn peer_of(element: &Element) -> Option<Peer> {
     let word = element.get_attribute("data-peer")?;
     let number = word.get(1..)?.parse().ok()?;
@@ -249,7 +247,7 @@ fn peer_of(element: &Element) -> Option<Peer> {
     })
 }
 
-/// Whether an event is for the toolbar over the stage, not for the stage.
+/// Returns whether the event targets the node toolbar.
 fn on_bar(event: &PointerEvent) -> bool {
     event
         .target()

@@ -1,4 +1,4 @@
-//! How large an element is, and when that changes; how large the page's type is.
+//! Measures element sizes and font sizes.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -8,24 +8,24 @@ use wasm_bindgen::closure::Closure;
 use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
-/// How much larger an element's type is than usual: it grows when the page is presented.
+/// Returns an element's font size relative to the default. It is larger in presentation mode.
 pub fn type_scale(element: Option<&Element>) -> f64 {
     const USUAL: f64 = 15.0;
-    // Before it is mounted, and in pictures that are made without a browser.
+    // Used before mounting and in server-side rendering.
     const PAGE: f64 = 16.0;
     let size = element.and_then(|element| {
         let style = gloo::utils::window().get_computed_style(element);
         let size = style.ok()??.get_property_value("font-size").ok()?;
-        // In a frame that is hidden there may be none.
+        // A hidden iframe may have no computed font size.
         Some(js_sys::parse_float(&size)).filter(|size| size.is_finite())
     });
     (size.unwrap_or(PAGE) / USUAL).clamp(0.8, 2.5)
 }
 
-/// Watches an element until dropped.
+/// Observes an element's size until dropped.
 struct Watch {
     observer: ResizeObserver,
-    // The browser calls it as long as the observer lives.
+    // Must live as long as the observer.
     _on_change: Closure<dyn FnMut()>,
 }
 
@@ -42,7 +42,7 @@ fn size_of(element: &Element) -> (f64, f64) {
     )
 }
 
-/// The size of a mounted element in CSS pixels; `None` before it is mounted.
+/// Returns the element's size in CSS pixels, or `None` before it is mounted.
 #[hook]
 pub fn use_size(node: NodeRef) -> Option<(f64, f64)> {
     let size = use_state(|| None);

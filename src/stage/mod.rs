@@ -1,7 +1,8 @@
-//! The stage and the hemicycle: pictures from [`view`](quorate_render), as things that one can press and focus.
+//! The stage: an interactive, accessible view of the cluster, drawn from the shapes that
+//! [`quorate_render`] computes.
 //!
-//! What changes with an event is SVG that Yew renders. What changes with time is on canvases that
-//! the page's one animation loop repaints through [`StageHandle`].
+//! Parts that change with simulation events are SVG rendered by Yew. Parts that change continuously
+//! are on canvases, which the animation loop repaints through [`StageHandle`].
 
 pub mod action_bar;
 pub mod aria_labels;

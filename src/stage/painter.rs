@@ -1,4 +1,4 @@
-//! Paints what moves, and rings round what is pointed at.
+//! Paints the stage's animated parts: messages in flight, quorum highlights and selection rings.
 
 use std::rc::Rc;
 
@@ -19,40 +19,40 @@ use crate::browser::canvas::{Palette, Surface};
 #[derive(Default)]
 pub struct StagePainter {
     pub surface: Option<Surface>,
-    /// What lies under the nodes.
+    /// The canvas below the nodes.
     pub ground: Option<Surface>,
     pub gatherings: Vec<Gathering>,
     areas: Areas,
     pub plan: Option<Rc<Plan>>,
     pub palette: Palette,
     pub selected: Option<MessageNo>,
-    /// Pointed at in the diagram.
+    /// The element hovered in the diagram.
     pub lit: Option<Target>,
-    /// Nodes that are not the same on a stage beside this one.
+    /// Nodes that differ from the compared run.
     pub differing: NodeSet,
-    /// Where words of the picture below are.
+    /// The bounds of the SVG's text labels, which canvas labels avoid.
     pub words: Vec<Rect>,
     pub calm: bool,
     pub lang: Lang,
     flight: Flight,
     is_blank: bool,
-    /// The areas are on the canvas as they are.
+    /// The background canvas is up to date with `areas`.
     is_grounded: bool,
 }
 
 impl StagePainter {
-    /// The next frame has to be painted even if no message is under way.
+    /// Forces the next frame to be painted even if no message is in flight.
     pub fn soil(&mut self) {
         self.is_blank = false;
         self.is_grounded = false;
     }
 
-    /// Where each message was painted last, for hits.
+    /// Returns where each message was last painted, for hit testing.
     pub fn places(&self) -> &[(MessageNo, Point)] {
         &self.flight.places
     }
 
-    /// Paints the moment that the player shows.
+    /// Paints the run at its cursor.
     pub fn paint(&mut self, player: &Run) {
         let (Some(plan), Some(surface)) = (&self.plan, &mut self.surface) else {
             return;
@@ -77,7 +77,7 @@ impl StagePainter {
         let words: Vec<Rect> = words.collect();
         self.flight.draw(player, ground.over(&words));
         let picture = &mut self.flight.picture;
-        // Whatever flies by, the count can be read.
+        // Drawn last, so that messages do not hide the vote counts.
         picture.shapes.extend(self.areas.counts.iter().cloned());
         let is_blank = picture.shapes.is_empty();
         if is_blank && self.is_blank {

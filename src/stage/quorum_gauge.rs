@@ -1,4 +1,4 @@
-//! The hemicycle as a picture by itself, with a name.
+//! The quorum gauge: a semicircle with one seat per voter.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
@@ -41,7 +41,7 @@ pub fn Hemicycle(props: &HemicycleProps) -> Html {
     }
 }
 
-/// Nothing is being collected: an empty seating, so that nothing jumps when something is.
+/// Renders an empty gauge, so that the layout does not shift when voting starts.
 fn empty(size: u32, lang: Lang) -> Html {
     let height = num(f64::from(size) * 86.0 / 150.0);
     html! {

@@ -1,4 +1,4 @@
-//! Shapes as elements of SVG, in the colours of the style sheet.
+//! Converts shapes to SVG elements, colored by the style sheet.
 
 use std::rc::Rc;
 
@@ -11,14 +11,14 @@ pub struct DrawnProps {
     pub groups: Rc<Vec<Group>>,
 }
 
-/// Parts of a picture, drawn anew when one of them changes.
+/// Renders groups of shapes. As a component, it re-renders only when they change.
 #[component]
 pub fn Drawn(props: &DrawnProps) -> Html {
     html! { <g>{ for props.groups.iter().map(draw_group) }</g> }
 }
 
 pub fn draw_group(group: &Group) -> Html {
-    // What is said of these is said in words elsewhere.
+    // Hidden from screen readers, which get the same information as text elsewhere.
     let is_aside = matches!(group.kind, Kind::Trouble | Kind::Chart | Kind::Commit);
     html! {
         <g class={group.kind.name()} aria-hidden={is_aside.then_some("true")}>
@@ -51,7 +51,7 @@ pub fn draw(shape: &Shape) -> Html {
     }
 }
 
-/// A coordinate as an attribute: a tenth of a unit is finer than anyone sees.
+/// Formats a coordinate with one decimal, which is finer than is visible.
 pub fn num(value: f64) -> String {
     format!("{value:.1}")
 }

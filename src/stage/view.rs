@@ -1,4 +1,5 @@
-//! The stage itself: an SVG picture of the cluster and a canvas for the messages above it.
+//! The stage component: an SVG of the cluster between a background canvas and a canvas for
+//! messages.
 
 use std::rc::Rc;
 
@@ -27,8 +28,9 @@ use super::svg::Drawn;
 use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_page;
 
-/// The size on a small laptop, until it is measured: of the page, and of what a lesson leaves of it.
+/// The assumed size of the intro stage before it is measured, based on a small laptop.
 const PAGE: (f64, f64) = (1366.0, 650.0);
+/// The assumed size of the stage beside a lesson card.
 const USUAL: (f64, f64) = (1020.0, 541.0);
 
 #[derive(Clone, PartialEq, Properties)]
@@ -37,16 +39,16 @@ pub struct StageViewProps {
     pub stage: Rc<Stage>,
     pub selection: Selection,
     pub layout: Layout,
-    /// Nothing but the number that each node keeps.
+    /// Show only each node's value, as in the intro.
     #[prop_or_default]
     pub plain: bool,
-    /// Nodes are being chosen for a split.
+    /// The user is selecting nodes for a partition.
     pub splitting: bool,
-    /// Who can still go on, once that is known and may be told.
+    /// The nodes that can still make progress, if known and not a quiz spoiler.
     #[prop_or_default]
     pub able: Option<NodeSet>,
     pub reduced_motion: bool,
-    /// Time does not pass: everything is where it is going.
+    /// Playback is paused, so transitions are shown in their final state.
     #[prop_or_default]
     pub stands_still: bool,
 }
@@ -75,8 +77,8 @@ pub fn StageView(props: &StageViewProps) -> Html {
             Arrangement::Number => PAGE,
             _ => USUAL,
         };
-        // On a slide to come a frame has no room. Browsers may tell late that it has some, and until then this
-        // has to look right at any size.
+        // An iframe on an upcoming slide has zero size, and browsers may report its real size late.
+        // Use a default that scales to any size.
         let size = size.filter(|(width, height)| *width > 0.0 && *height > 0.0);
         let (width, height) = size.unwrap_or(usual);
         let frame = Frame::of_pixels(width, height).with_type(type_scale(wrapper.cast().as_ref()));
@@ -123,7 +125,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         handle.tell(|painter| painter.gatherings.clone_from(gatherings));
     });
 
-    // With a hundred nodes there are five thousand links: not at every event.
+    // Memoized: 100 nodes have about 5,000 links, too many to recompute for every event.
     let net = use_memo(Net::of(stage, props.able), Net::clone);
     let behind = use_memo((plan.clone(), net.clone(), lang), |(plan, net, lang)| {
         net.draw(plan, *lang)
@@ -151,7 +153,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
         drag,
         on_intent: page.on_intent,
     };
-    // The same callback every time: a new one would render every node anew.
+    // A stable callback, because a new one would re-render every node.
     let focused = {
         let set = tab_stop.setter();
         use_callback((), move |peer, ()| set.set(peer))
@@ -184,7 +186,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let back = back.iter().map(|group| {
         html! { <Drawn groups={Rc::new(vec![group.clone()])} /> }
     });
-    // Whatever belongs to a node or a client follows its body.
+    // A peer's groups are contiguous and start with its body.
     let body = |groups: &[Group]| {
         let Owner::Peer(peer) = groups.first()?.owner else {
             return None;
@@ -245,15 +247,15 @@ pub fn StageView(props: &StageViewProps) -> Html {
     }
 }
 
-/// After a finger is lifted, browsers click what is there by then: a panel that has just opened. Where they
-/// have taken the touch for something else, they do not.
+/// Suppresses the click that browsers synthesize after a touch, which would land on a panel that
+/// has just opened. A touch that cannot be canceled produces no click.
 fn end_of_touch(event: TouchEvent) {
     if event.cancelable() {
         event.prevent_default();
     }
 }
 
-/// The islands for tests: "1 2 3|4 5".
+/// Formats the partition's components for tests, such as `1 2 3|4 5`.
 fn islands_word(islands: &[NodeSet]) -> String {
     let island = |nodes: &NodeSet| {
         let labels: Vec<_> = nodes.iter().map(|node| node.label().to_string()).collect();

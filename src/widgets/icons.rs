@@ -1,5 +1,5 @@
-//! Signs for the page's own buttons, drawn with a pen in a box of 24 by 24. Decoration: the button says
-//! its name.
+//! Outline icons on a 24×24 grid. They are decorative, so the enclosing button must have its own
+//! label.
 
 use yew::prelude::*;
 
@@ -34,7 +34,7 @@ pub enum Sign {
 }
 
 impl Sign {
-    /// Lines, and a shape that is filled.
+    /// Returns the stroked path and the filled path.
     fn paths(self) -> (&'static str, &'static str) {
         match self {
             Sign::Back => ("M6 6v12", "M18 6.5v11L9.5 12z"),

@@ -1,4 +1,4 @@
-//! Small pieces that many panels use.
+//! Small widgets and helpers shared by the panels.
 
 pub mod icons;
 pub mod number_field;
@@ -9,7 +9,7 @@ use quorate_core::say;
 use quorate_protocols::view_model::{Tone, VerdictKind};
 use yew::prelude::*;
 
-/// A text in which `**` marks what is strong, and backticks what is code. Nothing in it is taken as HTML.
+/// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.
 pub fn rich(text: &str) -> Html {
     let part = |(at, part): (usize, &str)| match at % 2 {
         1 => html! { <code>{ part }</code> },
@@ -31,12 +31,12 @@ fn strong(text: &str) -> Html {
     }
 }
 
-/// Values stay on one line: "x = 7".
+/// Uses non-breaking spaces around `=`, so that `x = 7` stays on one line.
 pub fn unbroken(text: &str) -> String {
     text.replace(" = ", "\u{a0}=\u{a0}")
 }
 
-/// A picture of an icon, as a path in a box of 16 by 16. Decoration: the button says its name.
+/// Renders a 16×16 path as a decorative icon. The enclosing button must have its own label.
 pub fn icon(path: &'static str) -> Html {
     html! {
         <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true" focusable="false">
@@ -47,14 +47,14 @@ pub fn icon(path: &'static str) -> Html {
 
 #[derive(PartialEq, Properties)]
 pub struct SwitchProps {
-    /// For tests: the same whatever the language.
+    /// The `data-testid`.
     pub id: AttrValue,
     pub on: bool,
     pub onchange: Callback<Event>,
     pub children: Html,
 }
 
-/// A choice between on and off, with its words.
+/// A labeled on/off switch.
 #[component]
 pub fn Switch(props: &SwitchProps) -> Html {
     html! {
@@ -66,13 +66,13 @@ pub fn Switch(props: &SwitchProps) -> Html {
     }
 }
 
-/// Which option of a select element was chosen.
+/// Returns the selected index of the `<select>` that fired `event`.
 pub fn chosen_option(event: &Event) -> usize {
     let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
     usize::try_from(select.selected_index()).unwrap_or_default()
 }
 
-/// Paths for [`icon`]. Filled, except that thin shapes are drawn as outlines of lines.
+/// Filled paths for [`icon`].
 pub mod filled_icons {
     pub const PLAY: &str = "M4 2.5v11l9.5-5.5z";
     pub const PAUSE: &str = "M3.5 2.5h3.2v11H3.5zM9.3 2.5h3.2v11H9.3z";
@@ -103,7 +103,7 @@ pub mod filled_icons {
     pub const LINKED: &str = "M11.8 9.6c-.7 0-1.3.3-1.7.7L6.3 8.2v-.4l3.8-2.1a2.4 2.4 0 1 0-.8-1.5L5.6 6.3a2.4 2.4 0 1 0 0 3.4l3.7 2.1a2.4 2.4 0 1 0 2.5-2.2z";
 }
 
-/// The class that gives a tone its colour.
+/// Returns the CSS class for a semantic color.
 pub fn tone_class(tone: Tone) -> &'static str {
     match tone {
         Tone::Plain => "plain",
@@ -116,7 +116,7 @@ pub fn tone_class(tone: Tone) -> &'static str {
     }
 }
 
-/// The word for a verdict's kind, for attributes.
+/// Returns the identifier of a status kind, for attributes and the embedding API.
 pub fn kind_word(kind: VerdictKind) -> &'static str {
     match kind {
         VerdictKind::Idle => "idle",
@@ -127,7 +127,7 @@ pub fn kind_word(kind: VerdictKind) -> &'static str {
     }
 }
 
-/// "Node 3" or "Client A".
+/// Returns a name such as "Node 3" or "Client A".
 pub fn peer_name(peer: Peer, lang: Lang) -> String {
     match peer {
         Peer::Node(who) => headline(&say!("peer.node", who = who), lang),

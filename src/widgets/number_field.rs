@@ -1,5 +1,5 @@
-//! A number with a stepper. What is out of range is refused where it is typed: the range is shown
-//! and the old value stays in force.
+//! A number input with stepper buttons. Out-of-range input shows the valid range and leaves the
+//! value unchanged.
 
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, say};
@@ -9,12 +9,12 @@ use crate::context::use_page;
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct NumberFieldProps {
-    /// The element's id, which the label points at.
+    /// The input's `id` and `data-testid`.
     pub id: AttrValue,
     pub label: AttrValue,
     #[prop_or_default]
     pub hint: Option<AttrValue>,
-    /// "ms", "%" and so on.
+    /// A suffix such as `ms` or `%`.
     #[prop_or_default]
     pub unit: Option<AttrValue>,
     pub min: u32,
@@ -22,12 +22,12 @@ pub struct NumberFieldProps {
     #[prop_or(1)]
     pub step: u32,
     pub value: u32,
-    /// Why the whole was refused because of this field.
+    /// A validation error from the enclosing form.
     #[prop_or_default]
     pub refused: Option<AttrValue>,
     pub on_change: Callback<u32>,
-    /// Told whether what stands in the field is refused, by a form that acts on it with a button: there
-    /// it stays, with the reason.
+    /// Receives whether the text is invalid, for forms with a submit button. If set, valid input is
+    /// reported on every keystroke and invalid input stays after blur.
     #[prop_or_default]
     pub on_wrong: Option<Callback<bool>>,
 }
@@ -35,7 +35,7 @@ pub struct NumberFieldProps {
 #[component]
 pub fn NumberField(props: &NumberFieldProps) -> Html {
     let lang = use_page().lang;
-    // What stands in the field while somebody types.
+    // The text while it is being edited.
     let draft = use_state_eq(|| None::<String>);
     let (min, max) = (props.min, props.max);
     let fits = move |text: &str| {
@@ -52,13 +52,13 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
             if let Some(on_wrong) = &on_wrong {
                 let number = fits(&text);
                 on_wrong.emit(number.is_none());
-                // The button beside it says what it will send.
+                // Report immediately, because the submit button's label shows the value.
                 number.into_iter().for_each(|number| change.emit(number));
             }
             draft.set(Some(text));
         })
     };
-    // Taken when done typing: on the way to 15 there is a 1, and a change may restart the run.
+    // Commit only when editing ends: typing 15 passes through 1, and a change may restart the run.
     let onchange = {
         let (draft, change, value) = (draft.setter(), props.on_change.clone(), props.value);
         Callback::from(move |event: Event| {
@@ -71,7 +71,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
             }
         })
     };
-    // Left as it is, a wrong number gives way to the value in force.
+    // On blur, invalid text reverts to the current value.
     let onblur = {
         let (draft, kept) = (draft.setter(), props.on_wrong.is_some());
         Callback::from(move |_: FocusEvent| {
@@ -80,7 +80,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
             }
         })
     };
-    // Whatever was typed gives way to a step.
+    // Stepping discards the draft.
     let reset = {
         let (draft, on_wrong) = (draft.setter(), props.on_wrong.clone());
         Callback::from(move |()| {
@@ -136,7 +136,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     }
 }
 
-/// Arrow keys in the field go up and down, as in any stepper.
+/// Returns a key handler that steps the value with the up and down arrows.
 fn arrow_keys(props: &NumberFieldProps, reset: Callback<()>) -> Callback<KeyboardEvent> {
     let NumberFieldProps {
         min,

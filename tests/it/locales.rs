@@ -76,7 +76,7 @@ fn every_message_is_used() {
     assert!(unused.is_empty(), "unused messages: {unused:#?}");
 }
 
-/// Files of others may be in one language; what comes with the page speaks both.
+/// User files may have a single language, but bundled content must have both.
 #[test]
 fn all_that_comes_with_the_page_is_in_both_languages() {
     fn walk(value: &serde_json::Value, file: &Path, missing: &mut Vec<String>) {
@@ -94,11 +94,12 @@ fn all_that_comes_with_the_page_is_in_both_languages() {
     }
     let mut missing = Vec::new();
     for folder in ["lessons", "tasks", "lectures", "scenarios"] {
-        let files = fs::read_dir(Path::new("static").join(folder)).expect("it is there");
+        let files = fs::read_dir(Path::new("static").join(folder))
+            .expect("the content directory is readable");
         for file in files {
-            let file = file.expect("it can be listed").path();
-            let text = fs::read_to_string(&file).expect("it can be read");
-            let value = serde_json::from_str(&text).expect("it is JSON");
+            let file = file.expect("the content directory is readable").path();
+            let text = fs::read_to_string(&file).expect("the content file is readable");
+            let value = serde_json::from_str(&text).expect("the content file is valid JSON");
             walk(&value, &file, &mut missing);
         }
     }

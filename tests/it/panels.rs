@@ -1,4 +1,4 @@
-//! The panels as text, without a browser: real moments of real runs go in, words come out.
+//! Renders panels on the server from real runs and checks their text.
 
 use std::rc::Rc;
 
@@ -15,7 +15,7 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
 use yew::prelude::*;
 
-/// A component's words, one space between them, without its marks.
+/// Renders `shown` and returns its text, without tags and with whitespace collapsed.
 fn words(lang: Lang, shown: Html) -> String {
     let html = html(lang, shown);
     let mut words = String::new();
@@ -58,12 +58,13 @@ fn html(lang: Lang, shown: Html) -> String {
     tokio::task::LocalSet::new().block_on(&runtime, renderer.render())
 }
 
-/// The opening run at a time, after these actions at 300 ms.
+/// Runs the default scenario until `millis`, applying `actions` at 300 ms or at `millis` if that is
+/// earlier.
 fn opening(actions: &[Action], millis: u64) -> Run {
-    let mut player = quorate_run::open(&catalog::opening()).expect("the opening is sound");
+    let mut player = quorate_run::open(&catalog::opening()).expect("the default scenario is valid");
     player.advance_to(Micros::from_millis(millis.min(300)));
     for action in actions {
-        player.act(*action).expect("this can be done");
+        player.act(*action).expect("the action is valid");
     }
     player.advance_to(Micros::from_millis(millis));
     player
@@ -142,7 +143,7 @@ fn a_client_can_be_asked_for_what_the_protocol_serves() {
     assert!(client.contains("Write x = 8"), "{client}");
     assert!(
         !client.contains("read x"),
-        "this vote serves no reads: {client}"
+        "this protocol does not support reads: {client}"
     );
 }
 
@@ -176,8 +177,8 @@ fn a_broken_promise_comes_first() {
     let story = catalog::ENTRIES
         .iter()
         .find(|entry| entry.id == "count-replies-only");
-    let scenario = story.expect("the story is in the catalogue").scenario();
-    let mut player = quorate_run::open(&scenario).expect("the story is sound");
+    let scenario = story.expect("the scenario is in the catalog").scenario();
+    let mut player = quorate_run::open(&scenario).expect("the scenario is valid");
     player.advance_to(Micros::from_millis(5_000));
     let said = verdict(&player, Lang::En);
     assert!(said.contains("A guarantee is broken."), "{said}");
@@ -192,6 +193,6 @@ fn a_number_says_why_it_was_refused() {
     assert!(refused.contains("aria-invalid"));
     assert!(
         refused.contains("no &lt;b&gt;more"),
-        "never as HTML: {refused}"
+        "the error must be escaped: {refused}"
     );
 }

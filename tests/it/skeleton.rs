@@ -18,8 +18,8 @@ fn Root() -> Html {
     html! { <ContextProvider<Page> context={page}><FirstFrame /></ContextProvider<Page>> }
 }
 
-/// Without what only the program or a reader of the screen needs, and without words: nothing in it can
-/// be used.
+/// Removes text and the attributes used for scripting or accessibility, since the skeleton is not
+/// interactive.
 fn bare(html: &str) -> String {
     let mut bare = String::new();
     for part in html.split('<').skip(1) {
@@ -51,8 +51,10 @@ fn index_html_contains_the_rendered_skeleton() {
     let html = tokio::task::LocalSet::new().block_on(&runtime, renderer.render());
     let frame = bare(&html);
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/index.html");
-    let page = std::fs::read_to_string(path).expect("the page can be read");
-    let (head, rest) = page.split_once(BEGIN).expect("it has a first frame");
+    let page = std::fs::read_to_string(path).expect("index.html is readable");
+    let (head, rest) = page
+        .split_once(BEGIN)
+        .expect("the skeleton has a start marker");
     let (_, tail) = rest
         .split_once(END)
         .expect("the skeleton has an end marker");

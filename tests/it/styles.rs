@@ -1,29 +1,29 @@
-//! A browser says nothing of a style sheet with a block left open: what follows only holds where the
-//! block does. So every block is closed, and none is left open where a new part begins.
+//! Checks that braces in the style sheets are balanced. Browsers silently nest everything after an
+//! unclosed block inside it.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 fn sheets(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).expect("the folder is there");
-    let paths = entries.map(|entry| entry.expect("the folder can be read").path());
+    let entries = fs::read_dir(folder).expect("the styles directory is readable");
+    let paths = entries.map(|entry| entry.expect("the styles directory is readable").path());
     let is_sheet = |path: &PathBuf| path.extension().is_some_and(|ending| ending == "css");
     paths.filter(is_sheet).collect()
 }
 
-/// The first line that is amiss, with what is amiss there.
+/// Describes the first unbalanced brace, or the first section header inside a block.
 fn amiss(sheet: &str) -> Option<String> {
     let mut depth = 0i32;
     for (number, line) in (1..).zip(sheet.lines()) {
         if line.starts_with("/* ----") && depth > 0 {
-            return Some(format!("line {number}: a part begins within a block"));
+            return Some(format!("line {number}: section header inside a block"));
         }
         depth += line.matches('{').count() as i32 - line.matches('}').count() as i32;
         if depth < 0 {
-            return Some(format!("line {number}: closes what was never opened"));
+            return Some(format!("line {number}: unmatched closing brace"));
         }
     }
-    (depth > 0).then(|| "its end: a block is open".to_owned())
+    (depth > 0).then(|| "end of file: unclosed block".to_owned())
 }
 
 #[test]
@@ -31,7 +31,7 @@ fn every_sheet_closes_its_blocks() {
     let sheets_there = sheets(&Path::new(env!("CARGO_MANIFEST_DIR")).join("static/styles"));
     assert!(sheets_there.len() >= 4, "{sheets_there:?}");
     for path in sheets_there {
-        let sheet = fs::read_to_string(&path).expect("a sheet can be read");
+        let sheet = fs::read_to_string(&path).expect("the style sheet is readable");
         assert_eq!(amiss(&sheet), None, "{}", path.display());
     }
 }
