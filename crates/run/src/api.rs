@@ -19,7 +19,7 @@ use crate::tree::Run;
 use crate::view_model::{EventLine, Kept, MessageNo, Moment, PromiseState};
 
 impl Run {
-    /// The scenario with everything that was done on the branch shown: as it must be shared.
+    /// Returns the scenario that reproduces the current branch, including the user's actions.
     pub fn scenario(&self) -> Scenario {
         Scenario {
             plan: self.branch().plan.clone(),
@@ -27,26 +27,29 @@ impl Run {
         }
     }
 
-    /// What was planned and done on the branch shown.
+    /// Returns the scheduled and user actions of the current branch, in time order.
     pub fn plan(&self) -> &[Intervention] {
         &self.branch().plan
     }
 
     pub fn spec(&self) -> Spec {
-        let spec = || spec_of(&self.scenario).expect("the scenario is sound");
+        let spec =
+            || spec_of(&self.scenario).expect("the scenario was validated when the run was opened");
         self.spec.get_or_init(spec).clone()
     }
 
-    /// Grows with everything that changes what is shown, except the mere passing of time.
+    /// Returns a counter that increases whenever the visible state changes, except when only the
+    /// clock advances.
     pub fn revision(&self) -> u64 {
         self.revision
     }
 
+    /// Returns the position of the cursor.
     pub fn moment(&self) -> Moment {
         self.here.moment()
     }
 
-    /// Shows a time, whether it has been run or not.
+    /// Moves the cursor to `at`, simulating further if the branch has not reached that time.
     pub fn come_to(&mut self, at: Micros) {
         match at < self.end().at {
             true => self.go_to_time(at),
@@ -54,19 +57,20 @@ impl Run {
         }
     }
 
-    /// Shows a moment of this run, which is played first where it has not been yet.
+    /// Moves the cursor to an exact position, simulating further if necessary (see
+    /// [`Run::run_on`]).
     pub fn reach(&mut self, moment: Moment) {
         if moment.at < self.moment().at {
             self.go_to_time(moment.at);
         }
         self.run_on(moment.at);
-        // Several events may happen at one time; the step says after which of them.
+        // Several events can share a timestamp; the step number disambiguates.
         if self.moment().step > moment.step {
             self.go_to_step(moment.step);
         }
     }
 
-    /// Goes to where a promise broke.
+    /// Seeks to a property violation. Step 0 means that only its time is known.
     pub fn go_to_break(&mut self, moment: Moment) {
         match moment.step {
             0 => self.go_to_time(moment.at),
@@ -74,39 +78,39 @@ impl Run {
         }
     }
 
-    /// As far as the branch shown has been run.
+    /// Returns the furthest position simulated on the current branch.
     pub fn end(&self) -> Moment {
         self.branch().end.moment()
     }
 
-    /// What is older was thinned out; `Micros::ZERO` when nothing was.
+    /// Returns the earliest position that can still be reached. Older history has been discarded.
     pub fn beginning(&self) -> Moment {
         self.branch().beginning()
     }
 
-    /// The time of the event that comes next, if any will.
+    /// Returns the time of the next event or scheduled action, if any.
     pub fn next_event_at(&self) -> Option<Micros> {
         self.here.next_at(&self.branch().plan)
     }
 
-    /// The event of this number on the branch shown, if it is kept; the first is 0.
+    /// Returns the event with this zero-based step number on the current branch, if it is retained.
     pub fn event(&self, step: u64) -> Option<EventLine> {
         let known = self.branch().record.event(step).is_some();
         known.then(|| self.event_line(step))
     }
 
-    /// The oldest event that is kept.
+    /// Returns the step number of the oldest retained event.
     pub fn first_step(&self) -> u64 {
         self.branch().record.first_step()
     }
 
-    /// The event that led to the moment shown.
+    /// Returns the last event before the cursor.
     pub fn last_event(&self) -> Option<EventLine> {
         Some(self.event_line(self.here.world.steps().checked_sub(1)?))
     }
 
     pub fn step_back(&mut self) {
-        // Between two events, the first step back goes to the event that was last.
+        // From between two events, go back to the earlier one without undoing it.
         let between = self.here.at > self.here.world.now();
         let steps = self.here.world.steps();
         self.go_to_step(if between {
@@ -116,12 +120,13 @@ impl Run {
         });
     }
 
-    /// The labels that dots point at.
+    /// Returns the label table that in-flight messages index into.
     pub fn labels(&self) -> Ref<'_, [Say]> {
         Ref::map(self.labels.borrow(), |(_, table)| table.as_slice())
     }
 
-    /// Nodes that will try to lead, and how much is left of the longest time until then, from 1 to 0.
+    /// Returns the running nodes that have an election timer, each with its remaining time as a
+    /// fraction of the maximum election timeout.
     pub fn countdowns(&self) -> Vec<(NodeId, f64)> {
         let here = &self.here;
         let nodes = here.world.nodes.iter().enumerate();
@@ -136,6 +141,7 @@ impl Run {
         left.collect()
     }
 
+    /// Returns the status of each of the protocol's properties at the cursor.
     pub fn promises(&self) -> Vec<PromiseState> {
         let promises = self.protocol.spec().promises;
         promises
@@ -144,19 +150,19 @@ impl Run {
             .collect()
     }
 
-    /// The message that brought a client the answer to its request of this number, when it has
-    /// come by the moment shown.
+    /// Returns the message that carried the response to a client's request, if it has arrived by
+    /// the cursor.
     pub fn answer_to(&self, client: ClientId, number: u32) -> Option<MessageNo> {
         self.answer_of(RequestId { client, number })
     }
 
-    /// Begins to find out what can still become of the cluster as it is at the moment shown.
+    /// Starts an availability probe from the state at the cursor.
     pub fn probe(&self) -> Probe {
         let Cursor { world, monitor, .. } = &self.here;
         Probe::new(world.clone(), monitor.clone(), self.oldest())
     }
 
-    /// Changes with whatever may make a probe find something else.
+    /// Returns a key that changes whenever a new probe could give a different result.
     pub fn occasion(&self) -> Occasion {
         let calm_since = self.here.monitor.calm_since;
         Occasion {
@@ -169,16 +175,16 @@ impl Run {
         }
     }
 
-    /// Messages sent so far.
     pub fn messages_sent(&self) -> u32 {
         self.here.world.messages_sent()
     }
 
-    /// The same for equal runs on any machine.
+    /// Returns a platform-independent hash of the execution up to the cursor.
     pub fn hash(&self) -> u64 {
         self.here.world.hash()
     }
 
+    /// Returns the amount of history retained. The byte count is an estimate.
     pub fn kept(&self) -> Kept {
         let bytes = self.branches.iter().map(|branch| {
             let snapshot = size_of_val(&self.here) + 512 * usize::from(self.protocol.size());

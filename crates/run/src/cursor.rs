@@ -1,5 +1,4 @@
-//! A place in a run, as a value: the world, the promises, how much of the plan has been done, and
-//! the clock. A clone is a snapshot, and going on from one repeats what was, bit for bit.
+//! The complete simulation state at one position in a run.
 
 use std::rc::Rc;
 
@@ -13,19 +12,22 @@ use quorate_sim::world::World;
 use crate::record::{Record, Tap};
 use crate::view_model::Moment;
 
-/// A place in a run.
+/// The simulator and property monitor at one position in a run.
+///
+/// A clone is a snapshot: execution is deterministic, so resuming from it reproduces the same
+/// events.
 #[derive(Clone, Debug)]
 pub struct Cursor {
     pub world: World<AnyProtocol>,
     pub monitor: Monitor,
-    /// How many interventions of the plan are done.
+    /// The number of plan entries already executed.
     pub planned: usize,
-    /// What the clock shows; events until then have happened.
+    /// The displayed time, which may lie between two events.
     pub at: Micros,
 }
 
 impl Cursor {
-    /// The very beginning.
+    /// Starts the cluster at time zero, writing its startup events to `record`.
     pub fn new(protocol: Rc<AnyProtocol>, scenario: &Scenario, record: &mut Record) -> Cursor {
         let mut facts = Vec::new();
         let mut tap = Tap {
@@ -51,7 +53,7 @@ impl Cursor {
         }
     }
 
-    /// When the next thing happens, by itself or by the plan.
+    /// Returns the time of the next simulator event or plan entry, whichever is earlier.
     pub fn next_at(&self, plan: &[Intervention]) -> Option<Micros> {
         let planned = plan
             .get(self.planned)
@@ -62,12 +64,13 @@ impl Cursor {
         }
     }
 
-    /// Whether something is still due by itself at the time that the clock shows.
+    /// Returns `true` if a simulator event is still due at the current time.
     pub fn settles(&self) -> bool {
         self.world.next_at().is_some_and(|due| due <= self.at)
     }
 
-    /// Lets everything happen that is due by itself by now, with nobody taking it down.
+    /// Executes all simulator events due at the current time without recording or monitoring them.
+    /// `facts` is a scratch buffer.
     pub fn settle(&mut self, facts: &mut Vec<Fact>) {
         while self.settles() {
             let record = None;
@@ -76,7 +79,10 @@ impl Cursor {
         facts.clear();
     }
 
-    /// One thing happens. Something planned comes after all else that happens at its time.
+    /// Executes the next event or plan entry. Returns `false` if there is none.
+    ///
+    /// Plan entries run after simulator events with the same timestamp. Replayed events are not
+    /// recorded again. `facts` is a scratch buffer.
     pub fn step(
         &mut self,
         plan: &[Intervention],
@@ -93,8 +99,7 @@ impl Cursor {
             (Some(next), due) if due.is_none_or(|due| next.at < due) => {
                 self.planned += 1;
                 self.world.wait_until(next.at);
-                // What is not possible (any more) is passed over: the plan of a scenario may have
-                // been made for other parameters.
+                // Skip inapplicable actions: the plan may have been written for other parameters.
                 let _ = self.world.act(next.action, &mut tap);
                 true
             }

@@ -1,4 +1,4 @@
-//! Holds a run against what its file expects of it.
+//! Checks a run against the assertions in its scenario file.
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::Say;
@@ -15,7 +15,9 @@ use crate::probe::advice_on;
 use crate::view_model::status_line::summary;
 use crate::view_model::{PromiseState, Seen, Standing};
 
-/// Everything that is not as expected.
+/// Runs to `expect.until` and returns a message for every failed expectation.
+///
+/// A violated invariant is a failure unless the file expects it.
 pub fn unmet(player: &mut Run, expect: &Expect) -> Vec<Say> {
     player.advance_to(expect.until);
     player.go_to_time(expect.until);
@@ -64,7 +66,8 @@ pub fn unmet(player: &mut Run, expect: &Expect) -> Vec<Say> {
     unmet
 }
 
-/// What is not so at the facts' own time, or at the end of the run. Leaves the run there.
+/// Checks `facts` at their own time, or at `end` if they have none, and returns the failures.
+/// Leaves the cursor at that time.
 pub fn untrue(player: &mut Run, facts: &Facts, end: Micros) -> Vec<Say> {
     let at = facts.at.unwrap_or(end);
     player.advance_to(at);
@@ -75,7 +78,7 @@ pub fn untrue(player: &mut Run, facts: &Facts, end: Micros) -> Vec<Say> {
         .collect()
 }
 
-/// What is not so at the moment shown.
+/// Checks `facts` at the cursor and returns the failures.
 pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
     let mut untrue = Vec::new();
     let promises = player.promises();
@@ -142,7 +145,7 @@ pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
     untrue
 }
 
-/// That a protocol has no such promise, and which it has.
+/// Builds the error for an unknown property id, listing the valid ids.
 fn no_promise(id: &str, promises: &[PromiseState]) -> Say {
     let known: Vec<&str> = promises
         .iter()
@@ -155,7 +158,8 @@ fn no_promise(id: &str, promises: &[PromiseState]) -> Say {
     )
 }
 
-/// That something has happened, or that it has not: in words where they are simple, or else as the file has it.
+/// Describes an event that unexpectedly did or did not occur. Events without a dedicated message
+/// are quoted as JSON.
 fn told(event: &Event, happened: bool) -> Say {
     let so = u8::from(happened);
     let (node, why) = match *event {
@@ -205,7 +209,7 @@ fn told(event: &Event, happened: bool) -> Say {
 }
 
 fn happened(player: &Run, history: &[Seen], event: &Event) -> bool {
-    // Whoever is not named may be anybody.
+    // An unspecified node matches any node.
     let is = |wanted: Option<NodeId>, node| wanted.is_none_or(|wanted| wanted == node);
     let by = |wanted: Option<NodeId>, seen: &Seen| {
         let answer = || player.message(player.answer_to(seen.client, seen.number)?);
@@ -257,9 +261,9 @@ fn outcome_of(response: Response) -> Option<Outcome> {
     }
 }
 
-/// As a file has it.
+/// Returns a value as it is spelled in a scenario file.
 fn word(what: &impl Serialize) -> String {
-    let word = serde_json::to_string(what).expect("it is plain data");
+    let word = serde_json::to_string(what).expect("assertion values serialize to JSON");
     word.trim_matches('"').to_owned()
 }
 

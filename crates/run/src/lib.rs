@@ -1,4 +1,18 @@
-//! A run: what happened, with causes, in branches that can be gone to.
+//! Recorded, seekable and branching executions of a simulated cluster.
+//!
+//! A [`Run`] wraps the deterministic simulator. It records every event, monitors the protocol's
+//! properties, and seeks to an earlier position by replaying from a snapshot. An action taken in
+//! the past forks a new branch, so the original continuation is preserved; undo and redo use the
+//! same mechanism. Create a run from a scenario with [`open()`].
+//!
+//! The other modules build on runs:
+//!
+//! - [`view_model`] derives display data from the recorded trace.
+//! - [`probe`] diagnoses availability by simulating what-if continuations.
+//! - [`search`] drives the model checker to find replayable counterexamples.
+//! - [`sweep`] runs a scenario with many seeds and aggregates the results.
+//! - [`narration`] picks the points at which a presentation should pause.
+//! - [`expect`] checks a run against the assertions in its scenario file.
 
 pub mod api;
 pub mod branch;

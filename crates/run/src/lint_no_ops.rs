@@ -1,5 +1,7 @@
-//! What of a file has no effect. A run passes over what cannot be done, since a plan may have been made
-//! for other settings; whoever wrote it would like to know.
+//! Warns about entries in a scenario file that have no effect.
+//!
+//! A run silently skips inapplicable actions, because a plan may have been written for other
+//! parameters. This lint reports them to the file's author.
 
 use std::rc::Rc;
 
@@ -12,12 +14,12 @@ use quorate_sim::world::World;
 
 use crate::open::{protocol_of, spec_of};
 
-/// More are not told.
 const TOLD_MAX: usize = 8;
-/// So many events are played to find them.
+/// Limit on the events simulated while checking the plan.
 const EVENTS_MAX: u32 = 100_000;
 
-/// What of a sound file has no effect, each with its place.
+/// Returns a warning, with a JSON pointer, for each entry of a valid file that has no effect, up to
+/// a limit.
 pub fn idle(file: &ScenarioFile) -> Vec<Say> {
     let expected = file.expect.as_ref().map(|expect| expect.until);
     let asked = file.question.as_ref().map(|question| question.until);
@@ -33,7 +35,7 @@ fn no_effect(place: &str, why: Say) -> Say {
     say!("file.idle", place = place, why = why)
 }
 
-/// Captions that come when the run is over.
+/// Returns a warning for each caption scheduled after `end`.
 pub fn after_the_end(captions: &[Caption], end: Micros) -> Vec<Say> {
     let captions = captions.iter().enumerate();
     let late = captions.filter(|(_, caption)| caption.at > end);
@@ -44,7 +46,8 @@ pub fn after_the_end(captions: &[Caption], end: Micros) -> Vec<Say> {
     told.collect()
 }
 
-/// What counts with other settings only: `votes` where the threshold is not a number.
+/// Reports parameters and rules that only apply with other settings, such as `votes` with a
+/// non-numeric threshold.
 fn settings(file: &ScenarioFile) -> Vec<Say> {
     let Ok(spec) = spec_of(&file.scenario()) else {
         return Vec::new();
@@ -60,6 +63,7 @@ fn settings(file: &ScenarioFile) -> Vec<Say> {
     told.collect()
 }
 
+/// Simulates the plan and reports the actions that are rejected or match no link.
 fn passed_over(file: &ScenarioFile) -> Vec<Say> {
     let scenario = file.scenario();
     let Ok(protocol) = protocol_of(&scenario) else {
@@ -69,7 +73,7 @@ fn passed_over(file: &ScenarioFile) -> Vec<Say> {
     let mut told = Vec::new();
     let mut events = 0;
     for (number, planned) in scenario.plan.iter().enumerate() {
-        // Something planned comes after all else of its time.
+        // Plan entries run after simulator events with the same timestamp.
         while world.next_at().is_some_and(|due| due <= planned.at) {
             world.step(&mut Deaf);
             events += 1;
@@ -81,7 +85,7 @@ fn passed_over(file: &ScenarioFile) -> Vec<Say> {
         let done = world
             .may(&planned.action)
             .and_then(|()| world.finds_links(&planned.action));
-        // What finds no link to cut is done all the same, as in the run.
+        // An action that matches no link is still executed, as it is in a run.
         let _ = world.act(planned.action, &mut Deaf);
         if let Err(why) = done {
             let place = format!("/plan/{number}");
@@ -102,7 +106,7 @@ mod tests {
         let file = format!(
             r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{plan}]}}"#
         );
-        let file = parse::scenario_file(file.as_bytes()).expect("it is a scenario");
+        let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
         let told = idle(&file).into_iter();
         told.map(|say| render(&say, Lang::En)).collect()
     }
@@ -122,7 +126,7 @@ mod tests {
         let file = r#"{"version": 1, "protocol": "vote", "params": {"nodes": 5, "votes": 2},
             "captions": [{"at": "1s", "en": "It ends."}, {"at": "3s", "en": "Nobody sees this."}],
             "expect": {"until": "2s"}}"#;
-        let file = parse::scenario_file(file.as_bytes()).expect("it is a scenario");
+        let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
         let told: Vec<String> = idle(&file)
             .iter()
             .map(|say| render(say, Lang::En))

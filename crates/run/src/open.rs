@@ -1,4 +1,4 @@
-//! From a scenario to a run of the protocol it names.
+//! Builds protocols and runs from scenarios.
 
 use quorate_core::localized::Say;
 use quorate_protocols::any::AnyProtocol;
@@ -11,21 +11,21 @@ use quorate_sim::scenario::{CHOOSES_BY_SEED, Scenario};
 
 use crate::tree::Run;
 
-/// A run of a scenario, at its beginning. A scenario that is not sound is refused with a sentence
-/// that names what is wrong.
+/// Creates a run at time zero. Fails if the scenario is invalid.
 pub fn open(scenario: &Scenario) -> Result<Run, Say> {
     let protocol = protocol_of(scenario)?;
     Ok(Run::new(protocol, scenario.clone()))
 }
 
-/// The protocol of a scenario that is sound, with its parameters.
+/// Validates a scenario and builds its protocol.
 pub fn protocol_of(scenario: &Scenario) -> Result<AnyProtocol, Say> {
     scenario.check()?;
     let mut form = form_of(scenario);
     registry::build(&scenario.protocol, &mut form).map_err(|bad| bad.say())
 }
 
-/// What the protocol of a scenario says about itself, for forms: without running anything.
+/// Returns the metadata of a scenario's protocol, including its parameters and rules, without
+/// simulating anything.
 pub fn spec_of(scenario: &Scenario) -> Result<Spec, BadParam> {
     let mut form = form_of(scenario);
     let spec = registry::build(&scenario.protocol, &mut form)?.spec();
@@ -37,6 +37,7 @@ pub fn spec_of(scenario: &Scenario) -> Result<Spec, BadParam> {
 }
 
 fn form_of(scenario: &Scenario) -> Form<'_> {
+    // Scenarios in older formats did not pass their seed to the protocol.
     let lot = if scenario.version < CHOOSES_BY_SEED {
         0
     } else {

@@ -1,5 +1,7 @@
-//! The run as a tree. Acting at the tip goes on with the branch; acting in the past starts a new one,
-//! and the old future stays.
+//! The [`Run`] type: stepping, seeking, forking, undo and redo.
+//!
+//! A run is a tree of branches. An action at the tip extends the current branch; an action in the
+//! past forks a new branch and preserves the original continuation.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -21,15 +23,15 @@ use crate::cursor::Cursor;
 use crate::probe::{Expected, Occasion};
 use crate::view_model::Moment;
 
-/// Whether what redo leads to still counts when there is to be room for a branch: what is done next
-/// by hand ends it anyway.
+/// Whether branches on the redo stack are protected from eviction. They are not when a new action
+/// is about to clear the stack.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Redo {
     Kept,
     Dropped,
 }
 
-/// A run that one can move about in.
+/// A recorded execution with branches and a movable cursor.
 #[derive(Debug)]
 pub struct Run {
     pub(crate) protocol: Rc<AnyProtocol>,
@@ -38,16 +40,18 @@ pub struct Run {
     pub(crate) current: usize,
     pub(crate) here: Cursor,
     pub(crate) revision: u64,
-    /// Where undo came from, for redo.
+    /// The branch index and position from which each undo started.
     pub(crate) undone: Vec<(usize, Moment)>,
-    /// The branch that was deleted last, and which one it was.
+    /// The most recently deleted branch and its former index.
     pub(crate) removed: Option<(usize, Branch)>,
+    /// Scratch buffer for the monitor's input, reused between steps.
     facts: Vec<Fact>,
-    /// What the protocol says about itself, once that was asked for.
+    /// Lazily computed protocol metadata.
     pub(crate) spec: OnceCell<Spec>,
-    /// What those who wait may expect, and when that was found out.
+    /// Cached prognosis for the oldest pending request.
     pub(crate) expected: Cell<Option<(Occasion, Expected)>>,
-    /// Labels of messages; a message remembers its place and the table's edition.
+    /// The generation and contents of the message label table. Each message caches its index and
+    /// the generation it is valid for.
     pub(crate) labels: RefCell<(u16, Vec<Say>)>,
 }
 
@@ -75,12 +79,11 @@ impl Run {
         &self.branches[self.current]
     }
 
-    /// The place shown.
     pub fn here(&self) -> &Cursor {
         &self.here
     }
 
-    /// One thing happens after the moment shown, new or replayed; false when nothing is due.
+    /// Executes or replays one event or plan entry. Returns `false` if there is none.
     pub(crate) fn one_step(&mut self) -> bool {
         let branch = &mut self.branches[self.current];
         let moved = self
@@ -95,7 +98,7 @@ impl Run {
         moved
     }
 
-    /// Whether the moment shown is as far as the branch has been run.
+    /// Returns `true` if the cursor is past every recorded event of the branch.
     pub(crate) fn at_the_tip(&self) -> bool {
         self.here.moment().step >= self.branch().record.steps()
     }
@@ -106,7 +109,7 @@ impl Run {
         }
     }
 
-    /// Lets everything happen until a time.
+    /// Executes everything due up to and including `at`. Never moves backwards.
     pub fn advance_to(&mut self, at: Micros) {
         while self
             .here
@@ -119,8 +122,8 @@ impl Run {
         self.note_end();
     }
 
-    /// Runs on to a time that may be hours ahead; false when that was given up on the way, since a page
-    /// must not stand still for longer than one is willing to wait.
+    /// Like [`Run::advance_to`], but stops after `EVENTS_AT_ONCE` events to keep the UI responsive.
+    /// Returns `true` if `until` was reached.
     pub fn run_on(&mut self, until: Micros) -> bool {
         let due = |run: &Self| {
             let next = run.here.next_at(&run.branch().plan);
@@ -137,7 +140,7 @@ impl Run {
         false
     }
 
-    /// One event on, running it if it has not been run.
+    /// Advances by one event, passing over plan entries that have no effect.
     pub fn step_on(&mut self) {
         let steps = self.here.world.steps();
         while self.here.world.steps() == steps {
@@ -148,7 +151,8 @@ impl Run {
         self.note_end();
     }
 
-    /// Goes to a place that has been run: the nearest snapshot before it, then replay.
+    /// Restores the latest snapshot that satisfies `before`, unless the cursor also satisfies it
+    /// and is closer. The caller replays from there.
     fn seek(&mut self, before: &dyn Fn(&Cursor) -> bool) {
         let snapshots = &self.branch().snapshots;
         let found = snapshots.partition_point(before).saturating_sub(1);
@@ -160,6 +164,7 @@ impl Run {
         self.revision += 1;
     }
 
+    /// Seeks to the position after `step` events, clamped to the retained history.
     pub fn go_to_step(&mut self, step: u64) {
         let last = self.branch().record.steps();
         let step = step.clamp(self.branch().snapshots[0].world.steps(), last);
@@ -168,6 +173,7 @@ impl Run {
         self.here.at = self.here.world.now();
     }
 
+    /// Seeks to a time, clamped to the retained history.
     pub fn go_to_time(&mut self, at: Micros) {
         let at = at
             .min(self.branch().end.at)
@@ -176,20 +182,21 @@ impl Run {
         self.advance_to(at);
     }
 
-    /// Goes to a moment that has been run, which may lie between things that happen at one time.
+    /// Seeks to an exact position, which may lie between events with the same timestamp.
     fn seek_moment(&mut self, moment: Moment) {
         self.here = self.branch().snapshots[0].clone();
         self.go_to_step(moment.step);
         let at = moment.at.min(self.branch().end.at);
         let next = self.here.next_at(&self.branch().plan);
         if next.is_some_and(|next| next < at) {
-            // The branch has not been run as far as that.
+            // The branch has not been simulated that far yet.
             self.advance_to(at);
         }
         self.here.at = self.here.at.max(at);
     }
 
-    /// Goes to right before something in the plan is done, which has been run and not let go.
+    /// Seeks to just before plan entry `index`, which must have been executed and still be
+    /// retained.
     fn seek_before(&mut self, index: usize) {
         let at = self.branch().plan[index].at;
         self.seek(&|cursor| cursor.planned <= index);
@@ -198,8 +205,8 @@ impl Run {
         self.here.at = at;
     }
 
-    /// Whether more was done on this branch, or left it, after the moment shown, or the branch
-    /// itself begins later.
+    /// Returns `true` if the branch has a user action, a child's fork point or its own fork point
+    /// after the cursor.
     fn goes_on(&self) -> bool {
         let here = &self.here;
         let begins = self.branch().parting.map(|parting| parting.moment.at);
@@ -212,22 +219,23 @@ impl Run {
         left_later || done_later || begins > Some(here.at)
     }
 
-    /// Does something now. In the past this starts a branch, and the old future stays as a lane. What
-    /// cannot be done (killing a dead node) is refused with a sentence and changes nothing.
+    /// Performs a user action at the cursor, forking a new branch if the cursor is in the past.
+    ///
+    /// An inapplicable action, such as killing a node that is down, returns an error and changes
+    /// nothing.
     pub fn act(&mut self, action: Action) -> Result<(), Say> {
         self.act_together(&[action])
     }
 
     fn do_now(&mut self, action: Action) -> Result<(), Say> {
-        // What is due by itself at this very time comes first, and only that: what was done after the
-        // moment shown belongs to the old future. A refusal leaves everything as it is, so this is
-        // tried out elsewhere.
+        // Simulator events due at this instant run first; later user actions stay on the old
+        // branch. Validate on a clone so that a rejection leaves the run unchanged.
         let mut then = self.here.clone();
         then.settle(&mut self.facts);
         then.world.may(&action)?;
         then.world.finds_links(&action)?;
         let in_the_past = then.world.steps() < self.branch().record.steps();
-        // What was opened with its branches may go on beyond what has been run.
+        // A deserialized branch may have actions beyond the point simulated so far.
         let forks = in_the_past || self.goes_on();
         if forks {
             self.room_for_a_branch(Redo::Dropped)?;
@@ -252,7 +260,7 @@ impl Run {
         Ok(())
     }
 
-    /// Does several things now, which one undo takes back, up to the first that is refused.
+    /// Performs several actions as one undo step, stopping at the first that is rejected.
     pub fn act_together(&mut self, actions: &[Action]) -> Result<(), Say> {
         let begun = self.here.planned;
         let done = actions.iter().try_for_each(|action| self.do_now(*action));
@@ -263,7 +271,7 @@ impl Run {
         done
     }
 
-    /// A new branch that shares everything up to the moment shown. There is room for it.
+    /// Forks at the cursor and switches to the new branch. The caller must have made room for it.
     pub(crate) fn fork(&mut self, made: Made) {
         let parting = Parting {
             parent: self.current,
@@ -278,6 +286,7 @@ impl Run {
         self.keep_within(EVENTS_OF_ALL);
     }
 
+    /// Switches to the branch with this index, keeping the time where possible.
     pub fn switch_to(&mut self, branch: usize) {
         if branch < self.branches.len() && branch != self.current {
             let at = self.here.at;
@@ -287,7 +296,7 @@ impl Run {
         }
     }
 
-    /// Looks at a branch, which somebody cares for then.
+    /// Makes a branch current and protects it from eviction. Does not move the cursor.
     fn go_back_to(&mut self, branch: usize) {
         self.current = branch;
         self.branches[branch].left_behind = false;
@@ -304,13 +313,14 @@ impl Run {
         actions.rfind(|index| *index < branch.end.planned)
     }
 
-    /// Goes to before the last thing done by hand, or things done in one go, on a branch without.
-    /// Says why it cannot, and moves nothing then.
+    /// Switches to a branch without the last user action or action group, just before it happened.
+    ///
+    /// On error the cursor does not move.
     pub fn undo(&mut self) -> Result<(), Say> {
         let nothing = || say!("toast.nothing_to_undo");
         let branch = self.branch();
         let last = self.last_user_action().ok_or_else(nothing)?;
-        // What is yet to come on it has not been taken back.
+        // A branch with user actions that have not yet executed must not be evicted.
         let is_spent = branch.by_hand.last() == Some(&last);
         let mut together = branch.together.iter();
         let index = together
@@ -318,7 +328,7 @@ impl Run {
             .map_or(last, |them| them.start);
         let from;
         match branch.parting {
-            // It made this branch: the branch it parted from is the one without it.
+            // The action created this branch, so the parent already lacks it.
             Some(parting) if (parting.made, parting.shared) == (Made::Did, index) => {
                 from = (self.current, self.here.moment());
                 self.go_back_to(parting.parent);
@@ -339,6 +349,7 @@ impl Run {
         Ok(())
     }
 
+    /// Returns to where the last undo started. Returns `false` if there is nothing to redo.
     pub fn redo(&mut self) -> bool {
         let Some((branch, moment)) = self.undone.pop() else {
             return false;
@@ -346,7 +357,7 @@ impl Run {
         let here = self.branch();
         let is_without = |it: &Parting| it.made == Made::Without;
         if let Some(parting) = here.parting.filter(is_without) {
-            // A branch that undo made holds nothing of its own until something is done on it.
+            // A branch created by undo is disposable until the user acts on it.
             let untouched = here.by_hand.last() < Some(&parting.shared);
             self.branches[self.current].left_behind = untouched;
         }

@@ -1,4 +1,5 @@
-//! The messages between the page and its worker, as bytes.
+//! Messages between the page and the web worker that runs searches and sweeps, encoded with
+//! postcard.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -9,40 +10,40 @@ use crate::search::driver::Progress;
 use crate::search::job::Job;
 use crate::sweep::{Sent, Summary};
 
-/// From the page.
+/// A command from the page to the worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum ToWorker {
-    /// Begins, and gives up what was under way.
+    /// Starts a search, abandoning any work in progress.
     Begin(Job),
     Pause,
     GoOn,
-    /// Stops and reports what was covered.
+    /// Stops and reports the coverage so far.
     Stop,
-    /// Runs each of these with this many seeds. Paused and stopped like a hunt.
+    /// Runs each scenario with the given number of seeds. Can be paused and stopped like a search.
     Sweep(Vec<Sent>, u32),
 }
 
-/// From the worker.
+/// A report from the worker to the page.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum FromWorker {
-    /// It listens. What was sent before is lost.
+    /// The worker is listening. Commands sent earlier were lost.
     Ready,
-    /// How far it has come, and how much memory it takes in all.
+    /// Search progress and the worker's total memory use in bytes.
     Progress(Progress, u64),
-    /// Something was found. The worker waits to be told to go on.
+    /// A counterexample was found. The worker pauses until it is resumed.
     Found(Finding),
     Done(Coverage),
-    /// What each sweep has come to so far, and after how many runs.
+    /// The summary of each sweep so far, and the number of completed runs.
     Swept(Vec<Summary>, u32),
-    /// It cannot go on, and this is what it said.
+    /// The worker cannot continue; holds the error message.
     Failed(String),
 }
 
 pub fn to_bytes(message: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(message).expect("every message can be packed")
+    postcard::to_allocvec(message).expect("worker messages are serializable")
 }
 
-/// `None` for bytes that are no such message.
+/// Decodes a message. Returns `None` if it is malformed or has trailing bytes.
 pub fn from_bytes<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
     let (message, rest) = postcard::take_from_bytes(bytes).ok()?;
     rest.is_empty().then_some(message)

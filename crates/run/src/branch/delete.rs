@@ -1,4 +1,4 @@
-//! Deleting branches, and bringing the last one back.
+//! Deleting branches and restoring the last deleted one.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -38,7 +38,7 @@ impl Run {
         let Some((number, mut branch)) = self.removed.take() else {
             return false;
         };
-        // Somebody cares for it.
+        // The user asked for this branch, so protect it from eviction.
         branch.left_behind = false;
         let raise = |place: &mut usize| *place += usize::from(*place >= number);
         for branch in &mut self.branches {

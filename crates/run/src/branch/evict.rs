@@ -1,4 +1,4 @@
-//! Room for one more branch, where there are as many as there may be: what undo has left behind goes.
+//! Evicts branches abandoned by undo or redo when the branch limit is reached.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -9,9 +9,10 @@ use crate::tree::{Redo, Run};
 use crate::view_model::Moment;
 
 impl Run {
-    /// Sees to it that there is room, or says that there is none. Of the branches that undo and
-    /// redo have left behind the oldest goes; never one that somebody has named or gone back to, or
-    /// that redo leads to, unless what is done next ends that.
+    /// Makes room for one more branch by evicting the oldest evictable one if necessary. Fails if
+    /// there is none.
+    ///
+    /// Named and revisited branches are never evicted. `redo` decides whether redo targets are.
     pub(crate) fn room_for_a_branch(&mut self, redo: Redo) -> Result<(), Say> {
         if self.branches.len() < BRANCHES_MAX {
             return Ok(());
@@ -22,7 +23,8 @@ impl Run {
                     self.branches[child].parting = Some(parting);
                 }
                 self.take_out(number);
-                // It may have left the branch that is gone, and there is no room for it anyway.
+                // The deleted branch may be a child of the evicted one, and there is no room to
+                // restore it.
                 self.removed = None;
                 return Ok(());
             }
@@ -30,8 +32,8 @@ impl Run {
         Err(say!("refused.branches", most = BRANCHES_MAX as u32))
     }
 
-    /// How those that left a branch will have left its parent once it is gone; `None` when it has to
-    /// stay.
+    /// Returns the fork points that reattach a branch's children to its parent, or `None` if the
+    /// branch cannot be evicted.
     fn can_spare(&self, number: usize, redo: Redo) -> Option<Vec<(usize, Parting)>> {
         let branch = &self.branches[number];
         if branch.words.is_some() {
@@ -52,8 +54,7 @@ impl Run {
         Some(partings)
     }
 
-    /// Takes a branch that no other one left any more out of the list. The others are known by their
-    /// places, and those behind it move up.
+    /// Removes a childless branch and adjusts all stored branch indices.
     pub(crate) fn take_out(&mut self, number: usize) -> Branch {
         let lower = |place: &mut usize| *place -= usize::from(*place > number);
         let branch = self.branches.remove(number);
@@ -63,7 +64,7 @@ impl Run {
             }
         }
         lower(&mut self.current);
-        // What was found out is known by the branch's place, too.
+        // The cache key contains a branch index.
         self.expected.set(None);
         self.undone.retain(|(branch, _)| *branch != number);
         for (branch, _) in &mut self.undone {
@@ -74,10 +75,11 @@ impl Run {
     }
 }
 
-/// Where a branch that left one which is gone has left the one which that had left.
+/// Returns the child's fork point relative to its grandparent, given the evicted parent's fork
+/// point, or `None` if it cannot be expressed.
 fn inherited(gone: Parting, child: Parting) -> Option<Parting> {
     if child.shared > gone.shared {
-        // It has all that set the one which is gone apart.
+        // The child includes the change that distinguished the evicted branch.
         return Some(gone);
     }
     if child.shared < gone.shared {
@@ -88,7 +90,7 @@ fn inherited(gone: Parting, child: Parting) -> Option<Parting> {
     }
     let made = match (gone.made, child.made) {
         (Made::Did, Made::Did) => Made::Did,
-        // What it goes without is not the parent's.
+        // The child omits an action that the grandparent does not have.
         (Made::Did, Made::Without) => return None,
         (Made::Without, _) => Made::Without,
     };

@@ -1,4 +1,4 @@
-//! A future that was worked out elsewhere, put on a run as a branch.
+//! Attaches an externally computed plan, such as a counterexample, to a run as a new branch.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
@@ -8,19 +8,22 @@ use quorate_sim::scenario::tree::{Made, NAME_MAX};
 use crate::tree::{Redo, Run};
 
 impl Run {
-    /// Starts a branch from a time of the branch shown, on which all of this plan is done and nothing
-    /// that was planned or done later, and shows its beginning. It is run until a time and called by
-    /// these words, and one undo takes all of it back.
+    /// Forks a branch named `words` at `from`, replaces its remaining actions with `plan`,
+    /// simulates it to `until`, and leaves the cursor at the fork. The whole plan is one undo step.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `plan` is empty, unsorted, or starts before `from`.
     pub fn graft(
         &mut self,
         (from, until): (Micros, Micros),
         plan: &[Intervention],
         words: String,
     ) -> Result<(), Say> {
-        assert!(!plan.is_empty(), "a branch differs from the one it leaves");
+        assert!(!plan.is_empty(), "the grafted plan must not be empty");
         assert!(
             plan.is_sorted_by_key(|planned| planned.at) && plan[0].at >= from,
-            "it is a plan for what follows"
+            "the grafted plan must be sorted and must not start before the fork"
         );
         self.room_for_a_branch(Redo::Dropped)?;
         self.advance_to(from);
@@ -37,7 +40,7 @@ impl Run {
         self.undone.clear();
         self.advance_to(until);
         self.go_to_time(from);
-        // What is planned for this very time has not been done there yet.
+        // Rewind past grafted actions scheduled exactly at `from`.
         self.go_to_step(step);
         self.here.at = self.here.at.max(from);
         Ok(())

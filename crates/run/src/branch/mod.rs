@@ -1,5 +1,4 @@
-//! A branch: a plan and the record of what it led to, with the snapshots by which one moves about
-//! in it.
+//! Branches of a run. Each has a plan, the trace it produced, and snapshots for seeking.
 
 pub mod delete;
 pub mod evict;
@@ -24,35 +23,37 @@ use crate::cursor::Cursor;
 use crate::record::{MarkedWhat, Record};
 use crate::view_model::Moment;
 
-/// A snapshot is taken every so many events at first; when there are too many, every second one
-/// goes and the distance doubles.
+/// Initial number of events between snapshots. Whenever there are too many snapshots, every other
+/// one is dropped and the interval doubles.
 const SNAPSHOT_EVERY: u64 = 512;
 const SNAPSHOTS_MAX: usize = 256;
 
-/// One line of history.
+/// One linear execution within a run.
 #[derive(Debug)]
 pub(crate) struct Branch {
+    /// `None` for the root branch.
     pub parting: Option<Parting>,
-    /// What a person calls it.
+    /// The name given by the user.
     pub words: Option<String>,
-    /// Everything planned or done, sorted by time.
+    /// All scheduled and user actions, sorted by time.
     pub plan: Vec<Intervention>,
-    /// Which of them a person did, as places in the plan, in order.
+    /// Ascending indices of the user's actions in `plan`.
     pub by_hand: Vec<usize>,
-    /// Those that were done in one go, and are taken back so.
+    /// Ranges of `plan` that are undone as a unit.
     pub together: Vec<Range<usize>>,
-    /// Undo or redo came from here, with nothing lost, and nobody has gone back since: it may go
-    /// when room is needed.
+    /// Undo or redo left this branch, nothing would be lost with it, and the user has not revisited
+    /// it.
     pub left_behind: bool,
     pub record: Record,
+    /// Ordered by step and never empty.
     pub snapshots: Vec<Cursor>,
     snapshot_every: u64,
-    /// As far as it has been run.
+    /// The furthest state simulated.
     pub end: Cursor,
 }
 
 impl Branch {
-    /// The branch of a scenario's plan, at the very beginning.
+    /// Creates a branch at time zero with the scenario's plan.
     pub fn begin(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
         let mut record = Record::default();
         let promises = protocol.spec().promises;
@@ -77,10 +78,10 @@ impl Branch {
         }
     }
 
-    /// A branch that has everything up to a moment in common with this one.
+    /// Creates a child branch that shares this branch's history up to `here`.
     pub fn part(&self, parting: Parting, here: &Cursor) -> Branch {
         let (steps, shared) = (parting.moment.step, parting.shared);
-        // What people did later belongs to the old future; what the scenario plans comes anyway.
+        // The child drops later user actions but keeps those scheduled by the scenario.
         let kept = (0..self.plan.len()).filter(|i| *i < shared || !self.by_hand.contains(i));
         let by_hand = self.by_hand.iter().copied();
         let together = self.together.iter().cloned();
@@ -107,7 +108,7 @@ impl Branch {
         }
     }
 
-    /// Takes one if it is time for it; true when it was.
+    /// Takes a snapshot if one is due, and returns whether it did.
     pub fn take_snapshot(&mut self, here: &Cursor) -> bool {
         let last = self.snapshots.last().map_or(0, |last| last.world.steps());
         if here.world.steps() < last + self.snapshot_every {
@@ -126,7 +127,7 @@ impl Branch {
         true
     }
 
-    /// Those from before the oldest event that is kept lead nowhere.
+    /// Drops snapshots that precede the oldest retained event.
     pub fn forget_old_snapshots(&mut self) {
         let kept_from = self.record.first_step();
         if self.snapshots[0].world.steps() < kept_from {
@@ -138,18 +139,18 @@ impl Branch {
         }
     }
 
-    /// Whether something was done in one go with what was done before it.
+    /// Returns `true` if plan entry `index` is in the same undo group as the previous entry.
     pub fn is_with_last(&self, index: usize) -> bool {
         let mut together = self.together.iter();
         together.any(|them| them.contains(&index) && them.start < index)
     }
 
-    /// The earliest moment that can be gone to.
+    /// Returns the earliest position that can still be reached.
     pub fn beginning(&self) -> Moment {
         self.snapshots[0].moment()
     }
 
-    /// Everything that was done, in order, with the step in which it was.
+    /// Returns the recorded actions in order, each with its step and time.
     pub fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
         self.record.marks.iter().filter_map(|mark| match mark.what {
             MarkedWhat::Acted(action) => Some((mark.step, mark.at, action)),

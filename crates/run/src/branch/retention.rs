@@ -1,12 +1,14 @@
-//! The bound on what a run keeps. A branch has a whole record of its own, so many long branches would
-//! take more memory than a browser gives.
+//! Bounds the memory used by a run.
+//!
+//! Each branch owns a full copy of its trace, so many long branches could exceed a browser's
+//! memory.
 
 use crate::tree::Run;
 
-/// So many events are kept of all branches together: three long branches, or many short ones.
+/// Limit on retained events across all branches: three full traces, or many short ones.
 pub const EVENTS_OF_ALL: usize = 360_000;
 
-/// A branch that is not looked at keeps at least so many, if it has them.
+/// Branches with at most this many events are not trimmed.
 const ALWAYS_KEPT: usize = 2_000;
 
 impl Run {
@@ -16,12 +18,12 @@ impl Run {
         branches.map(|branch| branch.record.kept()).sum()
     }
 
-    /// Lets the oldest events of the longest branches go until there are no more than so many. The
-    /// branch that is looked at has a bound of its own and keeps what it has.
+    /// Discards the oldest events of the longest branches until at most `most` remain in total. The
+    /// current branch has its own limit and is not trimmed.
     pub(crate) fn keep_within(&mut self, most: usize) {
         loop {
             let over = self.kept_events().saturating_sub(most);
-            // What was deleted goes before what was not.
+            // Drop the deleted branch before trimming live ones.
             if over > 0 && self.removed.take().is_some() {
                 continue;
             }
@@ -35,7 +37,7 @@ impl Run {
             if kept <= ALWAYS_KEPT {
                 return;
             }
-            // A tenth at a time, so that all long branches lose their oldest part.
+            // Trim at most a tenth at a time to spread the loss over all long branches.
             branch.record.let_go(over.min(kept / 10).max(1));
             branch.forget_old_snapshots();
         }
@@ -54,13 +56,12 @@ mod tests {
     fn long_run() -> Run {
         let mut scenario = catalog::opening();
         scenario.clients.busy_every = Some(Micros::from_millis(20));
-        let protocol = crate::protocol_of(&scenario).expect("the opening is sound");
+        let protocol = crate::protocol_of(&scenario).expect("the default scenario is valid");
         let mut run = Run::new(protocol, scenario);
         run.advance_to(Micros::from_millis(90_000));
         for node in 1..3 {
             run.go_to_time(Micros::from_millis(45_000));
-            run.act(Action::Kill(NodeId(node)))
-                .expect("it is up at that time");
+            run.act(Action::Kill(NodeId(node))).expect("the node is up");
             run.advance_to(Micros::from_millis(90_000));
         }
         run
@@ -81,22 +82,34 @@ mod tests {
             .collect();
         let shown = run.branch().record.kept();
         run.keep_within(all);
-        assert_eq!(run.kept_events(), all, "there was room");
+        assert_eq!(
+            run.kept_events(),
+            all,
+            "nothing is trimmed within the limit"
+        );
         let most = all * 2 / 3;
         run.keep_within(most);
         assert!(run.kept_events() <= most);
-        assert_eq!(run.branch().record.kept(), shown, "it is looked at");
+        assert_eq!(
+            run.branch().record.kept(),
+            shown,
+            "the current branch is not trimmed"
+        );
         for (lane, end) in ends.into_iter().enumerate() {
             run.switch_lane(BranchId(lane as u32));
             let beginning = run.beginning();
             run.go_to_time(Micros::ZERO);
             assert_eq!(run.moment(), beginning);
             run.go_to_time(Micros::from_millis(90_000));
-            assert_eq!(run.hash(), end, "lane {lane} is as it was");
+            assert_eq!(
+                run.hash(),
+                end,
+                "branch {lane} should replay to the same hash"
+            );
         }
         run.switch_lane(BranchId(0));
-        assert!(run.kept().gone > 0, "it was not looked at");
-        // However little there may be, something is left of every branch.
+        assert!(run.kept().gone > 0, "inactive branches are trimmed");
+        // Even a limit of zero leaves part of every branch.
         run.keep_within(0);
         let kept = run.branches.iter().map(|branch| branch.record.kept());
         assert!(kept.min() >= Some(ALWAYS_KEPT * 8 / 10));

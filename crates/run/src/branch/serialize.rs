@@ -1,5 +1,7 @@
-//! A run with its branches, to data and back. What is opened is replayed branch by branch, each from
-//! the beginning; whatever is not replayed then is still in the plan, and comes when time runs on.
+//! Converts a run and its branches to and from the serializable [`Tree`].
+//!
+//! Loading replays each branch from time zero. Actions beyond the replay budget stay in the plan
+//! and execute when time advances.
 
 use quorate_core::localized::Say;
 use quorate_sim::scenario::Scenario;
@@ -11,23 +13,23 @@ use crate::open::protocol_of;
 use crate::tree::Run;
 use crate::view_model::{BranchId, Lane, Moment};
 
-/// A link may name branches that are hours long. So many events are replayed of all together when
-/// it is opened, which takes about a second.
+/// Budget of events for one blocking replay, about a second of work. A link can describe branches
+/// that are hours long.
 pub const EVENTS_AT_ONCE: u64 = 120_000;
 
-/// A run from data.
+/// A run restored from a [`Tree`].
 pub struct Grown {
     pub run: Run,
-    /// Whether a branch was not run as far as it had been.
+    /// The replay budget ran out before some branch reached its saved end.
     pub cut_short: bool,
 }
 
-/// Opens a run with all its branches, each run as far as it was, on the one that was looked at. At
-/// most so many events are replayed; data that is not sound is refused.
+/// Validates `tree` and restores its run, replaying at most `events` events in total, starting with
+/// the selected branch.
 pub fn open_tree(tree: &Tree, events: u64) -> Result<Grown, Say> {
     tree.check()?;
     let protocol = protocol_of(&tree.setup)?;
-    // What was done by hand is on the branches.
+    // User actions belong to the branches, not to the base scenario.
     let planned = tree.branches[0].plan.iter().filter(|deed| !deed.by_hand);
     let scenario = Scenario {
         plan: planned.map(|deed| deed.what).collect(),
@@ -48,6 +50,7 @@ pub fn open_tree(tree: &Tree, events: u64) -> Result<Grown, Say> {
 }
 
 impl Run {
+    /// Returns the serializable form of the run.
     pub fn tree(&self) -> Tree {
         let mut setup = self.scenario.clone();
         setup.plan = Vec::new();
@@ -58,7 +61,7 @@ impl Run {
         }
     }
 
-    /// Makes all the branches of a sound tree, none of them run yet.
+    /// Creates the branches of a validated tree without simulating them.
     fn grow(&mut self, tree: &Tree) {
         let made = tree.branches.iter().enumerate().map(|(number, planned)| {
             let mut branch = Branch::begin(&self.protocol, &tree.scenario(number));
@@ -79,16 +82,16 @@ impl Run {
         self.branches = made.collect();
     }
 
-    /// Looks at a branch, as far as it has been run.
+    /// Makes a branch current and moves the cursor to its end.
     fn put_on(&mut self, number: usize) {
         self.current = number;
         self.here = self.branch().end.clone();
         self.revision += 1;
     }
 
-    /// Runs a branch up to a moment while there are events left; false when it did not get there.
+    /// Simulates the current branch up to `end`. Returns `false` if the budget runs out first.
     fn replay(&mut self, end: Moment, left: &mut u64) -> bool {
-        // Several things may happen at one time, and the end be between them.
+        // `end` may lie between events with the same timestamp.
         let not_yet = |run: &Self| {
             let next = run.here.next_at(&run.branch().plan);
             let more = run.here.world.steps() < end.step;
@@ -108,7 +111,8 @@ impl Run {
 }
 
 impl Branch {
-    /// The branch as data. It has been run at least to where it parted, if not in this program.
+    /// Returns the serializable form of the branch. Its end is never before its fork point, even if
+    /// replay stopped earlier.
     fn plan(&self) -> BranchPlan {
         let parted = self.parting.map_or(Moment::default(), |it| it.moment);
         let end = self.end.moment();
@@ -131,9 +135,9 @@ impl Branch {
     }
 }
 
-/// The last moment that two branches have in common.
+/// Returns the last position that two branches have in common.
 pub fn parting(lanes: &[Lane], a: BranchId, b: BranchId) -> Moment {
-    // Each branch up to the first, with the moment at which the one before it left.
+    // The path to the root, with the position at which the path forks off each ancestor.
     let way = |mut lane: BranchId| {
         let mut way = vec![(lane, None::<Moment>)];
         while let Some((parent, left)) = lanes.get(lane.0 as usize).and_then(|lane| lane.parent) {
@@ -171,7 +175,7 @@ mod tests {
             name: None,
             end: moment(99),
         };
-        // 1 leaves 0 at 20, 2 leaves 0 at 30, 3 leaves 1 at 40.
+        // 1 forks from 0 at step 20, 2 from 0 at 30, and 3 from 1 at 40.
         let lanes = [
             lane(0, None),
             lane(1, Some((0, 20))),

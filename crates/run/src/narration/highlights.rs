@@ -1,4 +1,4 @@
-//! What happens in a run that is worth telling, each in a sentence.
+//! Extracts the notable events of a run and describes each in a sentence.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
@@ -14,23 +14,23 @@ use crate::record::{Marked, MarkedWhat, Operation};
 use crate::tree::Run;
 use crate::view_model::{Standing, timeline};
 
-/// So many things are looked through for news.
+/// Only this many markers from the start of the trace are examined.
 const MARKS_MAX: usize = 1_000;
 
-/// Who waits for so long, waits in vain.
+/// Requests pending for this long are reported as stalled.
 const LONG: Micros = Micros::from_millis(500);
 
-/// Something worth telling.
 pub(super) struct News {
     pub at: Micros,
     pub what: Told,
 }
 
+/// A notable event.
 #[derive(PartialEq)]
 pub(super) enum Told {
-    /// The same happens to one node or several at once.
+    /// The same event affects one or more nodes.
     To(NodeSet, Fate),
-    /// What happens over and over in many runs.
+    /// A decision, write or read, of which a run may have many.
     Routine(Say),
     BlockMined(NodeId),
     /// A property was violated; holds the key of its name.
@@ -48,11 +48,12 @@ pub(super) enum Fate {
     Resumed,
     Lies,
     CutOff,
+    /// The node rolls back this command.
     Undoes(Command),
 }
 
 impl Run {
-    /// All that is worth telling after the beginning, in the order in which it happened.
+    /// Returns the highlights of the current branch in time order, except for setup at time zero.
     pub(super) fn news(&self) -> Vec<News> {
         let mut so_far = SoFar::default();
         let mut news = Vec::new();
@@ -79,7 +80,8 @@ impl Run {
         news
     }
 
-    /// Who still waits when something else is done: that nothing comes is to be seen, too.
+    /// Reports requests that have been pending for at least `LONG` when the next fault or repair
+    /// occurs.
     fn waits(&self) -> Vec<News> {
         let record = &self.branch().record;
         let deeds = record.marks.iter().take(MARKS_MAX);
@@ -102,7 +104,8 @@ impl Run {
         news.collect()
     }
 
-    /// What a mark says, unless it was told before: every node that learns of a decision notes it.
+    /// Returns the highlight for a marker, if any. Every node reports each decision, so repeats are
+    /// suppressed.
     fn told(&self, mark: &Marked, so_far: &mut SoFar) -> Option<Told> {
         let mut first = |what: Say| {
             let is_new = !so_far.decided.contains(&what);
@@ -120,7 +123,7 @@ impl Run {
                 acted(&action)
             }
             MarkedWhat::Noted(who, Note::Leads { term }) => {
-                // One that comes back may still think that it leads.
+                // A returning node may still claim leadership of an old term.
                 let is_newest = so_far.term.is_none_or(|newest| term > newest);
                 so_far.term = so_far.term.max(Some(term));
                 let is_news = is_newest && so_far.leader != Some(who);
@@ -130,7 +133,8 @@ impl Run {
                     Told::Other(say!("story.leads", who = who, role = role))
                 })
             }
-            // With its first entry a leader only makes sure of those before; and reads are told once answered.
+            // A new leader's no-op only commits earlier entries, and reads are reported when
+            // answered.
             MarkedWhat::Noted(_, Note::Decided { decree, .. }) => match decree.command {
                 Command::Nothing | Command::Read { .. } => None,
                 _ => first(say!(
@@ -199,7 +203,8 @@ impl Run {
         }
     }
 
-    /// The write that a read has missed: it was confirmed before anybody read, and it came after what was found.
+    /// Returns the write that a stale read missed: one acknowledged before the read began, and
+    /// issued after the write of `found` was acknowledged.
     fn newer(&self, read: &Operation, found: u32) -> Option<Command> {
         let found = stored(read.command, found);
         let operations = self.branch().record.operations.iter();
@@ -218,7 +223,7 @@ impl Run {
         (was_there && is_last && newest.command != found).then_some(newest.command)
     }
 
-    /// Whom this node has told that the request is done.
+    /// Returns the client if `node` acknowledged its request as successful.
     fn told_by(&self, node: NodeId, id: RequestId) -> Option<ClientId> {
         let (_, response) = self.operation(id)?.answered?;
         let answer = self.message(self.answer_to(id.client, id.number)?)?;
@@ -227,9 +232,9 @@ impl Run {
     }
 }
 
-/// What a read has found, as people write it.
+/// Returns the write that would produce a read's result, for display.
 fn stored(read: Command, value: u32) -> Command {
-    let key = read.key().expect("a read names one");
+    let key = read.key().expect("a read has a key");
     Command::Write { key, value }
 }
 
@@ -250,24 +255,24 @@ fn acted(action: &Action) -> Option<Told> {
             let (from, to) = (timeline::peer(a), timeline::peer(b));
             Told::Other(say!("story.slow", from = from, to = to))
         }
-        // What comes of it is told.
+        // Only the consequences of these actions are narrated.
         Action::Request { .. } | Action::Ring { .. } => return None,
         _ => Told::Intervention(timeline::describe(action)),
     })
 }
 
-/// What was told already.
+/// Earlier highlights, used to suppress repeats.
 #[derive(Default)]
 struct SoFar {
     decided: Vec<Say>,
-    /// Until somebody does something.
+    /// The last leader seen; reset by any action.
     leader: Option<NodeId>,
     term: Option<u32>,
 }
 
 impl News {
-    /// Whether the next one belongs into the same sentence. Those who are cut off one after the other are on islands
-    /// of their own.
+    /// Returns `true` if `next` belongs in the same sentence. Successive isolations are not merged,
+    /// because each creates a separate component.
     pub(super) fn takes(&self, next: &News) -> bool {
         let same = match (&self.what, &next.what) {
             (Told::To(_, one), Told::To(_, other)) => one == other && *one != Fate::CutOff,

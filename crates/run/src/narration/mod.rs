@@ -1,4 +1,4 @@
-//! A run as a story: where somebody who shows it would stop, and what is to be seen there.
+//! Automatic narration: chooses where a presentation of a run pauses and what to say there.
 
 pub mod highlights;
 
@@ -15,26 +15,30 @@ use crate::tree::Run;
 use crate::view_model::blocktree::SETTLES;
 use highlights::{News, Told};
 
-/// A story is looked for in so many events, shared among the nodes: a click must not wait for a crowded run.
+/// Event budget, divided by the cluster size, so that narrating a busy run does not block the UI.
 const EVENTS_MAX: u64 = 30_000;
-/// What comes so soon after something else is told together with it.
+/// Highlights at most this far apart share a stop.
 const TOGETHER: Micros = Micros::from_millis(5);
-/// Where more than so many things are decided or read, only those are told that come after other news.
+/// With more routine highlights than this, only the first of each consecutive series is kept.
 const ROUTINE: usize = 8;
 const STOPS_MAX: usize = 40;
+/// Time allowed for a mined block to reach the other nodes.
 const HEARD: Micros = Micros::from_millis(150);
-/// So long a request may take after the last thing that was done, and so long one looks at its answer.
+/// How long to wait for pending requests after the nominal end.
 const PATIENCE: Micros = Micros::from_millis(10_000);
+/// How long the narration continues after the last awaited event.
 const PATIENCE_AFTER: Micros = Micros::from_millis(200);
 
-/// A moment worth a look, and one sentence or several on it.
+/// A point at which the presentation pauses, with its captions.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Stop {
     pub at: Micros,
     pub what: Vec<Say>,
 }
 
-/// The story of a run up to a time, found by playing it; or, for who is patient, until nobody waits any more.
+/// Simulates `scenario` up to `until` and returns its stops in time order.
+///
+/// If `patient` is set, the run is extended until all requests are answered, up to a limit.
 pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop> {
     let Ok(mut run) = open(scenario) else {
         return Vec::new();
@@ -83,7 +87,7 @@ impl Run {
         let mut groups: Vec<HighlightGroup> = Vec::new();
         let mut news = news.into_iter().peekable();
         while let Some(mut one) = news.next() {
-            // Several nodes that fail together are one sentence.
+            // Nodes affected in the same way at the same time share a sentence.
             while let Some(next) = news.next_if(|next| one.takes(next)) {
                 one.join(&next);
             }
@@ -102,7 +106,6 @@ impl Run {
         groups
     }
 
-    /// Whether a request has no answer yet.
     fn someone_waits(&self) -> bool {
         let operations = &self.branch().record.operations;
         operations
@@ -158,8 +161,12 @@ mod tests {
             ("register-stale-read", key!("story.reads_old")),
         ] {
             let entry = catalog::ENTRIES.iter().find(|entry| entry.id == id);
-            let file = entry.expect("it is in the library").file();
-            let until = file.expect.as_ref().expect("it has one").until;
+            let file = entry.expect("the scenario is in the catalog").file();
+            let until = file
+                .expect
+                .as_ref()
+                .expect("catalog scenarios have expectations")
+                .until;
             let mut said = story(&file.scenario(), until, false)
                 .into_iter()
                 .flat_map(|stop| stop.what);
@@ -171,7 +178,11 @@ mod tests {
     fn every_run_of_the_library_has_a_story() {
         for entry in catalog::ENTRIES {
             let file = entry.file();
-            let until = file.expect.as_ref().expect("it has one").until;
+            let until = file
+                .expect
+                .as_ref()
+                .expect("catalog scenarios have expectations")
+                .until;
             let stops = story(&file.scenario(), until, false);
             assert!(
                 (2..=25).contains(&stops.len()),

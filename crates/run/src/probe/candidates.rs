@@ -1,5 +1,4 @@
-//! What is worth trying: single repairs, several together, and losses. Which nodes have to be there
-//! together is taken from what a protocol says of groups that can serve.
+//! Chooses the repairs and failures that a probe tries, guided by the protocol's quorum rule.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer};
 use quorate_protocols::Protocol;
@@ -9,18 +8,18 @@ use quorate_sim::action::{Action, LinkTrouble};
 use super::connectivity::Touch;
 use super::{Probe, Repair, Together};
 
-/// In clusters up to this size more is tried.
+/// Clusters up to this size are probed more thoroughly.
 pub(super) const SMALL: u8 = 9;
 
-/// So many orders of leaving nodes out are tried.
+/// The number of elimination orders tried by `smallest`.
 const ORDERS: usize = 8;
 
 impl Probe {
-    /// Every single thing that can be put right, and what is done for it.
+    /// Returns the candidate single repairs, each with the actions that perform it.
     pub(super) fn repairs(&self) -> Vec<(Repair, Vec<Action>)> {
         let nodes = || (0..self.here.protocol.size()).map(NodeId);
         let touch = Touch::of(&self.here);
-        // In a large cluster only that is tried which brings enough nodes in touch with each other.
+        // In a large cluster, only try repairs that connect a quorum.
         let is_small = self.here.protocol.size() <= SMALL;
         let back = |node: &NodeId| is_small || self.serves(&touch, touch.up.with(*node));
         let back = nodes().filter(back).filter_map(|node| {
@@ -52,7 +51,7 @@ impl Probe {
         repairs
     }
 
-    /// The nodes that are not in touch with enough others, where others could go on without them.
+    /// Returns the nodes that cannot reach a quorum and without which the others could serve.
     pub(super) fn in_vain(&self, touch: &Touch) -> NodeSet {
         let in_vain = self.taking_requests(touch.up);
         let in_vain = in_vain.difference(self.able(touch, touch.up));
@@ -60,8 +59,8 @@ impl Probe {
         in_vain.iter().filter(others_can).collect()
     }
 
-    /// How many nodes have to come back, with the links as they are or else all mended; and last,
-    /// everything at once.
+    /// Returns candidate combinations: the fewest nodes to revive with the current links, the same
+    /// with all links healed, and finally everything at once.
     pub(super) fn repairs_together(&self) -> Vec<(Together, Vec<Action>)> {
         let mut healed = self.here.clone();
         healed.network.heal();
@@ -76,7 +75,7 @@ impl Probe {
             };
             let as_few = ways.into_iter().filter(|way| way.len() == first.len());
             let useful = as_few.fold(first, NodeSet::union);
-            // Where not all would hear each other, it matters who comes back.
+            // With partial connectivity the nodes are not interchangeable.
             let mut then = touch.clone();
             then.up = touch.up.union(useful);
             let any = then.is_clear() && neighbours(useful, first.len()).into_iter().all(serves);
@@ -86,7 +85,7 @@ impl Probe {
         found
     }
 
-    /// These nodes come back, instead of whom it could as well be others `of` some.
+    /// Builds the repair that revives `nodes`, reported as any that many of the set `of`.
     fn back(&self, mend: bool, nodes: NodeSet, of: NodeSet) -> (Together, Vec<Action>) {
         let is_paused = |node: NodeId| self.here.nodes[node.index()].condition == Condition::Paused;
         let together = Together {
@@ -100,7 +99,8 @@ impl Probe {
         (together, mended.chain(revived).collect())
     }
 
-    /// In a large cluster: the nodes without any of whom too few are left in touch with each other.
+    /// Returns the client-facing nodes whose individual loss leaves no connected quorum. Empty for
+    /// small clusters.
     pub(super) fn needed(&self) -> NodeSet {
         let touch = Touch::of(&self.here);
         let is_large = self.here.protocol.size() > SMALL;
@@ -112,19 +112,19 @@ impl Probe {
         self.taking_requests(needed)
     }
 
-    /// The nodes that are up, but for services that stand for something that never fails.
+    /// Returns the running nodes, except external services that are modeled as never failing.
     pub(super) fn can_fail(&self) -> NodeSet {
         let up = Touch::of(&self.here).up.iter();
         up.filter(|node| !self.here.protocol.never_fails(*node))
             .collect()
     }
 
-    /// Sets of nodes whose loss the cluster may not survive, the smallest first.
+    /// Returns sets of nodes whose failure may make the cluster unavailable, smallest first.
     pub(super) fn losses(&self) -> Vec<NodeSet> {
         let touch = Touch::of(&self.here);
         let up = self.can_fail();
         let mut losses = Vec::new();
-        // Where some links are cut it matters who fails.
+        // With faulty links it matters which nodes fail, so try every pair.
         if !self.here.network.is_healthy() && up.len() <= SMALL {
             for one in up.iter() {
                 let later = up.iter().filter(|other| *other > one);
@@ -133,17 +133,17 @@ impl Probe {
         }
         let is_fatal = |lost| !self.serves(&touch, touch.up.difference(lost));
         let fatal = smallest(up, is_fatal);
-        // Who leads may go on where nobody could take over.
+        // An established leader may keep serving where no new one could be elected.
         let first = || self.here.protocol.first_contact(ClientId(0));
         let leader = self.monitor.last_leader().unwrap_or_else(first);
         let leader = NodeSet::EMPTY.with(leader).intersection(up);
         let with_leader = fatal.iter().map(|lost| lost.union(leader));
         losses.extend(fatal.iter().copied().chain(with_leader));
         if !self.here.network.is_healthy() {
-            // One that was replaced may not know, and go on alone.
+            // A deposed leader may not know it and keep serving alone.
             let leaders = self.monitor.leaders().intersection(up);
             losses.extend(fatal.iter().map(|lost| lost.union(leaders)));
-            // Clients turn to some nodes only.
+            // Clients may contact only some of the nodes.
             let asked = self.taking_requests(up);
             losses.extend((asked != up).then_some(asked));
         }
@@ -160,28 +160,28 @@ impl Probe {
         }
     }
 
-    /// Whether any of these nodes would be in touch with enough others of them.
+    /// Returns `true` if some client-facing node would reach a quorum with exactly `up` running.
     fn serves(&self, touch: &Touch, up: NodeSet) -> bool {
         !self.able(touch, up).is_empty()
     }
 
-    /// Those of these nodes that clients turn to.
+    /// Returns the subset of `nodes` that accepts client requests.
     pub(super) fn taking_requests(&self, nodes: NodeSet) -> NodeSet {
         let nodes = nodes.iter();
         let taking = nodes.filter(|node| self.here.protocol.takes_requests(*node));
         taking.collect()
     }
 
-    /// Those of these nodes that would be in touch with enough others of them.
+    /// Returns the client-facing nodes that would reach a quorum with exactly `up` running.
     pub(super) fn able(&self, touch: &Touch, up: NodeSet) -> NodeSet {
         let protocol = &*self.here.protocol;
         let able = touch.able(up, |group| self.monitor.can_serve(protocol, group));
-        // Others may talk to all who are needed, and yet nobody gets to them.
+        // Reaching a quorum is of no use if clients never contact the node.
         self.taking_requests(able)
     }
 }
 
-/// A link is as the settings say again.
+/// Returns the actions that restore a link to its configured state.
 fn mend(a: Peer, b: Peer) -> [Action; 2] {
     let (from, to, both) = (a, b, true);
     let trouble = LinkTrouble::default();
@@ -191,8 +191,8 @@ fn mend(a: Peer, b: Peer) -> [Action; 2] {
     ]
 }
 
-/// The smallest sets of these nodes that are enough for something, as far as they are found by leaving
-/// out one node after the other, beginning here and there. More nodes are never worse.
+/// Finds minimal subsets that satisfy the monotone predicate `is_enough`, smallest first, by greedy
+/// elimination from several starting points. Not exhaustive.
 fn smallest(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<NodeSet> {
     if !is_enough(nodes) {
         return Vec::new();
@@ -212,7 +212,7 @@ fn smallest(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<NodeSet>
     sets
 }
 
-/// So many of these nodes that follow each other, beginning with each.
+/// Returns every cyclic window of `count` consecutive nodes.
 pub(super) fn neighbours(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
     let twice: Vec<NodeId> = nodes.iter().chain(nodes.iter()).collect();
     let from = |start| twice.iter().copied().skip(start).take(count.into());
@@ -220,7 +220,6 @@ pub(super) fn neighbours(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
     starts.map(|start| from(start).collect()).collect()
 }
 
-/// All of these nodes, so many at a time.
 pub(super) fn in_parts(nodes: NodeSet, size: u8) -> Vec<NodeSet> {
     let listed: Vec<NodeId> = nodes.iter().collect();
     let parts = listed.chunks(usize::from(size).max(1));

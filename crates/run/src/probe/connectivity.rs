@@ -1,4 +1,4 @@
-//! Who is up and in touch with whom.
+//! Which nodes are up and which can communicate.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::Protocol;
@@ -6,13 +6,13 @@ use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::view_model::Condition;
 use quorate_sim::world::World;
 
-/// The nodes of a world as far as they can talk to each other.
+/// A snapshot of node status and direct links.
 #[derive(Clone, Debug)]
 pub struct Touch {
     pub up: NodeSet,
-    /// Whom a node's messages get through to, itself included, whether or not they are up.
+    /// For each node, the nodes it can send to, including itself and nodes that are down.
     reach: Vec<NodeSet>,
-    /// The same, but both ways.
+    /// Like `reach`, but only links that work in both directions.
     linked: Vec<NodeSet>,
 }
 
@@ -32,17 +32,17 @@ impl Touch {
         }
     }
 
-    /// Those that are up and in touch with a node, itself included.
+    /// Returns the running nodes with a two-way link to `node`, including itself.
     pub fn group(&self, node: NodeId) -> NodeSet {
         self.linked[node.index()].intersection(self.up)
     }
 
-    /// Those that are up and hear a node, itself included.
+    /// Returns the running nodes that `node` can send to, including itself.
     pub fn hearing(&self, node: NodeId) -> NodeSet {
         self.reach[node.index()].intersection(self.up)
     }
 
-    /// Those that are up, each together with all that are in touch with the same nodes.
+    /// Groups the running nodes into classes with identical neighborhoods.
     pub fn alike(&self) -> Vec<NodeSet> {
         let mut known: Vec<(NodeSet, NodeSet)> = Vec::new();
         for node in self.up.iter() {
@@ -55,13 +55,14 @@ impl Touch {
         known.into_iter().map(|(_, nodes)| nodes).collect()
     }
 
-    /// Whether the nodes that are up fall into groups in which all talk to each other, and to nobody else.
+    /// Returns `true` if the running nodes form fully connected components with no links between
+    /// them.
     pub fn is_clear(&self) -> bool {
         let mut groups = self.alike().into_iter();
         groups.all(|nodes| nodes.iter().all(|node| self.hearing(node) == nodes))
     }
 
-    /// The same with every link of a node whole.
+    /// Returns a copy with all links of `node` healed.
     pub fn mended(&self, node: NodeId) -> Touch {
         let all = NodeSet::all(self.linked.len() as u8);
         let mut mended = self.clone();
@@ -72,9 +73,9 @@ impl Touch {
         mended
     }
 
-    /// The nodes that would be in touch with enough others if these were up.
+    /// Returns the nodes whose neighborhood would satisfy `enough` with exactly `up` running.
     pub fn able(&self, up: NodeSet, enough: impl Fn(NodeSet) -> bool) -> NodeSet {
-        // Most are in touch with the same ones as the node before.
+        // Consecutive nodes usually share a neighborhood, so cache the last result.
         let mut last = (NodeSet::EMPTY, false);
         let able = |node: &NodeId| {
             let group = self.linked[node.index()].intersection(up);

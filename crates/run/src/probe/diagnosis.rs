@@ -1,4 +1,4 @@
-//! What a probe found out, as data and as a note.
+//! The result of a probe, as data and as a localized message.
 
 use quorate_core::ids::{NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
@@ -6,77 +6,79 @@ use quorate_core::op::Command;
 use quorate_core::say;
 use serde::Serialize;
 
-/// What is to be said of the future of a cluster as things are.
+/// Whether the cluster is available, which repairs would help, and which failures it tolerates.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 pub struct Advice {
-    /// Clients have nothing to ask for here, so there is nothing to say.
+    /// The protocol accepts no writes, so there is nothing to diagnose.
     pub unasked: bool,
-    /// Requests stay unanswered.
+    /// The cluster answers no requests.
     pub blocked: bool,
-    /// Only the one that has waited longest does: its client reaches nobody who could answer it.
+    /// Only the oldest request is stuck: its client cannot reach a node that could answer.
     pub stranded: bool,
-    /// The request that has waited longest; `None` where nobody waits, and one was made up.
+    /// The oldest pending request, or `None` if the probe used a synthetic one.
     pub request: Option<Command>,
-    /// Where one is: whatever is enough by itself to have the request answered.
+    /// Repairs that each suffice to get the request answered.
     pub repairs: Vec<Repair>,
-    /// Who is to blame, where one node is.
+    /// The node that blocks the others, if there is exactly one.
     pub held_up: Option<HeldUp>,
-    /// Where nothing is enough by itself.
+    /// A combination that helps when no single repair does.
     pub together: Option<Together>,
-    /// Any so many more nodes can fail, and requests are answered all the same.
+    /// How many more arbitrary node failures are tolerated.
     pub spare: u8,
-    /// None has failed so far.
+    /// Every node is running.
     pub all_up: bool,
-    /// These are all but one, whichever that is.
+    /// Any single node can serve on its own.
     pub alone: bool,
-    /// Where there is none to spare: without any of these requests stay unanswered.
+    /// Nodes whose individual failure makes the cluster unavailable.
     pub vital: NodeSet,
-    /// Where links are cut and only some nodes can go on: those.
+    /// The nodes that can serve despite faulty links. Empty if all running nodes can.
     pub able: NodeSet,
-    /// Where clients have to turn to one of these: not those that only serve others.
+    /// The client-facing subset of the serving nodes. Empty if clients may contact any running
+    /// node.
     pub accept: NodeSet,
-    /// What they have to choose first, while the old one may go on alone.
+    /// The role the serving nodes must first elect, if the old leader may keep acting alone.
     #[serde(skip)]
     pub leader: Option<Say>,
 }
 
-/// A single thing that can be put right.
+/// A single repair that may restore availability.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Repair {
     Restart(NodeId),
     Resume(NodeId),
-    /// Every link of one peer.
+    /// Heals every link of one endpoint.
     Mend(Peer),
     MendAll,
     Kill(NodeId),
 }
 
-/// A node that is not in touch with enough others to get anywhere. But these still hear it, as a leader or
-/// as a candidate without hope, and so nobody gets anywhere.
+/// A leader or candidate that cannot reach a quorum, but whose messages keep other nodes from
+/// making progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct HeldUp {
     pub by: NodeId,
     pub heard_by: NodeSet,
 }
 
-/// Several things that are enough together.
+/// Several repairs that restore availability in combination.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Together {
-    /// All links have to be mended as well.
+    /// All links must be healed as well.
     pub mend: bool,
-    /// So many of these have to come back, whichever they are.
+    /// How many arbitrary members of `of` must be revived.
     pub count: u8,
     pub of: NodeSet,
-    /// Some of them are only paused.
+    /// Some of the candidates are paused rather than down.
     pub paused: bool,
 }
 
-/// So many nodes whose links have to be mended are named; where there are more, all links are meant.
+/// If healing the links of more nodes than this would help, the message suggests healing all links
+/// instead.
 const NAMED_MAX: u8 = 3;
 
 impl Advice {
-    /// Those of the nodes that run at which requests are answered.
+    /// Returns the subset of `up` that can answer requests.
     pub fn can_go_on(&self, up: NodeSet) -> NodeSet {
         match (self.blocked, self.able.is_empty()) {
             (true, _) => NodeSet::EMPTY,
@@ -85,7 +87,7 @@ impl Advice {
         }
     }
 
-    /// One or two sentences.
+    /// Summarizes the diagnosis in one or two sentences.
     pub fn say(&self) -> Say {
         if self.blocked {
             return self.say_what_helps();
@@ -145,7 +147,7 @@ impl Advice {
         }
     }
 
-    /// Each kind of repair once.
+    /// Returns one phrase for each kind of repair.
     fn repairs_in_words(&self) -> Vec<Say> {
         let nodes = |of: fn(&Repair) -> Option<NodeId>| -> NodeSet {
             self.repairs.iter().filter_map(of).collect()

@@ -1,8 +1,11 @@
-//! What can still become of a cluster is not predicted but tried out. A probe copies the moment shown,
-//! does something to the copy, lets time run, and looks whether a request is answered. All that it asks
-//! a protocol is which groups of nodes can serve, and that only to choose what is worth trying.
+//! Availability diagnosis by what-if simulation.
 //!
-//! It sees a few futures, not all of them. So what it finds holds "as things are" and proves nothing.
+//! A [`Probe`] clones the state at the cursor, applies faults or repairs to the clone, and
+//! simulates it to see whether a request is answered. The protocol's quorum rule is used only to
+//! choose which trials are worth running.
+//!
+//! A probe samples a few continuations, so its result is evidence, not proof. See [`crate::search`]
+//! for model checking.
 
 pub mod candidates;
 pub mod connectivity;
@@ -25,7 +28,7 @@ use connectivity::Touch;
 pub use diagnosis::{Advice, HeldUp, Repair, Together};
 use rollout::{Future, Trial};
 
-/// Probes the moment shown in one go.
+/// Runs a probe of the state at the cursor to completion.
 pub fn advice_on(player: &Run) -> Advice {
     let mut probe = player.probe();
     loop {
@@ -35,22 +38,24 @@ pub fn advice_on(player: &Run) -> Advice {
     }
 }
 
-/// What a probe is about: while all of this is the same, another one has little to add.
+/// The inputs that affect a probe's result. A result can be reused while this key is unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Occasion {
     pub branch: BranchId,
-    /// How much has been done to the cluster, and when the last of it.
+    /// The number of plan entries executed.
     pub planned: usize,
+    /// The time of the last fault or repair.
     pub calm_since: Micros,
+    /// The oldest pending request.
     pub waiting: Option<RequestId>,
-    /// How many leaders there were.
+    /// The number of leaders so far.
     pub led: u64,
-    /// How many of the times have come at which it is looked again though nothing was done.
+    /// The number of scheduled refreshes that have come due since `calm_since`.
     pub looked_again: usize,
 }
 
-/// So long after something was done it is looked again: a node that is back is soon counted on, and one that
-/// is gone no longer.
+/// Delays after a fault or repair at which to probe again, since nodes take time to notice failures
+/// and recoveries.
 const AGAIN: [Micros; 3] = [
     Micros::from_millis(2_000),
     Micros::from_millis(8_000),
@@ -58,50 +63,53 @@ const AGAIN: [Micros; 3] = [
 ];
 
 impl Occasion {
+    /// Returns the number of refreshes due after `calm_for` without a fault or repair.
     pub fn looked_again(calm_for: Micros) -> usize {
         AGAIN.iter().filter(|after| calm_for >= **after).count()
     }
 
-    /// Whether nothing was done to the cluster in between.
+    /// Returns `true` if no action or branch switch separates the two keys.
     pub fn is_as_calm_as(self, other: Occasion) -> bool {
         let done = |it: Occasion| (it.branch, it.planned, it.calm_since);
         done(self) == done(other)
     }
 }
 
-/// What is to be expected for a request as things are.
+/// The predicted outcome of a pending request if no further action is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Expected {
-    /// It comes, or should.
+    /// The request will be answered, or nothing explains why it would not.
     Answer,
-    /// No node is in touch with enough others.
+    /// No node can reach a quorum.
     TooFew,
-    /// This node gets nowhere and holds the others up.
+    /// This node cannot make progress and blocks the others.
     HeldUpBy(NodeId),
-    /// Enough nodes run, and mended links would help.
+    /// Enough nodes are up, and healing the links would help.
     LinksCut,
 }
 
-/// So many of those without whom too few are left speak for all of them in a large cluster.
+/// In a large cluster, once this many nodes prove critical, other nodes needed for a quorum are
+/// assumed critical without a trial.
 const SPEAKERS: u8 = 3;
 
-/// There is more to try than there was time for.
+/// The current slice's event budget ran out.
 struct Unfinished;
 
-/// A job that is done in slices.
+/// An availability diagnosis computed in time slices.
 ///
-/// Its steps are plain functions that ask [`Probe::comes`] what came of a trial. What is not known yet
-/// ends the slice, and the next one goes through the same steps again with what is known by then.
+/// The analysis is ordinary sequential code with memoized trials. When the budget runs out it
+/// returns early; the next slice starts again from the top and reuses the cached results.
 #[derive(Debug)]
 pub struct Probe {
     here: World<AnyProtocol>,
     monitor: Monitor,
-    /// The client that has waited longest.
+    /// The client with the oldest pending request.
     oldest: Option<ClientId>,
+    /// Completed trials, and whether each was answered.
     known: Vec<(Trial, bool)>,
-    /// The future of the first trial that is not known.
+    /// The suspended rollout of the first incomplete trial.
     running: Option<Future>,
-    /// What is left of the slice.
+    /// Events remaining in the current slice.
     events: u64,
 }
 
@@ -117,7 +125,7 @@ impl Probe {
         }
     }
 
-    /// Lets so many events happen in all futures together: what to say, once everything is found out.
+    /// Simulates at most `events` events. Returns the diagnosis once it is complete.
     pub fn work(&mut self, events: u64) -> Option<Advice> {
         self.events = events;
         self.advise().ok()
@@ -130,7 +138,7 @@ impl Probe {
                 ..Advice::default()
             });
         }
-        // An answer may be on its way though there will be no other.
+        // A response may already be in flight although the cluster can serve no further requests.
         if self.oldest.is_some() && self.helps(&[])? && !self.survives(NodeSet::EMPTY)? {
             self.oldest = None;
         }
@@ -163,7 +171,7 @@ impl Probe {
         Ok(advice)
     }
 
-    /// Where links are cut: the nodes at which a request is answered.
+    /// Returns the nodes that can answer a request, or the empty set if the network is healthy.
     fn who_can_go_on(&mut self) -> Result<NodeSet, Unfinished> {
         let mut able = NodeSet::EMPTY;
         if self.here.network.is_healthy() {
@@ -177,7 +185,7 @@ impl Probe {
         Ok(able)
     }
 
-    /// Everything that is enough by itself; if nothing is, what is together.
+    /// Finds every single repair that restores service or, failing that, one combination that does.
     fn what_helps(&mut self, advice: &mut Advice) -> Result<(), Unfinished> {
         for (repair, deeds) in self.repairs() {
             if self.mends(&deeds)? {
@@ -197,8 +205,8 @@ impl Probe {
         Ok(())
     }
 
-    /// A node that gets nowhere itself and holds the others up: with it gone they go on. Where several get nowhere
-    /// they are in each other's way, unless all hear the same one.
+    /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. Among
+    /// several candidates, only one that every running node hears can be blamed.
     fn held_up(&mut self) -> Result<Option<HeldUp>, Unfinished> {
         let touch = Touch::of(&self.here);
         let in_vain = self.in_vain(&touch).iter();
@@ -216,7 +224,7 @@ impl Probe {
         }
     }
 
-    /// What is to be expected for the request that has waited longest, found out in one go.
+    /// Predicts the outcome of the oldest pending request, without time slicing.
     pub fn expected(mut self) -> Expected {
         self.events = u64::MAX;
         self.expect().unwrap_or(Expected::Answer)
@@ -229,7 +237,8 @@ impl Probe {
             let client = self.oldest.map(Peer::Client);
             client.is_none_or(|client| self.here.network.links(client, node.into()))
         };
-        // Among those who all hear each other, and hear nobody else, it must come.
+        // A cleanly separated component that has a quorum and is reachable by the client must
+        // answer.
         let must_come = touch.is_clear() && able.iter().any(is_linked);
         if must_come || self.helps(&[])? {
             return Ok(Expected::Answer);
@@ -240,7 +249,7 @@ impl Probe {
         if let Some(held_up) = self.held_up()? {
             return Ok(Expected::HeldUpBy(held_up.by));
         }
-        // What mended links do not help either should have been answered.
+        // If healing does not help either, the network is not the cause.
         let is_cut = self.helps(&[Action::HealAll])?;
         Ok(if is_cut {
             Expected::LinksCut
@@ -249,13 +258,13 @@ impl Probe {
         })
     }
 
-    /// Whom all rests on, or how many can fail, whichever they are.
+    /// Finds the critical nodes or, if there are none, how many arbitrary failures are tolerated.
     fn what_can_fail(&mut self, advice: &mut Advice) -> Result<(), Unfinished> {
         let up = self.can_fail();
         let losses = self.losses();
         let mut harmless = NodeSet::EMPTY;
         if self.here.network.is_healthy() {
-            // Whoever can fail together with others can fail alone, which spares many trials.
+            // If a group can fail, so can each of its members, which saves many trials.
             let spare = losses.first().map_or(0, |lost| lost.len() - 1);
             for some in in_parts(up, spare) {
                 if self.survives(some)? {
@@ -281,7 +290,8 @@ impl Probe {
             }
             lost = some;
         }
-        // It takes even more. Those next to each other may keep the same keys.
+        // All candidates were tolerated, so try larger sets. Adjacent nodes may replicate the same
+        // keys.
         let ways = if up.len() <= SMALL { up.len() } else { 1 };
         for count in lost.len() + 1..=up.len() {
             for some in neighbours(up, count).into_iter().take(ways.into()) {
@@ -295,7 +305,8 @@ impl Probe {
         Ok(())
     }
 
-    /// Whether the oldest request is answered when this is done.
+    /// Returns whether the oldest pending request, or a new one if none is pending, is answered
+    /// after `deeds`.
     fn helps(&mut self, deeds: &[Action]) -> Result<bool, Unfinished> {
         let client = self.oldest;
         let anybody = NodeSet::all(self.here.protocol.size());
@@ -303,20 +314,21 @@ impl Probe {
         self.comes(Trial { client, ..trial })
     }
 
-    /// The same, and new requests are answered from then on, too: who has just taken the lead may count all as
-    /// there, and take one request and no more.
+    /// Like `helps`, but also requires a new request to be answered. A new leader may assume that
+    /// all nodes are up and serve only one request.
     fn mends(&mut self, deeds: &[Action]) -> Result<bool, Unfinished> {
         let anybody = NodeSet::all(self.here.protocol.size());
         Ok(self.helps(deeds)? && self.comes(Trial::new(deeds.to_vec(), anybody))?)
     }
 
-    /// Whether a new request is answered after the loss of these nodes.
+    /// Returns whether a new request is answered after these nodes crash.
     fn survives(&mut self, lost: NodeSet) -> Result<bool, Unfinished> {
         let anybody = NodeSet::all(self.here.protocol.size());
         self.comes(Trial::new(lost.iter().map(Action::Kill).collect(), anybody))
     }
 
-    /// Whether the answer comes that a trial is about.
+    /// Returns whether a trial's request is answered, running or resuming its rollout unless the
+    /// result is cached.
     fn comes(&mut self, trial: Trial) -> Result<bool, Unfinished> {
         if let Some((_, comes)) = self.known.iter().find(|(known, _)| *known == trial) {
             return Ok(*comes);
@@ -326,7 +338,7 @@ impl Probe {
         let comes = future.run(&mut self.events, &self.monitor);
         match comes {
             Some(comes) => self.known.push((trial, comes)),
-            // The next slice comes to this trial again.
+            // The next slice reaches this trial again and resumes it.
             None => self.running = Some(future),
         }
         comes.ok_or(Unfinished)

@@ -1,5 +1,5 @@
-//! One future of a moment: a copy of the world in which something is done, a client waits for an
-//! answer, and time runs until it comes or is not to be expected any more.
+//! One simulated continuation: applies a trial's actions to a cloned world and runs until a client
+//! is answered or times out.
 
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
@@ -12,24 +12,25 @@ use quorate_sim::world::World;
 
 use super::connectivity::Touch;
 
-/// It is looked so far ahead, or so many times as long as the longest timer runs.
+/// Minimum simulated time to wait for a response.
 const AHEAD: Micros = Micros::from_millis(12_000);
+/// The wait is at least this multiple of the longest pending timer.
 const TIMERS: u64 = 10;
 
-/// So many times as long as that, and the nodes know who is gone.
+/// Nodes are assumed to have detected failures after this multiple of the longest pending timer.
 const TIMERS_TO_NOTICE: u64 = 4;
 
-/// Where more than this happens without an answer, none is expected.
+/// A rollout that reaches this many events counts as unanswered.
 const EVENTS_MAX: u64 = 300_000;
 
-/// Something to try.
+/// A what-if question: is a request answered after these actions?
 #[derive(Clone, PartialEq, Debug)]
 pub struct Trial {
-    /// What is done first.
     pub deeds: Vec<Action>,
-    /// Who waits for the answer: a client of the run, or one of our own with a new request.
+    /// The client whose pending request is observed, or `None` to add a synthetic client with new
+    /// requests.
     pub client: Option<ClientId>,
-    /// Whom one of our own turns to. It is on their side of a partition.
+    /// The nodes that a synthetic client contacts. It is placed on their side of any partition.
     pub asks: NodeSet,
 }
 
@@ -44,28 +45,30 @@ impl Trial {
     }
 }
 
-/// A future under way.
+/// A trial in progress.
 #[derive(Debug)]
 pub struct Future {
     world: World<AnyProtocol>,
-    /// Who waits for an answer.
+    /// The client being observed.
     client: ClientId,
-    /// The keys that a client of our own asks for one after the other, the current one last; none
-    /// while a client of the run waits.
+    /// Keys that the synthetic client has yet to write, the current one last. Empty while observing
+    /// an existing client.
     keys: Vec<Key>,
-    /// When a client of our own asks, and whom: the cluster has noticed by then what has happened.
+    /// When the synthetic client starts and which nodes it contacts. The delay lets the cluster
+    /// detect failures first.
     asks: Option<(Micros, NodeSet)>,
-    /// A write failed, and it is looked whether that is because something was decided for good.
+    /// A write failed, and a read is checking whether the key already has a final value.
     looks: bool,
-    /// Nobody knows whether a write took effect, and it is tried again.
+    /// A write had an unknown outcome and is being retried.
     unsure: bool,
+    /// The deadline for the current request.
     until: Micros,
-    /// So long is waited for each answer.
+    /// The time allowed for each request.
     ahead: Micros,
     events: u64,
 }
 
-/// Hears what one client is told.
+/// Captures the final response to one client's request.
 struct Ear {
     client: ClientId,
     heard: Option<Response>,
@@ -80,15 +83,15 @@ impl Sink<AnyProtocol> for Ear {
 }
 
 impl Future {
-    /// What is to be tried is done now, and then nothing more.
+    /// Clones the world and applies the trial's actions. No further faults are injected.
     pub fn after(trial: &Trial, here: &World<AnyProtocol>, monitor: &Monitor) -> Future {
         let mut world = here.clone();
         world.hurry_clients();
         for deed in &trial.deeds {
-            // What is not possible is passed over, as in a plan.
+            // Inapplicable actions are skipped, as in a plan.
             let _ = world.act(*deed, &mut Deaf);
         }
-        // What is killed now tells, too, how long things take.
+        // Timers of nodes that were just killed also indicate the protocol's time scale.
         let nodes = here.nodes.iter().chain(&world.nodes);
         let running = nodes.flat_map(|node| &node.timers);
         let longest = running.map(|timer| timer.due.minus(world.now()).0).max();
@@ -112,7 +115,7 @@ impl Future {
                 future.world.let_client_ask(client, nodes, &mut Deaf);
             }
             None => {
-                // Who asks a liar may wait for ever, and that says nothing of the others.
+                // A Byzantine node may never answer, which says nothing about the honest ones.
                 let honest = trial.asks.difference(here.liars());
                 let asks = if honest.is_empty() {
                     trial.asks
@@ -127,7 +130,8 @@ impl Future {
         future
     }
 
-    /// Time runs on for some events: whether the answer comes, once that is known.
+    /// Simulates while `events` remain, decrementing it. Returns whether the request was answered,
+    /// or `None` if that is not yet known.
     pub fn run(&mut self, events: &mut u64, monitor: &Monitor) -> Option<bool> {
         let mut ear = Ear {
             client: self.client,
@@ -156,29 +160,29 @@ impl Future {
         None
     }
 
-    /// The client was told something: whether that settles the matter.
+    /// Handles a response. Returns the trial's result if it is now known.
     fn hear(&mut self, response: Response, monitor: &Monitor) -> Option<bool> {
         let is_done = matches!(response, Response::Done { .. } | Response::Swapped { .. });
         let Some(key) = self.keys.last().copied() else {
             if !is_done {
-                // It was given up, which need not mean that the next one fares no better.
+                // The existing request was abandoned, but a new one might succeed.
                 self.client = self.world.add_client();
                 self.ask(self.all(), monitor);
             }
             return is_done.then_some(true);
         };
         match response {
-            // It may be there all the same, so that reading it would prove nothing.
+            // The write may have taken effect anyway, so a read would prove nothing.
             Response::Unsure | Response::Failed if self.unsure || response == Response::Unsure => {
                 self.unsure = true;
                 self.request(write(key), None);
             }
-            // What is decided once for all cannot be written, but read. A write can also be refused.
+            // A write-once value rejects writes but can be read. Read to tell that from a refusal.
             Response::Failed if !self.looks => {
                 self.looks = true;
                 self.request(Command::Read { key }, None);
             }
-            // Refused for now: whoever wants it written tries again.
+            // The key is empty, so the refusal was temporary: retry.
             Response::Done { value: None } if self.looks => {
                 self.looks = false;
                 self.request(write(key), None);
@@ -197,7 +201,7 @@ impl Future {
         None
     }
 
-    /// A client of our own begins to ask these nodes.
+    /// Places the synthetic client on the same side as `nodes` and sends its first request.
     fn ask(&mut self, nodes: NodeSet, monitor: &Monitor) {
         let client = Peer::Client(self.client);
         let islands = self.world.network.islands().into_iter();
@@ -221,11 +225,11 @@ impl Future {
             command,
         };
         let done = self.world.act(request, &mut Deaf);
-        assert!(done.is_ok(), "one can always ask");
+        assert!(done.is_ok(), "client requests are always applicable");
     }
 
-    /// Those of these nodes that a client would turn to sooner or later and not in vain, as far as one
-    /// can say that beforehand. So that not all the time goes by while it asks the dead.
+    /// Narrows `nodes` to those likely to answer, so that the client does not spend its time on
+    /// unreachable ones.
     fn worth_asking(&self, nodes: NodeSet, monitor: &Monitor) -> NodeSet {
         let client = Peer::Client(self.client);
         let protocol = &*self.world.protocol;
@@ -251,8 +255,8 @@ fn write(key: Key) -> Command {
     Command::Write { key, value: 1 }
 }
 
-/// One key for each group of nodes that keep the same keys: the last one that holds nothing yet, if
-/// there is any, since nobody else is likely to ask for it.
+/// Picks one key per distinct replica set. Prefers the highest unwritten key, which other clients
+/// are least likely to use.
 fn keys(world: &World<AnyProtocol>) -> Vec<Key> {
     let protocol = &world.protocol;
     let nodes = || (0..protocol.size()).map(NodeId);

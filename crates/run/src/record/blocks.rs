@@ -1,5 +1,5 @@
-//! Which blocks there have been, and who built on which: the tree of blocks as it grew. What nodes know
-//! is less: they forget a branch that lost.
+//! Records the growth of the block tree in proof-of-work runs, including abandoned forks that the
+//! nodes themselves forget.
 
 use std::collections::VecDeque;
 
@@ -11,35 +11,37 @@ use quorate_sim::world::World;
 
 use super::SIDE_MAX;
 
+/// A block and the circumstances in which it was mined.
 #[derive(Clone, Copy, Debug)]
 pub struct Found {
-    /// There had been so many events by then.
+    /// The number of events executed when the block appeared.
     pub steps: u64,
     pub at: Micros,
-    /// The first node of the part of the network in which that was.
+    /// Identifies the miner's network component by its lowest node id.
     pub part: NodeId,
     pub block: BlockFace,
 }
 
-/// A node went on to another block.
+/// A node switched to a different chain tip.
 #[derive(Clone, Copy, Debug)]
 pub struct Left {
     pub steps: u64,
     pub at: Micros,
     pub node: NodeId,
-    /// Where it had been.
+    /// The tip before the switch.
     pub site: Site,
 }
 
+/// All mined blocks and tip changes of a branch, in order.
 #[derive(Clone, Debug, Default)]
 pub struct Work {
     pub found: VecDeque<Found>,
     pub left: VecDeque<Left>,
-    /// Where each node builds now.
+    /// The current tip of each node.
     sites: Vec<Site>,
 }
 
-/// The first of those that a node can talk to.
+/// Returns the lowest node id in the network component of `node`.
 fn part_of(world: &World<AnyProtocol>, node: NodeId) -> NodeId {
     if world.network.is_healthy() {
         return NodeId(0);
@@ -52,7 +54,8 @@ fn part_of(world: &World<AnyProtocol>, node: NodeId) -> NodeId {
 }
 
 impl Work {
-    /// Takes down what is new since the last event.
+    /// Records the blocks and tip changes since the last call. Does nothing for protocols without a
+    /// chain.
     pub fn follow(&mut self, world: &World<AnyProtocol>) {
         let (steps, at) = (world.steps(), world.now());
         for (node, slot) in world.nodes.iter().enumerate() {
@@ -94,7 +97,7 @@ impl Work {
         }
     }
 
-    /// As it was when the world was so.
+    /// Rewinds the history to the earlier state `world`.
     pub fn back_to(&mut self, world: &World<AnyProtocol>) {
         self.found.retain(|found| found.steps <= world.steps());
         self.left.retain(|left| left.steps <= world.steps());

@@ -1,7 +1,8 @@
-//! What happened on one branch: events with their causes, messages with their fates, operations
-//! of clients. The one source for the stage, the diagram, the inspector and all exports.
+//! The trace of one branch: events and their causes, messages and their delivery status, and client
+//! operations. All views and exports are derived from it.
 //!
-//! The record is bounded. When it is full the oldest part goes, and `first_step` says so.
+//! The trace is bounded. When it is full, the oldest events are discarded and
+//! [`Record::first_step`] increases.
 
 pub mod blocks;
 pub mod recorder;
@@ -23,49 +24,51 @@ use quorate_sim::world::World;
 pub use blocks::Work;
 pub use recorder::Tap;
 
-/// So many events are kept; a tenth goes at a time.
+/// Limit on the events retained per branch. A tenth is discarded when it is reached.
 pub const EVENTS_MAX: usize = 120_000;
 
-/// So many client operations, marks and actions are kept.
+/// Limit on the length of each auxiliary list: operations, markers, votes and blocks.
 const SIDE_MAX: usize = 40_000;
 
-/// Messages per entry of the index of ends.
+/// Messages per entry of the end-time index.
 const CHUNK: u32 = 256;
 
-/// One event.
+/// A recorded simulator event.
 #[derive(Clone, Debug)]
 pub struct Event {
     pub at: Micros,
     pub what: Happening<AnyProtocol>,
-    /// The event that made this one happen.
+    /// The step number of the event that caused this one.
     pub cause: u64,
-    /// The number of the first message sent in it (or later).
+    /// The number of the first message sent during or after this event.
     pub messages_from: u32,
 }
 
-/// One message.
+/// A recorded message.
 #[derive(Clone, Debug)]
 pub struct Message {
     pub key: MessageKey,
     pub body: Body<AnyProtocol>,
     pub sent: Micros,
     pub due: Micros,
-    /// Each time that a person changed its arrival, and what that was before.
+    /// Manual changes to the arrival time, as (time of change, previous arrival time).
     pub moved: Vec<(Micros, Micros)>,
     pub fate: Fate,
-    /// It was lost from the start: by chance, or because its link was cut when it was sent.
+    /// Lost when sent, either at random or because the link was cut.
     pub doomed: bool,
-    /// When it came to the door of a paused node.
+    /// When the message was queued at a paused node.
     pub door: Option<Micros>,
+    /// The step number of the event that sent the message.
     pub sent_by: u64,
-    /// Its place in the table of labels, and which table that was.
+    /// Cached reference into the run's label table, valid for one generation of that table.
     pub label: Cell<(u16, u16)>,
-    /// Its colour, and whether it is background, once that was asked for.
+    /// Cached color and whether this is background traffic.
     pub tone: Cell<Option<(Tone, bool)>>,
 }
 
 impl Message {
-    /// When it stops being something to draw.
+    /// Returns when the message is delivered or lost, or the maximum time while it is queued at a
+    /// paused node.
     pub fn end(&self) -> Micros {
         match self.fate {
             Fate::UnderWay => self.due,
@@ -74,7 +77,8 @@ impl Message {
         }
     }
 
-    /// How far it has come at a time, from 0 to 1.
+    /// Returns the fraction of its path that the message has covered at `at`, allowing for
+    /// rescheduling.
     pub fn progress(&self, at: Micros) -> f32 {
         let part = |from: Micros, to: Micros, at: Micros| {
             if to <= from {
@@ -96,31 +100,33 @@ impl Message {
     }
 }
 
-/// One operation of a client.
+/// A client operation and its response.
 #[derive(Clone, Copy, Debug)]
 pub struct Operation {
     pub id: RequestId,
     pub command: Command,
     pub asked: Micros,
     pub answered: Option<(Micros, Response)>,
-    /// The events in which it was asked and answered.
+    /// The step number of the invocation.
     asked_in: u64,
+    /// The step number of the response; meaningful only once answered.
     answered_in: u64,
 }
 
 impl Operation {
-    /// Whether it had been asked after so many events. Several can happen at the same time.
+    /// Returns `true` if the operation was invoked within the first `steps` events. Timestamps
+    /// cannot decide this, since events may share one.
     pub fn is_asked_by(&self, steps: u64) -> bool {
         self.asked_in < steps
     }
 
-    /// Its answer, if that had come after so many events.
+    /// Returns the response if it arrived within the first `steps` events.
     pub fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
         self.answered.filter(|_| self.answered_in < steps)
     }
 }
 
-/// Something worth a mark.
+/// A notable event, indexed separately for the timeline and narration.
 #[derive(Clone, Copy, Debug)]
 pub struct Marked {
     pub step: u64,
@@ -136,40 +142,44 @@ pub enum MarkedWhat {
     Settled(RequestId),
 }
 
-/// A vote, as it was counted.
+/// An affirmative vote counted by a node.
 #[derive(Clone, Copy, Debug)]
 pub struct Vote {
     pub step: u64,
     pub at: Micros,
+    /// The node that counts the votes.
     pub by: NodeId,
     pub from: NodeId,
-    /// All who have said yes by then, in how many seats, and how many there are and must be.
+    /// All affirmative voters so far, including this one.
     pub yes: NodeSet,
+    /// The total weight of `yes`.
     pub have: u8,
+    /// The weight required for a quorum.
     pub need: u8,
+    /// The total weight of all members.
     pub of: u8,
 }
 
 impl Vote {
-    /// Whether the quorum was there with it.
+    /// Returns `true` if a quorum exists once this vote is counted.
     pub fn closes(&self) -> bool {
         self.have >= self.need
     }
 }
 
-/// The record of one branch.
+/// The trace of one branch.
 #[derive(Clone, Debug)]
 pub struct Record {
     events: VecDeque<Event>,
     first_step: u64,
     messages: VecDeque<Message>,
     first_message: u32,
-    /// The latest end of each run of messages, so that what is drawn at a time is found quickly.
+    /// The latest end time in each chunk of messages, which lets time queries skip whole chunks.
     ends: VecDeque<Micros>,
     pub operations: VecDeque<Operation>,
-    /// The oldest operations were let go.
+    /// Some of the oldest operations have been discarded.
     operations_gone: bool,
-    /// Judges what the clients saw, where the protocol promises something of it.
+    /// Checks the client history. Present only if the protocol claims linearizability.
     pub judge: Option<Judge>,
     pub marks: VecDeque<Marked>,
     pub votes: VecDeque<Vote>,
@@ -197,27 +207,26 @@ impl Default for Record {
 }
 
 impl Record {
-    /// Events so far, those thinned out included.
+    /// Returns the total number of events, including discarded ones.
     pub fn steps(&self) -> u64 {
         self.first_step + self.events.len() as u64
     }
 
-    /// How many events are kept.
     pub fn kept(&self) -> usize {
         self.events.len()
     }
 
-    /// The first event that is kept.
+    /// Returns the step number of the oldest retained event.
     pub fn first_step(&self) -> u64 {
         self.first_step
     }
 
-    /// The event with this number; the first is 0.
+    /// Returns the event with this zero-based step number, if it is retained.
     pub fn event(&self, step: u64) -> Option<&Event> {
         self.events.get(step.checked_sub(self.first_step)? as usize)
     }
 
-    /// The events between two times, with their numbers.
+    /// Returns the events in `from..=to` with their step numbers.
     pub fn events_between(&self, from: Micros, to: Micros) -> impl Iterator<Item = (u64, &Event)> {
         let start = self.events.partition_point(|event| event.at < from);
         let end = self.events.partition_point(|event| event.at <= to);
@@ -230,7 +239,8 @@ impl Record {
             .get(no.checked_sub(self.first_message)? as usize)
     }
 
-    /// Messages sent until `at` that end at `since` or later, in the order of sending.
+    /// Returns the messages in flight at any time in `since..=at`, with their numbers, in send
+    /// order.
     pub fn messages_between(
         &self,
         since: Micros,
@@ -252,14 +262,14 @@ impl Record {
             })
     }
 
-    /// The last so many messages that were sent by then, the newest first.
+    /// Returns up to `most` messages sent by `at`, newest first.
     pub fn latest_messages(&self, at: Micros, most: usize) -> impl Iterator<Item = &Message> {
         let sent = self.messages.partition_point(|message| message.sent <= at);
         let first = sent.saturating_sub(most);
         self.messages.range(first..sent).rev()
     }
 
-    /// The same record as it was when the world was so.
+    /// Returns a copy of the trace rewound to the earlier state `world`.
     pub fn up_to(&self, world: &World<AnyProtocol>, at: Micros) -> Record {
         let (steps, messages) = (world.steps(), world.messages_sent());
         let mut record = self.clone();
@@ -273,7 +283,7 @@ impl Record {
             .div_ceil(CHUNK)
             .saturating_sub(self.first_message / CHUNK);
         record.ends.truncate(chunks as usize);
-        // What was still open then is open again, whatever came of it in the very same instant.
+        // Reopen the messages that were in flight, even those resolved later in the same instant.
         for flight in world.in_flight() {
             let Some(message) = record.message_mut(flight.no) else {
                 continue;
@@ -304,13 +314,13 @@ impl Record {
         record
     }
 
-    /// Goes through all operations again, in the order in which they were asked and answered.
+    /// Feeds all operations to a fresh consistency monitor in their original order.
     fn judge_anew(&self, mut judge: Judge) -> Judge {
         if self.operations_gone {
             judge.lost_its_beginning();
             return judge;
         }
-        // Within one event a client is answered first and asks the next thing then.
+        // Within one event, a client receives its response before it sends the next request.
         let mut order: Vec<(u64, bool, &Operation)> = Vec::new();
         for operation in &self.operations {
             order.push((operation.asked_in, true, operation));
@@ -323,13 +333,13 @@ impl Record {
             match operation.answered {
                 _ if asks => judge.asked(operation.id, operation.command),
                 Some((at, response)) => judge.settled(operation.id, response, step + 1, at),
-                None => unreachable!("only answers are in the order as answers"),
+                None => unreachable!("only answered operations have a response entry"),
             }
         }
         judge
     }
 
-    /// About how many bytes are kept.
+    /// Returns the approximate memory use in bytes.
     pub fn bytes(&self) -> usize {
         self.events.capacity() * size_of::<Event>()
             + self.messages.capacity() * size_of::<Message>()
@@ -352,7 +362,8 @@ impl Record {
             .get_mut(no.checked_sub(self.first_message)? as usize)
     }
 
-    /// A vote was counted. Where one of several groups is needed, the nearest to being whole counts.
+    /// Records a vote. If the quorum is any one of `groups`, progress is measured against the group
+    /// closest to completion.
     fn vote<Q>(&mut self, by: NodeId, from: NodeId, count: &Count<Q>, groups: &[NodeSet]) {
         let yes = count.yes.with(from);
         let nearest = groups
@@ -389,7 +400,8 @@ impl Record {
         });
     }
 
-    /// Makes room by letting the oldest tenth go.
+    /// Discards up to `oldest` of the oldest events, and the messages they sent. At least one event
+    /// is kept.
     pub fn let_go(&mut self, oldest: usize) {
         let go = oldest.min(self.events.len().saturating_sub(1));
         self.events.drain(..go);

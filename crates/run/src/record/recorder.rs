@@ -1,4 +1,4 @@
-//! How what happens gets into the record.
+//! The simulator observer that writes the trace.
 
 use std::cell::Cell;
 
@@ -14,9 +14,9 @@ use quorate_sim::observer::{Fate, Happening, Sent, Sink};
 
 use super::{EVENTS_MAX, Event, MarkedWhat, Message, Operation, Record, SIDE_MAX};
 
-/// Hears what happens; keeps it when it is new, and gathers the facts that promises need.
+/// Appends new events to the trace and collects input for the property monitor.
 pub struct Tap<'a> {
-    /// `None` while an event that is on record is replayed.
+    /// `None` while replaying events that are already recorded.
     pub record: Option<&'a mut Record>,
     pub facts: &'a mut Vec<Fact>,
 }
@@ -54,7 +54,7 @@ impl Sink<AnyProtocol> for Tap<'_> {
         let fate = message
             .lost
             .map_or(Fate::UnderWay, |(at, why)| Fate::Lost(at, why));
-        // A copy made by hand tells what was known when the original was sent.
+        // A duplicate has the same causal past as the original message.
         let original = match record.events.back().map(|event| &event.what) {
             Some(Happening::Acted(Action::Duplicate(key))) => {
                 record.messages.iter().rfind(|sent| sent.key == *key)
@@ -119,7 +119,7 @@ impl Sink<AnyProtocol> for Tap<'_> {
         let Input::Message { from, message } = input else {
             return;
         };
-        // Blocks on a chain are nobody's votes.
+        // Block confirmations are not votes.
         if protocol.capabilities().confirmation_depth.is_some() {
             return;
         }

@@ -1,5 +1,5 @@
-//! What was found: a promise, the steps to where it is broken, and the same steps with times, played
-//! once to see that a run breaks the promise too.
+//! Turns a model checker trace into a timed plan, and replays it to confirm that the simulator
+//! violates the same property.
 
 use quorate_check::cluster::retime::let_travel;
 use quorate_check::cluster::schedule::lay_out_so_that;
@@ -19,44 +19,47 @@ use serde::{Deserialize, Serialize};
 use crate::view_model::Standing;
 use crate::{Run, open};
 
-/// How long after the last step an answer still owed counts as never coming.
+/// A response still missing this long after the last step counts as a liveness violation.
 const OVERDUE: Micros = Micros::from_millis(90_000);
+/// Interval between checks while waiting for a liveness violation.
 const STRIDE: Micros = Micros::from_millis(1_000);
 
-/// A broken promise.
+/// A sequence of steps that violates a property.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Finding {
     pub promise: PropertyId,
-    /// A liveness promise: it is broken in the calm after the last step, not by that step.
+    /// The violation appears in the fault-free execution after the last step, not at that step.
     pub in_the_end: bool,
     pub steps: Vec<StepNote>,
-    /// `None` when the steps cannot be given times: clocks and clients do as they do, and the search
-    /// left time out.
+    /// `None` if the steps cannot be scheduled. The model checker ignores time, so real timers and
+    /// clients may rule the trace out.
     pub schedule: Option<Schedule>,
 }
 
-/// The steps with times, to be played from the moment at which the search began.
+/// A timed version of a counterexample, to be played from the search's starting point.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Schedule {
     pub plan: Vec<Intervention>,
-    /// When each step of the finding happens.
+    /// The time of each step of the counterexample.
     pub times: Vec<Micros>,
-    /// By then the promise is broken, and a run of it has this hash.
+    /// A time by which the property is violated.
     pub until: Micros,
+    /// The run's hash at `until`.
     pub hash: u64,
 }
 
-/// What somebody sees in the end who plays a finding.
+/// The violation observed when a counterexample is replayed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Seen {
     pub at: Micros,
     pub why: Say,
-    /// If nodes run a program, the line that led to it.
+    /// The responsible source line, if the nodes run a user's program.
     pub line: Option<u32>,
 }
 
 impl Finding {
-    /// Plays it from the beginning of its run.
+    /// Replays the counterexample with the settings of `scenario`. Returns `None` if it has no
+    /// schedule or does not reproduce.
     pub fn played(&self, scenario: Scenario) -> Option<Seen> {
         let schedule = self.schedule.as_ref()?;
         let plan = schedule.plan.clone();
@@ -81,7 +84,8 @@ impl Finding {
     }
 }
 
-/// What some nodes have of a key, and what the others have, where that is not the same.
+/// Describes the two sides of the first key on which the nodes disagree, if they hold exactly two
+/// different values.
 fn on_disks(run: &Run) -> Option<(Say, Say)> {
     let nodes = NodeSet::all(run.stage().nodes.len() as u8);
     let differing = (0..Key::COUNT).map(Key).find_map(|key| {
@@ -111,7 +115,7 @@ fn on_disks(run: &Run) -> Option<(Say, Say)> {
     is_pair.then(|| (say(this), say(that)))
 }
 
-/// A step as data, to be put into words in any language.
+/// A language-independent description of one counterexample step. Pairs are (sender, receiver).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum StepNote {
     Heard(Peer, Peer),
@@ -127,12 +131,12 @@ pub enum StepNote {
     AskedAgain(ClientId),
     Cut(NodeId, NodeId),
     Ordered(NodeId),
-    /// A unit of time goes by, for everybody but perhaps one.
+    /// One unit of time passes for all nodes except the given one.
     TimePassed(Option<NodeId>),
-    /// A node's timers run this much slower (+) or faster (−), in thousandths. Never a step of the search
-    /// itself, which has no clocks.
+    /// A node's timers run slower (positive) or faster (negative), in thousandths. Added during
+    /// scheduling, since the model checker has no clocks.
     ClockRuns(NodeId, i16),
-    /// A node begins to tell these nodes something else.
+    /// A node starts equivocating toward the given nodes.
     Lied(NodeId, NodeSet),
 }
 
@@ -195,7 +199,7 @@ impl StepNote {
     }
 }
 
-/// Shortens what a search has found as far as possible, and gives its steps times.
+/// Minimizes and schedules a violation found by the model checker.
 pub(super) fn finding(
     explorer: &mut Explorer<Cluster<AnyProtocol, Planned>>,
     found: search::Finding,
@@ -223,7 +227,7 @@ pub(super) fn finding(
     })
 }
 
-/// Where the steps are played.
+/// The inputs needed to schedule and replay a trace.
 struct Stage<'a> {
     protocol: &'a AnyProtocol,
     clients: &'a Planned,
@@ -233,9 +237,9 @@ struct Stage<'a> {
     in_the_end: bool,
 }
 
-/// Steps with times, and the plan by which a run takes them.
+/// A schedule that has been confirmed by replay.
 struct Played {
-    /// What is done before the first step.
+    /// Setup actions that precede the first step.
     begun: Vec<Intervention>,
     times: Vec<Micros>,
     plan: Vec<Intervention>,
@@ -244,7 +248,7 @@ struct Played {
 }
 
 impl Stage<'_> {
-    /// The steps with times, and what is done before the first of them.
+    /// Schedules the steps. Also returns the setup steps that precede them.
     fn schedule(&self, steps: &[Step<AnyProtocol>]) -> Option<(Vec<StepNote>, Schedule)> {
         let fewer = (!self.clients.choose_when).then(|| self.heard(steps));
         let fewer = fewer.and_then(|fewer| self.played(&fewer, steps));
@@ -268,8 +272,8 @@ impl Stage<'_> {
         (!schedule.plan.is_empty()).then_some((notes, schedule))
     }
 
-    /// The clients without what nobody hears of them. In a search all of them may have asked from the
-    /// beginning, which says nothing.
+    /// Truncates each client's script after its last delivered request. The model may issue all
+    /// requests up front, and undelivered ones are irrelevant.
     fn heard(&self, steps: &[Step<AnyProtocol>]) -> Planned {
         let mut clients = self.clients.clone();
         let Ok(mut player) = open(self.scenario) else {
@@ -294,12 +298,14 @@ impl Stage<'_> {
         clients
     }
 
-    /// The steps with times as they play best, when these clients ask.
+    /// Schedules the steps for these clients, preferring natural message delays to forced
+    /// deliveries.
     fn played(&self, clients: &Planned, steps: &[Step<AnyProtocol>]) -> Option<Played> {
         let done = self.scenario.plan.iter().filter(|p| p.at <= self.from);
         let begun = done.count();
         let last = |laid_out: &Scenario| laid_out.plan.last().map_or(self.from, |last| last.at);
-        // In a network in which nothing moves nobody is answered, which says nothing of the end.
+        // Forced delivery freezes the network, so missing responses would not show a liveness
+        // violation.
         let good_for = |laid_out: &Scenario| {
             if self.in_the_end {
                 return Some(None);
@@ -314,7 +320,7 @@ impl Stage<'_> {
         let flowing = flowing.and_then(|flowing| Some((self.broken_in(&flowing, last)?, flowing)));
         let ((until, hash), best) = match flowing {
             Some(flowing) => flowing,
-            // A viewer would not see why, but the outcome is the same.
+            // Forced deliveries are harder to follow but give the same outcome.
             None => (standing?, laid_out.scenario),
         };
         Some(Played {
@@ -326,8 +332,8 @@ impl Stage<'_> {
         })
     }
 
-    /// When a run of it, the last step of which is at that time, breaks the promise, and the hash of
-    /// the run then; `None` when it does not.
+    /// Replays a scenario whose last step is at `last`. Returns a time by which the property is
+    /// violated and the run's hash at that time.
     fn broken_in(&self, scenario: &Scenario, last: Micros) -> Option<(Micros, u64)> {
         let mut player = open(scenario).ok()?;
         let mut until = last.plus(Micros(1));

@@ -1,4 +1,4 @@
-//! What a hunt has looked at, and what it has not: as much a part of its answer as what it found.
+//! Reports what a search did and did not explore.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_protocols::PropertyId;
@@ -6,24 +6,22 @@ use serde::{Deserialize, Serialize};
 
 use super::passes::{Topic, Way};
 
-/// Why a search ended.
+/// Why a search pass ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Ended {
-    /// It has seen everything that can happen within the budgets.
+    /// Every state reachable within the budgets was visited.
     Everything,
-    /// Everything that it was looking for was found.
+    /// A counterexample was found for every property of the pass.
     Found,
-    /// It reached the limit on states.
     States,
-    /// It reached the limit on memory.
     Memory,
-    /// It was a random search, and ran to its end.
+    /// A randomized pass ran to completion, which is not exhaustive.
     Chance,
-    /// Somebody stopped it, or it never began.
+    /// The pass was cancelled or never started.
     Stopped,
 }
 
-/// One search of a hunt.
+/// The result of one search pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PassReport {
     pub topic: Topic,
@@ -33,23 +31,24 @@ pub struct PassReport {
     pub ended: Ended,
 }
 
-/// All of it.
+/// The extent of a whole search.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Coverage {
     pub passes: Vec<PassReport>,
     pub budgets: Budgets,
-    /// Budgets that ran out somewhere: with more of them the search would reach more.
+    /// Budgets exhausted on some path. Raising them could reach more states.
     pub ran_out: Vec<Cost>,
-    /// Promises of the protocol that are not judged by a search.
+    /// Properties of the protocol that the search does not check.
     pub unjudged: Vec<PropertyId>,
-    /// How many later interventions of the plan were left out: faults come from the budgets.
+    /// The number of later plan entries ignored, because the search injects faults from its budgets
+    /// instead.
     pub left_out: u32,
-    /// Something was decided in some state that was looked at; `None` where nobody asked.
+    /// Whether a value was decided in any visited state, or `None` if no pass checked that.
     pub decided: Option<bool>,
 }
 
 impl Coverage {
-    /// Whether everything within the budgets was searched.
+    /// Returns `true` if every pass was exhaustive or found all its counterexamples.
     pub fn is_all(&self) -> bool {
         let all = |pass: &PassReport| matches!(pass.ended, Ended::Everything | Ended::Found);
         self.passes.iter().all(all)

@@ -1,4 +1,4 @@
-//! The hunt itself, in slices: one search after the other, and what each finds.
+//! Runs the passes of a counterexample search in time slices.
 
 use std::collections::VecDeque;
 
@@ -19,43 +19,44 @@ use super::coverage::{Coverage, Ended, PassReport};
 use super::job::{Job, later};
 use super::passes::{Pass, Topic, Way, can_break, one_pass, passes, unjudged};
 
-/// How far it has come.
+/// The progress of a running search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Progress {
     pub topic: Topic,
     pub way: Way,
-    /// The number of this search, from 1, and how many there are.
+    /// The one-based number of the current pass.
     pub pass: u8,
     pub passes: u8,
-    /// Distinct states of this search, the most there may be, and how many are still in the frontier.
+    /// Distinct states visited in this pass.
     pub states: u32,
     pub most: u32,
+    /// The size of the frontier.
     pub waiting: u32,
-    /// Steps from the beginning to the states that are looked at.
+    /// The number of steps from the initial state to the states being expanded.
     pub depth: u32,
-    /// Distinct states of all searches so far.
+    /// The sum of distinct states over all passes so far.
     pub all_states: u64,
-    /// Memory that the states of this search take.
+    /// Memory used by this pass.
     pub bytes: u64,
 }
 
-/// After so many states it looks whether something was found: some take a millisecond, some fifty.
+/// States expanded between checks for violations. Kept small because expansion time varies widely
+/// between models.
 pub const FEW: u64 = 16;
 
-/// A search under way, and what it is about.
 struct Running {
     pass: Pass,
     explorer: Explorer<Cluster<AnyProtocol, Planned>>,
-    /// How many of its findings have been reported.
+    /// The number of the checker's violations already processed.
     reported: usize,
 }
 
-/// A hunt under way.
+/// A counterexample search in progress.
 pub struct Hunt {
     job: Job,
     scenario: Scenario,
     protocol: AnyProtocol,
-    /// Those that were planned, in all.
+    /// The total number of passes, excluding skipped ones.
     planned: usize,
     left: VecDeque<Pass>,
     running: Option<Running>,
@@ -67,7 +68,7 @@ pub struct Hunt {
 }
 
 impl Hunt {
-    /// Refuses a job that is not about a sound scenario.
+    /// Prepares a search. Fails if the job's scenario is invalid.
     pub fn new(job: Job) -> Result<Hunt, Say> {
         let (scenario, protocol) = job.opened()?;
         let spec = protocol.spec();
@@ -90,7 +91,8 @@ impl Hunt {
         })
     }
 
-    /// Expands up to this many more states, or until something is found.
+    /// Expands about `states` more states, stopping early at a violation. Returns the new
+    /// counterexamples.
     pub fn run_for(&mut self, states: u64) -> Vec<Finding> {
         let Some(mut running) = self.running.take().or_else(|| self.next()) else {
             return Vec::new();
@@ -118,8 +120,7 @@ impl Hunt {
         findings
     }
 
-    /// How far the search under way has come; before the first slice and after the last there is
-    /// none.
+    /// Returns the progress of the current pass, or `None` if no pass is active.
     pub fn progress(&self) -> Option<Progress> {
         let running = self.running.as_ref()?;
         let stats = running.explorer.stats();
@@ -138,7 +139,7 @@ impl Hunt {
         })
     }
 
-    /// The most memory that the job allows, in bytes.
+    /// Returns the job's memory limit in bytes.
     pub fn most_bytes(&self) -> u64 {
         self.job.bytes
     }
@@ -147,7 +148,7 @@ impl Hunt {
         self.running.is_none() && self.left.is_empty()
     }
 
-    /// Ends here: somebody wants it to, or there is no more memory.
+    /// Ends the current and all remaining passes with the given reason.
     pub fn stop(&mut self, why: Ended) {
         if let Some(running) = self.running.take() {
             self.close(&running, why);
@@ -163,7 +164,6 @@ impl Hunt {
         }
     }
 
-    /// What was looked at and what was not.
     pub fn coverage(&self) -> Coverage {
         let left_out = later(&self.scenario, self.job.from).filter(|planned| {
             !matches!(
@@ -181,7 +181,7 @@ impl Hunt {
         }
     }
 
-    /// Begins the next search.
+    /// Starts the next pass, if any.
     fn next(&mut self) -> Option<Running> {
         let pass = self.left.pop_front()?;
         let model = scenario::model_from(
@@ -206,7 +206,7 @@ impl Hunt {
         })
     }
 
-    /// Whether the search has ended, and why.
+    /// Returns why the pass has ended, or `None` if it should continue.
     fn ended(&self, running: &Running) -> Option<Ended> {
         let stats = running.explorer.stats();
         let mut sought = running.pass.about.iter().filter(|id| can_break(id.kind()));
@@ -243,7 +243,7 @@ impl Hunt {
             let decided = !unreached.contains(&PropertyId::Commits);
             self.decided = Some(decided || self.decided == Some(true));
         }
-        // Where all was seen or all was found there is nothing left to go far for.
+        // A conclusive pass makes the remaining passes for the same properties redundant.
         if matches!(ended, Ended::Everything | Ended::Found) {
             let before = self.left.len();
             self.left.retain(|pass| pass.topic != running.pass.topic);

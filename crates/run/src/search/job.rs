@@ -1,5 +1,4 @@
-//! What is to be searched: a run as it is at a moment, what may go wrong from there on, and how far
-//! to look.
+//! The specification of a search: starting state, fault budgets, workload and resource limits.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::scenario::usual_budgets;
@@ -20,37 +19,36 @@ use crate::protocol_of;
 
 pub const MEGABYTE: u64 = 1 << 20;
 
-/// The default limit on distinct states of each search: a few seconds, and tens of
-/// megabytes.
+/// Default limit on distinct states per pass: a few seconds and tens of megabytes.
 const STATES: u32 = 1_000_000;
 
-/// The default limit on memory for the whole hunt.
+/// Default memory limit.
 const BYTES: u64 = 600 * MEGABYTE;
 
-/// Two requests at least: most of what can go wrong takes two that meet.
+/// Most bugs need at least two interacting requests.
 const REQUESTS: usize = 2;
 
-/// A search that somebody wants.
+/// A request for a counterexample search.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Job {
-    /// The scenario with everything that was done in the run, as in a link to it.
+    /// The scenario, including the user's actions, encoded as a permalink.
     pub link: String,
-    /// It begins when everything until then has happened.
+    /// The search starts from the state after all events up to this time.
     pub from: Micros,
     pub budgets: Budgets,
-    /// How many requests each client makes besides the planned ones.
+    /// Requests per client in addition to those in the plan.
     pub requests: u8,
-    /// Whether to check, too, that everybody is answered once things calm down.
+    /// Whether to also check liveness once faults stop.
     pub ahead: bool,
-    /// The most distinct states of each search.
+    /// Limit on distinct states per pass.
     pub states: u32,
-    /// The most memory, in bytes.
+    /// Memory limit in bytes.
     pub bytes: u64,
-    /// This search alone, instead of all that there are for the protocol.
+    /// If set, runs this one pass instead of the protocol's default passes.
     pub only: Option<Only>,
 }
 
-/// A search for somebody who knows what to look for.
+/// A single pass with chosen properties and strategy.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Only {
     /// The properties to check.
@@ -59,8 +57,8 @@ pub struct Only {
 }
 
 impl Job {
-    /// What a run suggests at a moment: enough for what goes wrong with one node, and whatever its
-    /// broken rules need to show.
+    /// Creates the default job for a run at `from`. Its budgets cover the faults of one node, plus
+    /// whatever is needed to expose the scenario's disabled rules.
     pub fn about(scenario: &Scenario, from: Micros) -> Result<Job, Say> {
         let protocol = protocol_of(scenario)?;
         let link = permalink::encode(scenario);
@@ -98,7 +96,7 @@ impl Job {
         Ok(job)
     }
 
-    /// Whether there is anything to spend it on.
+    /// Returns `true` if this kind of budget is applicable to the scenario.
     pub fn offers(&self, cost: Cost, scenario: &Scenario, protocol: &AnyProtocol) -> bool {
         match cost {
             Cost::Order => later(scenario, self.from)
@@ -108,7 +106,8 @@ impl Job {
         }
     }
 
-    /// The broken rules that cannot show within these budgets, and what there is too little of.
+    /// Returns each disabled rule that these budgets cannot expose, paired with an insufficient
+    /// budget.
     pub fn lacking(&self, scenario: &Scenario) -> Vec<(String, Cost)> {
         let mut lacking = Vec::new();
         for rule in &scenario.broken_rules {
@@ -119,25 +118,25 @@ impl Job {
         lacking
     }
 
-    /// The scenario of the run.
+    /// Decodes the scenario.
     pub fn scenario(&self) -> Result<Scenario, Say> {
         permalink::decode(&self.link)
     }
 
-    /// The scenario with what clients ask for besides, and its protocol.
+    /// Returns the scenario with the extra requests appended, and its protocol.
     pub(super) fn opened(&self) -> Result<(Scenario, AnyProtocol), Say> {
         let mut scenario = self.scenario()?;
         let protocol = protocol_of(&scenario)?;
         let reads = protocol.spec().reads;
         let mut value = scenario.plan.iter().filter_map(written).max().unwrap_or(0);
         let place = scenario.plan.partition_point(|p| p.at <= self.from);
-        // Behind what is planned, in the order of their turns; when it is has no meaning here.
+        // Append in round order. The model checker uses only the order, not the times.
         let at = scenario.plan.last().map_or(self.from, |last| last.at);
         let mut more = scenario.plan.split_off(place);
         for turn in 0..self.requests {
             for client in (0..scenario.clients.count).map(ClientId) {
                 let key = Key(0);
-                // One writes and the others read: two that read can contradict each other.
+                // One client writes and the rest read, since two readers can contradict each other.
                 let writer = turn % scenario.clients.count.max(2);
                 let command = if reads && client.0 != writer {
                     Command::Read { key }
@@ -159,7 +158,7 @@ impl Job {
     }
 }
 
-/// What is planned for after a moment.
+/// Returns the plan entries scheduled after `from`.
 pub(super) fn later(scenario: &Scenario, from: Micros) -> impl Iterator<Item = &Intervention> {
     scenario
         .plan
@@ -177,7 +176,7 @@ fn written(planned: &Intervention) -> Option<u32> {
     }
 }
 
-/// What has to happen, and how often, before a broken rule can show.
+/// Returns the minimum budgets needed to expose a disabled rule.
 fn needs(rule: &str) -> &'static [(Cost, u8)] {
     match rule {
         "believe_leaders" | "no_log_check" | "count_old_terms" | "partial_failed" => {
@@ -188,9 +187,9 @@ fn needs(rule: &str) -> &'static [(Cost, u8)] {
         "change_uncommitted" => &[(Cost::Timeout, 1), (Cost::Order, 1)],
         "trust_lease" => &[(Cost::Timeout, 1), (Cost::Tick, 1), (Cost::Skew, 1)],
         "no_check" => &[(Cost::Duplicate, 1)],
-        // Two leaders must be found gone: the third has lost what the first had done.
+        // Takes two leader changes: the third leader loses the first one's writes.
         "cut_at_commit" => &[(Cost::Timeout, 2)],
-        // A follower must be struck off, and then its leader found gone.
+        // A follower must be removed from the ISR, and then its leader must time out.
         "unclean" => &[(Cost::Timeout, 4)],
         _ => &[],
     }
@@ -208,12 +207,12 @@ mod tests {
     fn what_is_suggested_is_enough_for_the_broken_rules() {
         for entry in catalog::ENTRIES {
             let scenario = entry.scenario();
-            let job = Job::about(&scenario, Micros::ZERO).expect("it is sound");
+            let job = Job::about(&scenario, Micros::ZERO).expect("catalog scenarios are valid");
             assert_eq!(job.lacking(&scenario), [], "{}", entry.id);
         }
         let mut scenario = catalog::opening();
         scenario.broken_rules.push("forget_on_restart".to_owned());
-        let mut job = Job::about(&scenario, Micros::ZERO).expect("it is sound");
+        let mut job = Job::about(&scenario, Micros::ZERO).expect("the scenario is valid");
         job.budgets = job.budgets.with(Cost::Restart, 0);
         let lacking = [("forget_on_restart".to_owned(), Cost::Restart)];
         assert_eq!(job.lacking(&scenario), lacking);
@@ -232,20 +231,22 @@ mod tests {
             scenario.plan.push(last);
         }
         scenario.plan.sort_by_key(|planned| planned.at);
-        scenario.check().expect("it may be in a file");
+        scenario.check().expect("the scenario is valid as a file");
         assert!(permalink::decode(&permalink::encode(&scenario)).is_err());
-        let refused = Job::about(&scenario, Micros::ZERO).expect_err("no worker could read it");
+        let refused = Job::about(&scenario, Micros::ZERO)
+            .expect_err("the scenario is too long for a permalink");
         assert_eq!(refused.key, key!("hunt.too_long"));
     }
 
     #[test]
     fn clients_ask_for_what_is_missing_to_two_requests() {
-        let job = Job::about(&catalog::opening(), Micros::ZERO).expect("it is sound");
-        assert_eq!(job.requests, 1, "one is planned");
+        let job =
+            Job::about(&catalog::opening(), Micros::ZERO).expect("the default scenario is valid");
+        assert_eq!(job.requests, 1, "the plan has one request");
         let late = Micros::from_millis(1_000);
-        let job = Job::about(&catalog::opening(), late).expect("it is sound");
-        assert_eq!(job.requests, 2, "none is");
-        let (scenario, _) = job.opened().expect("it is sound");
+        let job = Job::about(&catalog::opening(), late).expect("the default scenario is valid");
+        assert_eq!(job.requests, 2, "no planned request remains");
+        let (scenario, _) = job.opened().expect("the job is valid");
         let values: Vec<u32> = later(&scenario, late).filter_map(written).collect();
         assert_eq!(values, [8, 9]);
     }

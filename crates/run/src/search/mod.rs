@@ -1,12 +1,12 @@
-//! "Can this break?": a search that begins at a moment of a run, for people.
+//! Resumable counterexample search, built on the model checker.
 //!
-//! A [`Job`] says from where, with which budgets and how far. A [`Hunt`] does it in slices,
-//! as several searches one after the other ([`passes`]): level by level first, so that what is found
-//! is short, then at random, and at last into calm futures. Every [`Finding`] is shortened, given times
-//! and played before it is reported. What was covered and what was not is reported as [`Coverage`],
-//! whatever was found.
+//! A [`Job`] specifies the starting point in a run, the fault budgets and the resource limits. A
+//! [`Hunt`] executes it in time slices as a sequence of [`passes`]: breadth-first for short traces,
+//! then randomized, and finally fair executions for liveness. Each [`Finding`] is minimized,
+//! scheduled and replayed before it is reported. [`Coverage`] describes what was and was not
+//! explored, whatever the outcome.
 //!
-//! The page's worker drives it and speaks with the page in [`message`]s.
+//! In the browser the search runs in a web worker; see [`crate::worker_protocol`].
 
 pub mod counterexample;
 pub mod coverage;

@@ -1,5 +1,7 @@
-//! The searches that a hunt is made of. What is remembered for one promise makes for more states
-//! in a search for another, so those that need the same are searched for together.
+//! Splits a search into passes.
+//!
+//! History variables tracked for one property enlarge the state space for all others, so each pass
+//! checks only properties that need the same ones.
 
 use quorate_check::model_checker::search::Order;
 use quorate_protocols::view_model::Spec;
@@ -8,36 +10,35 @@ use serde::{Deserialize, Serialize};
 
 use super::job::Only;
 
-/// What a search is about.
+/// Properties that are checked in the same pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Topic {
-    /// What is decided, and who leads.
+    /// Invariants on node state, such as agreement and leader uniqueness.
     Values,
-    /// What the clients see.
+    /// Consistency of the client history.
     History,
-    /// Whether everybody is answered in a calm future, and all come to hold the same.
+    /// Once faults stop, every request is answered and the replicas converge.
     Answers,
 }
 
-/// How a search goes.
+/// The order in which a pass explores states.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Way {
-    /// Level by level.
+    /// Breadth-first search, which finds the shortest counterexamples.
     #[default]
     Near,
-    /// Deep, from states drawn by chance.
+    /// Beam search over randomly sampled states, which reaches greater depths.
     Far,
 }
 
-/// A search that is to go deep keeps just enough states of each level to get through this
-/// many levels.
+/// The beam width is chosen so that the state limit lasts for this many levels.
 const LEVELS: u32 = 200;
 
-/// Playing out the future of one state takes as long as expanding this many.
+/// One fair execution for a liveness check costs about as much as expanding this many states.
 const FUTURE_COSTS: u32 = 60;
 
-/// One search.
+/// One run of the model checker.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Pass {
     pub topic: Topic,
@@ -68,8 +69,8 @@ impl Pass {
     }
 }
 
-/// The searches for a protocol with these promises; of those that go far only what the near ones
-/// leave is needed.
+/// Returns the default passes for the properties that a protocol guarantees. Beam passes come last
+/// and are skipped if a breadth-first pass is conclusive.
 pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
     let mut passes = Vec::new();
     let topics = [
@@ -105,7 +106,8 @@ pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
                 continue;
             }
             if topic == Topic::Values {
-                // It tells whether the search gets anywhere at all.
+                // A reachability check that reveals a vacuous search, in which nothing is ever
+                // decided.
                 about.extend(promised(&[PropertyId::Commits]));
             }
             passes.push(Pass::new(topic, way, about, states));
@@ -114,7 +116,7 @@ pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
     passes
 }
 
-/// The one search that somebody wants, for what the protocol promises of it.
+/// Builds the requested pass, restricted to the properties that the protocol has.
 pub(super) fn one_pass(spec: &Spec, only: &Only, states: u32) -> Pass {
     let made = spec.promises.iter().map(|promise| promise.id);
     let about: Vec<_> = made.filter(|id| only.about.contains(id)).collect();
@@ -128,7 +130,7 @@ pub(super) fn one_pass(spec: &Spec, only: &Only, states: u32) -> Pass {
     Pass::new(topic, only.way, about, states)
 }
 
-/// The promises that no search is about, by their names: nobody knows how to judge them here.
+/// Returns the guaranteed, falsifiable properties that no pass checks.
 pub(super) fn unjudged(spec: &Spec, passes: &[Pass]) -> Vec<PropertyId> {
     let promises = spec.promises.iter();
     let unjudged = promises.filter(|promise| {
@@ -139,7 +141,8 @@ pub(super) fn unjudged(spec: &Spec, passes: &[Pass]) -> Vec<PropertyId> {
     unjudged.map(|promise| promise.id).collect()
 }
 
-/// Whether a promise of the model is one that can be found broken.
+/// Returns `true` for safety and liveness properties. Reachability properties have no
+/// counterexamples.
 pub(super) fn can_break(kind: PropertyKind) -> bool {
     kind != PropertyKind::Sometimes
 }

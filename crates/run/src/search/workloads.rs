@@ -1,5 +1,7 @@
-//! What a program of one's own is tried with. Each search has requests of its own, since what goes wrong shows
-//! only to somebody who asks at the right node.
+//! Workloads for model checking a user's program.
+//!
+//! Each job has its own requests, because a bug is often visible only to a client that contacts a
+//! particular node.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -15,22 +17,22 @@ use super::job::{Job, MEGABYTE, Only};
 use super::passes::Way;
 use crate::protocol_of;
 
-/// Each search has so many states: a second or two.
+/// State limit per pass: a second or two of work.
 const STATES: u32 = 200_000;
 
 const X: Key = Key(0);
 
-/// The setting that has clients ask again.
+/// The parameter that makes clients retry.
 const REPEAT: &str = "repeat";
 
-/// Who asks what, and which node.
+/// A sequence of requests as (client, node, command).
 type Asks = [(u8, u8, Command)];
 
-/// The searches for a program, the quickest first.
+/// Returns the search jobs for a program, fastest first.
 pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
     let protocol = protocol_of(scenario)?;
     let last = protocol.size() - 1;
-    // A node beside the first, if there is one.
+    // A node other than the first, if there is one.
     let second = last.min(1);
     let write = |value| Command::Write { key: X, value };
     let read = Command::Read { key: X };
@@ -38,7 +40,7 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
     let pauses = Budgets::NONE.with(Cost::Timeout, 50);
     let restart = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Restart, 1);
     let spec = protocol.spec();
-    // Only who reads can notice a wrong value.
+    // Omit reads if the program does not support them.
     let with_reads = |asks: &[(u8, u8, Command)]| {
         let kept = asks.iter().filter(|ask| spec.reads || ask.2 != read);
         kept.copied().collect::<Vec<_>>()
@@ -58,20 +60,20 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
         all.extend(is_there.then(|| job(scenario, &asks, slow)));
     }
     if !protocol.capabilities().accepts_writes {
-        // Elections take time, and go wrong where somebody forgets.
+        // Elections need timeouts, and fail when a restarted node forgets its state.
         all.push(job(scenario, &[], restart.with(Cost::Timeout, 4)));
         all.push(far(scenario, &[], pauses));
         return Ok(all);
     }
     if spec.reads {
         all.extend([
-            // A new value, and then perhaps the old one.
+            // A read returns the new value, and a later read the old one.
             job(
                 scenario,
                 &[(0, 0, write(4)), (1, second, read), (1, last, read)],
                 slow,
             ),
-            // Whoever has written reads as well, and two write at once.
+            // Two concurrent writers, each of which then reads.
             job(
                 scenario,
                 &[
@@ -82,7 +84,7 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
                 ],
                 Budgets::NONE,
             ),
-            // Somebody misses a write, or forgets it.
+            // A node misses a write or forgets it on restart.
             job(
                 scenario,
                 &[(0, 0, write(4)), (0, 0, write(7)), (1, second, read)],
@@ -96,9 +98,9 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
         scenario,
         &with_reads(&[(0, 0, write(4)), (1, second, read)]),
     ));
-    // For whoever waits for a while, however often, and then takes it that all messages have arrived.
+    // Catches programs that wait, however often, and then assume that all messages have arrived.
     all.push(far(scenario, &with_reads(&rivals), pauses));
-    // At one node, where methods take turns.
+    // Concurrent requests at one node, whose handlers interleave.
     let together = [
         (0, 0, write(4)),
         (1, 0, write(7)),
@@ -108,7 +110,7 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
     let forgets = restart.with(Cost::Timeout, 2);
     all.push(far(scenario, &with_reads(&together), forgets));
     if spec.reads {
-        // Whoever leads next may not know what was done.
+        // A new leader may be unaware of earlier writes.
         let leaderless = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Timeout, 4);
         let asks = [(0, 0, write(4)), (0, second, read), (1, last, read)];
         all.push(far(scenario, &asks[..2], leaderless));
@@ -117,7 +119,7 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
     Ok(all)
 }
 
-/// Goes deep, where it takes many steps until something is wrong.
+/// Builds a beam search job, for bugs that take many steps to appear.
 fn far(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
     let about = [
         PropertyId::Linearizable,
@@ -134,8 +136,10 @@ fn far(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
     }
 }
 
-/// Whether clients are answered when a node is down. Only who asks again notices that nobody answers; all else is
-/// judged without that, as a write that is asked for twice is two writes.
+/// Builds a liveness job: are clients answered while one node is down?
+///
+/// This needs clients that retry. All other jobs disable retries, because a retried write counts as
+/// two writes.
 fn patient(scenario: &Scenario, asks: &Asks) -> Job {
     let mut scenario = scenario.clone();
     let again = ParamValue::switch(true);
@@ -150,7 +154,7 @@ fn patient(scenario: &Scenario, asks: &Asks) -> Job {
     }
 }
 
-/// With clients that ask once.
+/// Builds a safety job with clients that do not retry.
 fn job(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
     let mut scenario = scenario.clone();
     scenario.params.remove(REPEAT);

@@ -20,7 +20,7 @@ use crate::{open, protocol_of};
 
 pub use self::totals::{Summary, Totals};
 
-/// What to run, and for how long.
+/// A scenario to run with many seeds, each up to `until`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Sweep {
     pub scenario: Scenario,
@@ -48,7 +48,7 @@ pub struct Outcome {
     commit_reverted: bool,
     /// The first election had no winner.
     split_vote: bool,
-    /// Terms that had a leader.
+    /// The number of terms that had a leader.
     leaders: u64,
     messages: u32,
     /// Settled blocks, for a blockchain.
@@ -89,7 +89,6 @@ impl Sweep {
         Ok(scenario)
     }
 
-    /// Runs one seed.
     pub fn run(&self, seed: u64) -> Result<Outcome, Say> {
         let mut run = open(&self.scenario(seed)?)?;
         run.advance_to(self.from);

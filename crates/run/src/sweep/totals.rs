@@ -173,7 +173,8 @@ fn lowest(a: Option<u64>, b: Option<u64>) -> Option<u64> {
     a.into_iter().chain(b).min()
 }
 
-/// The statistics of a sweep. The field names are part of the output of `quorate sweep --json`.
+/// The statistics of a sweep. The serialized field names are part of the output of `quorate sweep
+/// --json`.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Summary {
     pub runs: u64,

@@ -1,4 +1,4 @@
-//! The tree of blocks at the moment shown, and what has just changed in it, so that a picture can move.
+//! The block tree at the cursor, with its recent changes for animation.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocols::Protocol;
@@ -7,21 +7,23 @@ use quorate_protocols::view_model::blocktree::{BlockFace, BlockName, Site};
 
 use crate::tree::Run;
 
-/// Whatever changes is in its new place after so long.
+/// The duration of the animation after a change.
 pub const SETTLES: Micros = Micros::from_millis(24);
-/// So many blocks of a chain are looked at, counted from the highest.
+/// The number of block heights shown, counted down from the highest.
 const SHOWN: u32 = 24;
 
+/// The recent blocks of a blockchain run, including forks.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Blocktree {
-    /// Each after the one it is built on.
+    /// Parents precede their children.
     pub blocks: Vec<ShownBlock>,
-    /// For each node, where it builds and how much of all work it does, in percent.
+    /// The chain tip of each node.
     pub sites: Vec<Site>,
+    /// Each node's share of the mining power, in percent.
     pub shares: Vec<u32>,
-    /// So many blocks confirm a payment; `None` where nodes vote for that.
+    /// The depth at which a payment is confirmed, or `None` if nodes confirm by voting.
     pub needed: Option<u8>,
-    /// Who went elsewhere a short while ago, the last first.
+    /// Tip changes that are still being animated, newest first.
     pub left: Vec<Left>,
     pub islands: Vec<NodeSet>,
 }
@@ -29,22 +31,21 @@ pub struct Blocktree {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ShownBlock {
     pub block: BlockFace,
-    /// The first node of the part of the network in which it was found.
+    /// The lowest node id in the network component where the block was mined.
     pub part: NodeId,
-    /// How long ago that was, up to [`SETTLES`].
+    /// Time since the block was mined, capped at [`SETTLES`].
     pub age: Micros,
 }
 
+/// A node's recent switch to another chain tip.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Left {
     pub ago: Micros,
     pub node: NodeId,
-    /// Where it was before.
     pub site: Site,
 }
 
 impl Blocktree {
-    /// Whether something is not yet in its place.
     pub fn is_moving(&self) -> bool {
         !self.left.is_empty() || self.blocks.iter().any(|block| block.age < SETTLES)
     }
@@ -55,7 +56,7 @@ impl Blocktree {
         Some(&found.block)
     }
 
-    /// A block and all before it, as far as they are shown.
+    /// Returns a block and its visible ancestors, newest first.
     pub fn back_from(&self, name: BlockName) -> impl Iterator<Item = &BlockFace> {
         std::iter::successors(self.block(name), |block| self.block(block.before?))
     }

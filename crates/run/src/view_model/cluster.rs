@@ -1,4 +1,4 @@
-//! What is on the stage at the moment shown: nodes, clients, faults, and messages under way.
+//! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::{Command, Key, Response};
@@ -16,14 +16,14 @@ use super::{ClientDetail, Dot, Fate, LinkFault, MessageNo, NodeDetail, Stage, ti
 use crate::record::Message;
 use crate::tree::Run;
 
-/// A lost message stays on the stage as a cross for so long.
+/// How long the cross for a lost message stays visible.
 const CROSS_FADES: Micros = Micros::from_millis(60);
 
-/// The table of labels starts anew when it has grown to this.
+/// At this size the label table is cleared and a new generation begins.
 const LABELS_MAX: usize = 2_048;
 
 impl Run {
-    /// What a node would say that a key holds.
+    /// Returns a node's local value for `key`.
     pub fn stored(&self, node: NodeId, key: Key) -> Option<u32> {
         let slot = self.here.world.nodes.get(node.index())?;
         self.protocol.stored(&slot.durable, &slot.volatile, key)
@@ -82,7 +82,8 @@ impl Run {
         }
     }
 
-    /// What a client has just read: it was told so after its last request.
+    /// Returns the key and value read, as a write command, if the client's last request was a
+    /// successful read.
     fn last_read(&self, id: ClientId) -> Option<Command> {
         let steps = self.here.world.steps();
         let operations = self.branch().record.operations.iter().rev();
@@ -96,7 +97,8 @@ impl Run {
         }
     }
 
-    /// Whom a client asks first, as the scenario has it: it stays where it is, whatever is done later.
+    /// Returns the node that a client contacts first in the scenario. User actions are ignored so
+    /// that the client's position on screen is stable.
     fn first_asked(&self, id: ClientId) -> NodeId {
         let mut planned = self.scenario.plan.iter();
         let named = planned.find_map(|planned| match planned.action {
@@ -137,7 +139,7 @@ impl Run {
         }
     }
 
-    /// What a liar is to whom.
+    /// Returns the audience and view of each twin of a Byzantine node.
     fn stories(&self, id: NodeId) -> Vec<(Peers, NodeFace)> {
         let world = &self.here.world;
         let slot = &world.nodes[id.index()];
@@ -169,6 +171,8 @@ impl Run {
             .collect()
     }
 
+    /// Replaces the contents of the buffer with the messages in flight or recently lost at the
+    /// cursor.
     pub fn dots(&self, dots: &mut Vec<Dot>) {
         dots.clear();
         let at = self.here.at;
@@ -201,7 +205,8 @@ impl Run {
         }
     }
 
-    /// A message as it is on show. An answer without a value says something else to a read than to a write.
+    /// Returns the display form of a message. An empty response is labeled differently for a read
+    /// than for a write.
     pub(crate) fn face_of(&self, message: &Message) -> MessageFace {
         let response = Response::Done { value: None };
         let asked = match message.body {
@@ -212,8 +217,8 @@ impl Run {
         node::message(&*self.protocol, &message.body, asked)
     }
 
-    /// The colour of a message, and whether it is background. A plain answer to something in the
-    /// background (a heartbeat) is background, too.
+    /// Returns a message's color and whether it is background traffic. A plain reply to background
+    /// traffic, such as a heartbeat, is also background.
     pub(crate) fn tone_of(&self, message: &Message) -> (Tone, bool) {
         if let Some(known) = message.tone.get() {
             return known;
@@ -228,7 +233,7 @@ impl Run {
         };
         let plain =
             matches!(message.body, Body::Between(_)) && matches!(tone, Tone::Yes | Tone::Plain);
-        // Whoever leads anew answers once more what was answered long ago.
+        // A new leader may repeat responses that were delivered long ago.
         let answered = match message.body {
             Body::Response { id, .. } => self.operation(id).and_then(|one| one.answered),
             _ => None,
@@ -240,7 +245,7 @@ impl Run {
         (tone, background)
     }
 
-    /// The place of a message's label in the table, made when it is first asked for.
+    /// Returns the index of a message's label in the label table, inserting it if necessary.
     pub(crate) fn label_of(&self, message: &Message) -> u16 {
         let (edition, place) = message.label.get();
         let (current, table) = &mut *self.labels.borrow_mut();
@@ -264,7 +269,7 @@ impl Run {
     }
 }
 
-/// The world as what is said of a protocol may depend on it.
+/// Borrows the state of a world in the form that protocols use to describe it.
 pub fn cluster(world: &World<AnyProtocol>, last: Option<Last>) -> Cluster<'_, AnyProtocol> {
     let mut waiting: Vec<_> = world
         .clients

@@ -1,4 +1,4 @@
-//! What a run tells of its past: events, messages, what clients saw, and all between two times.
+//! Queries on the trace: events, messages, client history and time ranges.
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::RequestId;
@@ -63,6 +63,7 @@ impl Run {
         }
     }
 
+    /// Returns the details of a message as of the cursor, if it is retained.
     pub fn message(&self, no: MessageNo) -> Option<MessageDetail> {
         let message = self.branch().record.message(no.0)?;
         Some(MessageDetail {
@@ -76,7 +77,7 @@ impl Run {
         })
     }
 
-    /// What the clients saw up to the moment shown, the newest last, at most so many.
+    /// Returns the last `at_most` client operations before the cursor, oldest first.
     pub fn history(&self, at_most: usize) -> Vec<Seen> {
         let steps = self.here.world.steps();
         let operations = &self.branch().record.operations;
@@ -97,7 +98,7 @@ impl Run {
         .collect()
     }
 
-    /// The request that has waited longest at the moment shown.
+    /// Returns the oldest request that is pending at the cursor.
     pub(crate) fn oldest(&self) -> Option<RequestId> {
         let clients = self.here.world.clients.iter();
         let waiting = clients.filter_map(|slot| slot.client.asking);
@@ -106,12 +107,14 @@ impl Run {
         waiting.map(|asking| asking.id).min_by_key(|id| place(*id))
     }
 
-    /// What a client asked for, unless that is so long ago that it was let go.
+    /// Returns the operation for a request, if it is retained.
     pub(crate) fn operation(&self, id: RequestId) -> Option<&Operation> {
         let operations = &self.branch().record.operations;
         operations.iter().rev().find(|operation| operation.id == id)
     }
 
+    /// Returns the message that delivered the response to a request, if it arrived before the
+    /// cursor.
     pub(crate) fn answer_of(&self, id: RequestId) -> Option<MessageNo> {
         let record = &self.branch().record;
         let operation = self.operation(id)?;
@@ -125,6 +128,7 @@ impl Run {
         answer.map(|(no, _)| MessageNo(no))
     }
 
+    /// Returns the protocol events reported before the cursor, oldest first.
     pub fn notes(&self) -> Vec<(NodeId, Note)> {
         let steps = self.here.world.steps();
         let marks = self.branch().record.marks.iter();
@@ -136,6 +140,7 @@ impl Run {
         noted.collect()
     }
 
+    /// Returns the messages in flight at any time in `from..=to`.
     pub fn arrows(&self, from: Micros, to: Micros) -> Vec<Arrow> {
         let messages = self.branch().record.messages_between(from, to);
         messages
@@ -161,6 +166,7 @@ impl Run {
             .collect()
     }
 
+    /// Returns the markers, fault intervals and leader terms that overlap `from..=to`.
     pub fn timeline(&self, from: Micros, to: Micros) -> Timeline {
         let branch = self.branch();
         let marks = branch
@@ -184,7 +190,8 @@ impl Run {
     }
 }
 
-/// What had become of a message by a time, or was bound to.
+/// Returns a message's delivery status as of `at`. A message lost on sending is reported as lost
+/// immediately.
 fn fate_at(message: &Message, at: Micros) -> Fate {
     match message.fate {
         Fate::Delivered(end) | Fate::Lost(end, _) if end <= at || message.doomed => message.fate,

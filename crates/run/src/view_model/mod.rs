@@ -1,4 +1,7 @@
-//! What a run says of itself, as data: whoever draws or judges it never sees a protocol's own types.
+//! Protocol-independent display data derived from a run.
+//!
+//! Renderers, exporters and assertions use these types and never see a protocol's own state or
+//! messages. The submodules implement the [`Run`](crate::Run) methods that build them.
 
 pub mod blocktree;
 pub mod cluster;
@@ -22,44 +25,44 @@ use serde::{Deserialize, Serialize};
 
 use blocktree::Blocktree;
 
-/// One line of history. Branch 0 is the one that the scenario's plan makes.
+/// The index of a branch. Branch 0 is the root, which follows the scenario's plan.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BranchId(pub u32);
 
-/// A branch as a lane of the timeline.
+/// A branch as listed in the timeline.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Lane {
     pub id: BranchId,
-    /// From which branch and when it parted; `None` for branch 0.
+    /// The parent branch and fork position; `None` for the root.
     pub parent: Option<(BranchId, Moment)>,
-    /// What was done to make it, as a sentence.
+    /// The user's name for the branch, or a description of the action that created it.
     pub name: Option<Say>,
     pub end: Moment,
 }
 
-/// A message in flight, for the canvas. Where it is follows from the three times.
+/// A message as drawn between its sender and receiver.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Dot {
     pub message: MessageNo,
     pub from: Peer,
     pub to: Peer,
-    /// How far it is, from 0 to 1, at the moment shown.
+    /// The fraction of the path covered at the cursor.
     pub progress: f32,
     pub tone: Tone,
     /// Index into the table of labels that [`Run::labels`](crate::Run::labels) returns.
     pub label: u16,
-    /// Lost here a short while ago: drawn as a cross that fades (1 is fresh, 0 is gone).
+    /// For a recently lost message, the opacity of its fading cross, from 1 to 0.
     pub lost: Option<f32>,
-    /// Waits at the door of a paused node.
+    /// The message is queued at a paused node.
     pub waiting: bool,
     pub background: bool,
 }
 
-/// A message's number within this run.
+/// A message's sequence number within a branch.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub struct MessageNo(pub u32);
 
-/// Everything about one message, for the inspector.
+/// The details of one message, for the inspector.
 #[derive(Clone, PartialEq, Debug)]
 pub struct MessageDetail {
     pub no: MessageNo,
@@ -68,11 +71,11 @@ pub struct MessageDetail {
     pub sent: Micros,
     pub due: Micros,
     pub fate: Fate,
-    /// The event that sent it.
+    /// The event that sent the message.
     pub cause: EventLine,
 }
 
-/// One event as a line of text, for the step read-out and the inspector.
+/// A one-line description of an event.
 #[derive(Clone, PartialEq, Debug)]
 pub struct EventLine {
     pub step: u64,
@@ -90,44 +93,45 @@ pub enum EventKind {
     Other,
 }
 
-/// A node as the stage needs it.
+/// The display state of a node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeDetail {
     pub id: NodeId,
     pub condition: Condition,
-    /// It is down, and a restart will bring nothing back.
+    /// The node is down and will restart with empty storage.
     pub disk_lost: bool,
-    /// It stands for a service outside the cluster, which never fails: drawn as a box.
+    /// The node models an external service that never fails.
     pub is_service: bool,
     pub face: NodeFace,
-    /// Timers that run, by name, and when each is due.
+    /// The name and due time of each pending timer.
     pub timers: Vec<(Say, Micros)>,
     pub skew_permille: i16,
-    /// What an administrator can sensibly tell it now.
+    /// The admin commands that currently apply, with their labels.
     pub orders: Vec<(Say, Order)>,
-    /// Where it runs a program that people see: at which lines it is, and whether it waits there.
+    /// For a node that runs a user's program: its current source lines, and whether it is blocked
+    /// at each.
     pub lines: Vec<(u32, bool)>,
-    /// If it lies: what it is to whom.
+    /// For a Byzantine node: the audience and state of each twin.
     pub stories: Vec<(Peers, NodeFace)>,
 }
 
-/// A client as the stage needs it.
+/// The display state of a client.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ClientDetail {
     pub id: ClientId,
-    /// The node that it turns to first in this run.
+    /// The node that the client contacts first in this run.
     pub asks: NodeId,
-    /// What it waits for, whom it asked last, and how often it has asked.
+    /// The pending command, the node last contacted, and the number of attempts.
     pub waiting: Option<(Command, NodeId, u32)>,
-    /// Requests that wait for their turn.
+    /// The number of requests not yet sent.
     pub queued: usize,
-    /// What it last learnt of each key.
+    /// The last value observed for each key.
     pub seen: Vec<Option<u32>>,
-    /// What it has found, if it has just read.
+    /// The key and value returned, as a write command, if the last request was a successful read.
     pub read: Option<Command>,
 }
 
-/// One direction of a link that is not as the network's settings say.
+/// One direction of a link that is cut or degraded.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct LinkFault {
     pub from: Peer,
@@ -136,79 +140,84 @@ pub struct LinkFault {
     pub trouble: LinkTrouble,
 }
 
-/// Votes that come together around whoever counts them.
+/// The votes collected by one node toward a quorum.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Gathering {
     pub by: NodeId,
-    /// Whose votes are counted, its own among them.
+    /// The nodes whose votes have been counted, including the collector.
     pub members: NodeSet,
-    /// Those that were counted a moment ago, and when.
+    /// Recently counted votes and their times.
     pub fresh: Vec<(NodeId, Micros)>,
-    /// So many votes are in, so many must be, out of so many.
+    /// The total weight of the votes so far.
+    /// The weight required for a quorum.
     pub have: u8,
+    /// The total weight of all voters.
     pub need: u8,
     pub of: u8,
     pub outcome: Outcome,
-    /// When it came to that.
+    /// The time of the vote that led to this state.
     pub since: Micros,
 }
 
-/// What a node has heard: from each node the value that it told last.
+/// One row of the received-values matrix.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Heard {
     pub node: NodeId,
+    /// The last value received from each node.
     pub said: Vec<Option<u32>>,
-    /// So many say the same, and whether those are enough.
+    /// The size of the largest group of equal values.
     pub most: u8,
+    /// Whether that group is a quorum.
     pub enough: bool,
 }
 
-/// How far a gathering has come.
+/// The progress of a quorum formation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum Outcome {
-    /// Votes are still coming.
+    /// More votes may arrive.
     Open,
-    /// No others can be reached.
+    /// Too few votes, and no further voter is reachable.
     Short,
-    /// There are enough for something else than a decision: a leader, a promise, a read.
+    /// A quorum for something other than a decision, such as an election, a Paxos promise or a
+    /// read.
     Quorum,
     Decided,
 }
 
-/// Everything on the stage but the messages in flight. Changes only when an event happens.
+/// The display state of the whole cluster, except for messages in flight.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Stage {
     pub nodes: Vec<NodeDetail>,
     pub clients: Vec<ClientDetail>,
-    /// Sorted; only links with something wrong.
+    /// Sorted.
     pub faults: Vec<LinkFault>,
-    /// Groups of nodes that can still talk, directly or through others, the largest first: more than one
-    /// when cuts part the cluster.
+    /// The connected components of the network, largest first.
     pub islands: Vec<NodeSet>,
-    /// One for each island, as where everybody counts they would pile up; two where the same was decided
-    /// differently.
+    /// At most one per component, to avoid clutter in leaderless protocols, plus any quorum that
+    /// made a conflicting decision.
     pub gatherings: Vec<Gathering>,
-    /// What each honest node has heard; nothing where nobody lies.
+    /// One row per honest node. Empty if no node is Byzantine.
     pub heard: Vec<Heard>,
-    /// Where nodes build on each other's blocks.
+    /// Present for blockchain protocols.
     pub blocktree: Option<Blocktree>,
     pub scene: Scene,
-    /// Whether the node that collects votes leads the others.
+    /// Whether the node that collects votes is a leader.
     pub is_led: bool,
-    /// Whether a leader may confirm alone. Then the others are needed for choosing it only.
+    /// Whether a leader may acknowledge writes alone, so that other nodes are needed only to elect
+    /// it.
     pub leads_alone: bool,
 }
 
 impl Stage {
-    /// Whether the nodes keep requests in order.
+    /// Returns `true` if the protocol keeps a replicated log.
     pub fn has_logs(&self) -> bool {
         self.nodes.iter().any(|node| node.face.log.is_some())
     }
 
-    /// The layout that comes after another: not every protocol keeps a log.
+    /// Returns the next layout in the cycle, skipping those that do not apply to the protocol.
     pub fn layout_after(&self, layout: Layout) -> Layout {
         match layout {
-            // A tree of blocks has one that shows it.
+            // A block tree has only one layout.
             _ if self.blocktree.is_some() => layout,
             Layout::Ring => Layout::Chart,
             Layout::Chart if self.has_logs() => Layout::Logs,
@@ -216,28 +225,27 @@ impl Stage {
         }
     }
 
-    /// For each client the node that it turns to first.
+    /// Returns the node that each client contacts first.
     pub fn asked(&self) -> Vec<NodeId> {
         self.clients.iter().map(|client| client.asks).collect()
     }
 
-    /// Whether the network is in several parts.
     pub fn is_split(&self) -> bool {
         self.islands.len() > 1
     }
 
-    /// Whether something is still on its way to its place, and not only messages.
+    /// Returns `true` if something other than a message is being animated.
     pub fn is_moving(&self) -> bool {
         self.blocktree.as_ref().is_some_and(Blocktree::is_moving)
     }
 
-    /// Nodes that run.
+    /// Returns the running nodes.
     pub fn up(&self) -> NodeSet {
         let up = |node: &&NodeDetail| node.condition == Condition::Up;
         self.nodes.iter().filter(up).map(|node| node.id).collect()
     }
 
-    /// Whether the cuts leave this node outside the largest island.
+    /// Returns `true` if a partition leaves `node` outside the unique largest component.
     pub fn is_cut_off(&self, node: NodeId) -> bool {
         cut_off(&self.islands)
             .iter()
@@ -245,40 +253,44 @@ impl Stage {
     }
 }
 
-/// The islands outside the largest. Of two as large neither is it, so that both are cut off.
+/// Returns all components but the largest, or all of them if the largest two are tied. Expects them
+/// sorted largest first.
 pub fn cut_off(islands: &[NodeSet]) -> &[NodeSet] {
     let even = matches!(islands, [first, second, ..] if first.len() == second.len());
     islands.get(usize::from(!even)..).unwrap_or_default()
 }
 
-/// How a promise stands at the moment shown.
+/// The status of a property at the cursor.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PromiseState {
     pub promise: Promise,
     pub standing: Standing,
-    /// Why, in a sentence.
+    /// An explanation of the status.
     pub why: Say,
-    /// The moment it broke, for a jump there. Step 0 where it broke with time and by no event.
+    /// Where the property was violated. The step is 0 if a deadline passed rather than an event
+    /// causing it.
     pub broken_at: Option<Moment>,
 }
 
+/// Whether a safety, liveness or reachability property is satisfied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum Standing {
-    /// Always: not broken so far. Eventually: nothing is owed now.
+    /// Safety: not violated so far. Liveness: nothing is outstanding.
     Holds,
-    /// Owed and still possible, or a sometimes that has not been seen.
+    /// Liveness: outstanding but still possible. Reachability: not yet reached. Also used when a
+    /// check is inconclusive.
     Pending,
-    /// Eventually, and not possible before something heals.
+    /// Liveness: cannot be satisfied until a fault is repaired.
     Waits,
-    /// Sometimes: seen.
+    /// Reachability: observed.
     Reached,
     Broken,
-    /// These settings do not promise it.
+    /// The protocol does not guarantee the property with these settings.
     NotMade,
 }
 
 impl Standing {
-    /// A word for files and attributes; never shown as it is.
+    /// Returns the stable identifier used in files and HTML attributes.
     pub fn word(self) -> &'static str {
         match self {
             Standing::Holds => "holds",
@@ -291,7 +303,7 @@ impl Standing {
     }
 }
 
-/// One operation as a client saw it.
+/// An operation in the client history.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Seen {
     pub client: ClientId,
@@ -299,12 +311,12 @@ pub struct Seen {
     pub command: Command,
     pub asked: Micros,
     pub answered: Option<(Micros, Response)>,
-    /// It is one of those that contradict each other.
+    /// The operation is involved in a linearizability violation.
     pub clashes: bool,
 }
 
 impl Seen {
-    /// How it ended as data has it, and the value that a read was told.
+    /// Returns the outcome's identifier for exports, and the value returned by a read.
     pub fn outcome(&self) -> (&'static str, Option<u32>) {
         match self.answered.map(|(_, response)| response) {
             Some(Response::Done { value }) => ("done", value),
@@ -317,27 +329,27 @@ impl Seen {
     }
 }
 
-/// A message as an arrow of the space-time diagram.
+/// A message in the space-time diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Arrow {
     pub message: MessageNo,
     pub from: Peer,
     pub to: Peer,
     pub sent: Micros,
-    /// When it arrived, was lost, or is due.
+    /// When the message arrived, was lost, or is due.
     pub end: Micros,
-    /// How far it came, from 0 to 1: less than 1 when it was lost on the way.
+    /// The fraction of the path covered; less than 1 if the message was lost in transit.
     pub reach: f32,
     pub lost: bool,
     pub tone: Tone,
     pub background: bool,
 }
 
-/// Something to mark on the timeline.
+/// A point event on the timeline.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Mark {
     pub moment: Moment,
-    /// On whose line; `None` for the whole cluster.
+    /// The affected endpoint, or `None` for the whole cluster.
     pub peer: Option<Peer>,
     pub kind: MarkKind,
     pub what: Say,
@@ -349,41 +361,42 @@ pub enum MarkKind {
     Restarted,
     Paused,
     Resumed,
-    /// Links were cut or mended, a skew was set: done to the network or a node.
+    /// Any other injected fault, such as a cut link or clock skew.
     Fault,
     Healed,
     Asked,
     Decided,
     Answered,
     Leads,
-    /// A promise broke here.
+    /// A property was violated.
     Broke,
+    /// A node abandoned or rolled back an entry.
     GaveUp,
-    /// An administrator told a node something.
+    /// A node received an admin command.
     Ordered,
 }
 
-/// A time during which something was wrong, for a band over the timeline.
+/// An interval on the timeline during which a fault was active.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Band {
     pub from: Micros,
-    /// `None` while it lasts.
+    /// `None` while the fault is active.
     pub to: Option<Micros>,
     pub peer: Option<Peer>,
     pub what: Say,
 }
 
-/// The time of a leader: until another one leads, or it goes down.
+/// An interval of leadership, which ends when the leader crashes or another is elected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Reign {
     pub leader: NodeId,
     pub term: u32,
     pub from: Micros,
-    /// `None` while it lasts.
+    /// `None` while the node still leads.
     pub to: Option<Micros>,
 }
 
-/// What was done between two times, and what came of it.
+/// The markers, faults and leaders within a time range.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Timeline {
     pub marks: Vec<Mark>,
@@ -391,14 +404,15 @@ pub struct Timeline {
     pub reigns: Vec<Reign>,
 }
 
-/// What is kept of a run. When there is more than the most, the oldest goes.
+/// How much history a run retains.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Kept {
-    /// Of all branches; what branches have in common counts for each.
+    /// Events retained across all branches. A shared prefix counts once per branch.
     pub events: usize,
+    /// Above this many events, the oldest are discarded.
     pub most: usize,
-    /// About so many bytes.
+    /// Approximate memory use.
     pub bytes: usize,
-    /// So many events of the branch shown were let go.
+    /// Events discarded from the current branch.
     pub gone: u64,
 }

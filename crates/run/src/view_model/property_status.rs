@@ -1,4 +1,4 @@
-//! How the promises of a run stand at the moment shown, and why.
+//! Evaluates safety, liveness and reachability properties at the cursor and explains the result.
 
 use quorate_check::consistency::Consistency;
 use quorate_check::monitor::Break;
@@ -65,7 +65,8 @@ impl Run {
             Some(lost) if !lost.is_empty() => say!("broken.disk", why = why, who = lost),
             _ => why,
         };
-        // What may go wrong is told when it does, but nobody has broken his word.
+        // A property that is not guaranteed is never reported as violated, but the explanation is
+        // kept.
         let (standing, why) = match (promise.guaranteed, standing) {
             (false, Standing::Broken) => (Standing::NotMade, why),
             (false, _) => (Standing::NotMade, say!("promise.not_made")),
@@ -124,8 +125,8 @@ impl Run {
         say!("promise.answers_fit", count = count)
     }
 
-    /// Whether all nodes that run hold the same, which they should some time after the last request, once all
-    /// is mended.
+    /// Checks that the replicas agree within a deadline after the last response or fault. The
+    /// deadline applies only while all nodes and links are healthy and no request is pending.
     fn converges(&self) -> (Standing, Say, Option<Moment>) {
         let Cursor { world, monitor, .. } = &self.here;
         let Some((key, one, other)) = monitor.apart(world) else {
@@ -168,8 +169,8 @@ impl Run {
         }
     }
 
-    /// How long after the last fault everybody should be answered. Clients that wait for long before they turn to
-    /// the next node need longer, and so do those who may have to ask many.
+    /// Returns the liveness deadline, measured from the last fault. It grows with the client
+    /// timeout and the number of nodes that a client may have to try.
     fn answer_within(&self) -> Micros {
         let asks = 20.max(2 * u64::from(self.protocol.size()));
         let patience = self.scenario.clients.patience;
@@ -202,7 +203,7 @@ impl Run {
                     .is_none_or(|(when, _)| when > self.here.at)
         });
         let calm = self.here.monitor.calm_since;
-        // The oldest comes first: with it the promise broke, and from that very moment on it reads so.
+        // The violation dates from the deadline of the oldest overdue request.
         let due = |asked: Micros| asked.max(calm).plus(within);
         let overdue = unanswered.find(|operation| due(operation.asked) <= self.here.at);
         match overdue {
@@ -217,8 +218,8 @@ impl Run {
 }
 
 impl Run {
-    /// What to expect for those who wait. It is found out once for each occasion: the promises are looked
-    /// at after every event.
+    /// Returns the prognosis for the oldest pending request. Cached, because properties are
+    /// evaluated after every event.
     fn expected(&self) -> Expected {
         let occasion = self.occasion();
         if let Some((known, expected)) = self.expected.get()
@@ -234,7 +235,7 @@ impl Run {
     }
 }
 
-/// The promise that broke first of those that have broken since.
+/// Returns the earliest violation in `now` that is not in `before`.
 pub fn first_broken<'a>(
     before: &[PromiseState],
     now: &'a [PromiseState],

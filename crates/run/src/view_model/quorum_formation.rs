@@ -1,5 +1,7 @@
-//! The moment at which a majority forms: votes that come together around whoever counts them. It is read
-//! off the record, as whoever has its quorum has often gone on to the next thing already.
+//! Shows votes accumulating at a collector until they form a quorum.
+//!
+//! Completed quorums are read from the trace, because a node usually discards its tally as soon as
+//! it has one.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
 use quorate_core::op::Command;
@@ -11,19 +13,20 @@ use super::{Gathering, NodeDetail, Outcome};
 use crate::record::{Marked, MarkedWhat, Vote};
 use crate::tree::Run;
 
-/// A quorum stays on show for so long at least, whatever is counted next.
+/// Minimum time for which a completed quorum stays visible.
 const SHOWN: Micros = Micros::from_millis(30);
-/// A vote is news for so long.
+/// How long a vote counts as recent.
 const FRESH: Micros = Micros::from_millis(30);
-/// So many votes are looked through for the last quorum.
+/// Limit on the votes searched for the last quorum.
 const LOOKED_AT: usize = 4_000;
 
 impl Run {
-    /// For each island what it counts or has counted last.
+    /// Returns the current or most recent quorum formation in each network component, plus any
+    /// conflicting quorums.
     pub(crate) fn gatherings(&self, nodes: &[NodeDetail], islands: &[NodeSet]) -> Vec<Gathering> {
         let up = |node: &&NodeDetail| node.condition == Condition::Up;
         let up: NodeSet = nodes.iter().filter(up).map(|node| node.id).collect();
-        // What was decided before the network was cut says nothing about its parts.
+        // Quorums from before a partition say nothing about its components.
         let since = match islands {
             [_, _, ..] => self.cut_at(),
             _ => 0,
@@ -50,7 +53,7 @@ impl Run {
         on
     }
 
-    /// The quorum that has decided the same slot otherwise, where a rule or a promise is broken.
+    /// Returns another node's quorum that decided a different value for the same slot.
     fn contrary(&self, to: &Gathering) -> Option<Gathering> {
         let decided = |vote: &Vote| match self.decision(vote) {
             Some(Note::Decided { slot, decree }) => Some((slot, decree)),
@@ -69,7 +72,7 @@ impl Run {
         others.next().map(|vote| self.closed(vote, true))
     }
 
-    /// Whether nobody has asked for anything since the last decision.
+    /// Returns `true` if there has been a decision and no request since.
     pub(crate) fn has_decided_last(&self) -> bool {
         let steps = self.here.world.steps();
         let mut decisions = self
@@ -85,7 +88,7 @@ impl Run {
             .is_none_or(|last| last.is_asked_by(decision.step))
     }
 
-    /// Votes counted up to the moment shown, the last first.
+    /// Returns the most recent votes before the cursor, newest first.
     pub(crate) fn votes(&self) -> impl Iterator<Item = &Vote> {
         let steps = self.here.world.steps();
         let votes = &self.branch().record.votes;
@@ -93,14 +96,15 @@ impl Run {
         votes.range(..end).rev().take(LOOKED_AT)
     }
 
-    /// The last quorum that formed on an island, while all who are in it are there.
+    /// Returns the last quorum formed in a component from step `since` on, provided that all its
+    /// voters are still in the component.
     fn last_quorum(&self, island: NodeSet, since: u64) -> Option<Gathering> {
         let closed = |vote: &&Vote| vote.closes() && island.contains(vote.by);
         let votes = self.votes().take_while(|vote| vote.step >= since);
         let mut closed = votes.filter(closed);
         let mut last = closed.next()?;
         let decides = self.decides(last);
-        // Where everybody counts, the first to have a quorum speaks for those who have it soon after.
+        // When every node collects votes, show the first of several near-simultaneous quorums.
         for earlier in closed {
             let together = last.at.minus(earlier.at) < SHOWN && earlier.by != last.by;
             if !together || self.decides(earlier) != decides {
@@ -130,7 +134,7 @@ impl Run {
         }
     }
 
-    /// The step after which the network is cut as it is.
+    /// Returns the step of the last action that cut links between nodes.
     fn cut_at(&self) -> u64 {
         let steps = self.here.world.steps();
         let marks = self.branch().record.marks.iter().rev();
@@ -155,7 +159,8 @@ impl Run {
         self.decision(vote).is_some()
     }
 
-    /// What was decided by this vote, at once or before whoever counted it counted another.
+    /// Returns the decision that the collector made after this vote and before counting its next
+    /// one.
     fn decision(&self, vote: &Vote) -> Option<Note> {
         let record = &self.branch().record;
         let steps = self.here.world.steps();
@@ -165,7 +170,7 @@ impl Run {
         let end = next.map_or(steps, |next| next.step.min(steps));
         let marks = &record.marks;
         let start = marks.partition_point(|mark| mark.step < vote.step);
-        // Votes for a leader decide nothing, though it may decide alone from then on.
+        // Election votes decide no value, even if the new leader then decides alone.
         let took_the_lead = |mark: &Marked| match mark.what {
             MarkedWhat::Noted(node, Note::Leads { .. }) => node == vote.by,
             _ => false,
@@ -177,7 +182,7 @@ impl Run {
         then.find_map(|mark| match mark.what {
             MarkedWhat::Noted(node, note) if node == vote.by => match note {
                 Note::Wrote { .. } => Some(note),
-                // With its first entry a leader only makes sure of those before.
+                // A new leader's no-op only commits earlier entries.
                 Note::Decided { decree, .. } if decree.command != Command::Nothing => Some(note),
                 _ => None,
             },
@@ -185,7 +190,7 @@ impl Run {
         })
     }
 
-    /// Which of these votes were counted a moment ago.
+    /// Returns the recent votes that `by` counted from `members`, with their times.
     fn fresh(&self, by: NodeId, members: NodeSet) -> Vec<(NodeId, Micros)> {
         let now = self.here.at;
         let recent = self.votes().take_while(|vote| now.minus(vote.at) < FRESH);
@@ -193,6 +198,7 @@ impl Run {
         theirs.map(|vote| (vote.from, vote.at)).collect()
     }
 
+    /// Fills in the vote times of an incomplete formation.
     fn dated(&self, open: Gathering) -> Gathering {
         let fresh = self.fresh(open.by, open.members);
         let last = self.votes().find(|vote| vote.by == open.by);
@@ -204,7 +210,7 @@ impl Run {
     }
 }
 
-/// The count on an island that is nearest to its goal.
+/// Returns the most promising incomplete tally in a component.
 fn open(nodes: &[NodeDetail], island: NodeSet) -> Option<Gathering> {
     let counts = island.iter().filter_map(|node| {
         let tally = nodes[node.index()].face.tally.as_ref()?;

@@ -1,4 +1,5 @@
-//! Who has told whom which value: where somebody lies, not all have heard the same.
+//! The matrix of values that each node received from each other node, which exposes Byzantine
+//! equivocation.
 
 use std::collections::BTreeMap;
 
@@ -11,12 +12,12 @@ use quorate_sim::observer::Fate;
 use super::{Heard, NodeDetail};
 use crate::tree::Run;
 
-/// How far back to look: further than any round of messages goes.
+/// The number of recent messages examined; more than any one round sends.
 const LATEST: usize = 400;
 
 impl Run {
-    /// For each honest node the value that every node has told it last; nothing where nobody
-    /// lies, or where messages name no value.
+    /// Returns, for each honest node, the last value received from every node. Empty if no node is
+    /// Byzantine or no message carries a value.
     pub(crate) fn heard(&self, nodes: &[NodeDetail]) -> Vec<Heard> {
         let is_honest = |node: &&NodeDetail| node.stories.is_empty();
         let honest: Vec<NodeId> = nodes.iter().filter(is_honest).map(|node| node.id).collect();
@@ -32,7 +33,7 @@ impl Run {
             let (Body::Between(_), Some(value)) = (&message.body, self.value_in(message)) else {
                 continue;
             };
-            // A node need not be told what it says itself.
+            // A node knows its own value without sending it to itself.
             told.entry((from, from)).or_insert(value);
             if matches!(message.fate, Fate::Delivered(at) if at <= now) {
                 told.entry((to, from)).or_insert(value);
@@ -64,7 +65,7 @@ impl Run {
         honest.into_iter().map(row).collect()
     }
 
-    /// The value that a message is about.
+    /// Returns the written value mentioned in a message's label, if any.
     fn value_in(&self, message: &crate::record::Message) -> Option<u32> {
         let label = self.face_of(message).label;
         label.args.iter().find_map(|(_, arg)| match arg {

@@ -1,5 +1,6 @@
-//! The run as a space-time diagram: every event on the line of whoever it happened to, every message
-//! as a way from one event to another. And what may have led to an event, or followed from it.
+//! The space-time diagram of a run and Lamport's happened-before relation.
+//!
+//! Each node or client has a line of events, and messages are edges between events.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, Peer};
@@ -12,33 +13,30 @@ use super::{Arrow, MessageNo, Moment, Timeline};
 use crate::record::{Event, Record};
 use crate::tree::Run;
 
-/// A message, and the events that it goes between.
+/// A message with its send and receive events.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Way {
     pub arrow: Arrow,
-    /// The kind of message: the key of its label.
+    /// The key of the message's label, which identifies its type.
     pub kind: TextKey,
-    /// Its place in the table of labels that `Run::labels` returns.
+    /// Index into the table that [`Run::labels`] returns.
     pub label: u16,
     pub sent_in: u64,
-    /// The event in which it was taken in, if it was within the time asked for.
+    /// The step of the receive event, if that is within the requested range.
     pub taken_in: Option<u64>,
 }
 
-/// What an event is, for the shape of its dot.
+/// The kind of a diagram event, which determines its shape.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Sort {
-    /// A message was taken in.
     Taken(MessageNo),
-    /// A timer went off.
     Rang,
-    /// A client asked.
     Asked,
-    /// Somebody did something to it.
+    /// A user or scenario action.
     Done,
 }
 
-/// An event on somebody's line.
+/// An event on the line of a node or client.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Spot {
     pub step: u64,
@@ -47,7 +45,7 @@ pub struct Spot {
     pub sort: Sort,
 }
 
-/// All that lies between two times.
+/// The contents of the diagram for a time range.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spacetime {
     pub ways: Vec<Way>,
@@ -55,35 +53,38 @@ pub struct Spacetime {
     pub timeline: Timeline,
 }
 
-/// How an event stands to a chosen one.
+/// The causal relation of an event to a selected event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Relation {
-    /// It may have led to the chosen one: it happened before it on the same line, or a chain of
-    /// messages leads from it there.
+    /// Happened before the selected event, through local order or a chain of messages.
     Before,
     Chosen,
-    /// It may have followed from the chosen one.
+    /// The selected event happened before this one.
     After,
-    /// Neither: no message could have told one of the other, whichever was earlier by the clock.
+    /// Causally unrelated, whichever came first in time.
     Apart,
 }
 
-/// What may have led to an event and what may have followed from it (Lamport's "happened before").
-/// Of each line the former is a beginning and the latter an end, so two steps a line say it all.
+/// The causal past and future of an event.
+///
+/// On each line the past is a prefix and the future a suffix, so two bounds per line describe them
+/// completely.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Causes {
     pub step: u64,
     pub peer: Peer,
-    /// The last event of a line that may have led to it.
+    /// The last step in the causal past, per line.
     before: Vec<(Peer, u64)>,
-    /// The first event of a line that may have followed.
+    /// The first step in the causal future, per line.
     after: Vec<(Peer, u64)>,
-    /// How many events, itself not counted.
+    /// The number of events in the causal past, excluding the event itself.
     pub led: usize,
+    /// The number of events in the causal future, excluding the event itself.
     pub followed: usize,
 }
 
 impl Causes {
+    /// Returns the relation of the event at `step` on the line of `peer` to the selected event.
     pub fn of(&self, peer: Peer, step: u64) -> Relation {
         if step == self.step {
             return Relation::Chosen;
@@ -102,13 +103,13 @@ impl Causes {
     }
 }
 
-/// Whose line an event is on; `None` for what concerns the whole cluster or nobody.
+/// Returns the endpoint at which an event occurred, if it belongs to exactly one.
 fn line_of(event: &Event, record: &Record) -> Option<Peer> {
     match event.what {
         Happening::Started => None,
         Happening::Arrived(no) => {
             let message = record.message(no)?;
-            // One that was lost on the way, or at the door of a dead node, happened to nobody.
+            // A message lost in transit or sent to a crashed node has no receive event.
             let taken = matches!(message.fate, Fate::Delivered(_) | Fate::AtTheDoor);
             taken.then_some(message.key.to)
         }
@@ -144,8 +145,8 @@ fn has_at_least(bounds: &[(Peer, u64)], peer: Peer, step: u64) -> bool {
 }
 
 impl Run {
-    /// Where nodes run a program: the line that led to a moment at which something broke. That is where a node
-    /// said what should not be so; or where it stands, if somebody waits for it in vain.
+    /// Seeks to a violation and returns the responsible line of the user's program: where a node
+    /// produced the offending output or, for a timeout, where the contacted node is blocked.
     pub fn line_to_mend(&mut self, broken_at: Moment) -> Option<u32> {
         self.go_to_break(broken_at);
         let (world, record) = (&self.here.world, &self.branch().record);
@@ -154,7 +155,7 @@ impl Run {
             self.protocol
                 .source_view(node, &slot.durable, &slot.volatile)
         };
-        // With time, and by no event.
+        // Step 0 means that a deadline passed.
         if broken_at.step == 0 {
             let mut clients = world.clients.iter();
             let asked = source(clients.find_map(|slot| slot.client.asking)?.node)?;
@@ -164,7 +165,7 @@ impl Run {
         let event = record.event(world.steps().checked_sub(1)?)?;
         let node = match (line_of(event, record)?, event.what) {
             (Peer::Node(node), _) => node,
-            // A client only hears what is so.
+            // Blame the node that sent the response, not the client.
             (Peer::Client(_), Happening::Arrived(no)) => match record.message(no)?.key.from {
                 Peer::Node(node) => node,
                 Peer::Client(_) => return None,
@@ -179,7 +180,7 @@ impl Run {
         let record = &branch.record;
         let mut spots = Vec::new();
         let mut taken: Vec<(u32, u64)> = Vec::new();
-        // A message may be taken in after the end of what is shown; its arrow leads out of it.
+        // A message received after `to` has an edge but no receive event.
         for (step, event) in record.events_between(from, to) {
             let Some(peer) = line_of(event, record) else {
                 continue;
@@ -222,6 +223,8 @@ impl Run {
         }
     }
 
+    /// Returns the causal past and future of an event, or `None` if it was discarded or is on no
+    /// line.
     pub fn causes(&self, step: u64) -> Option<Causes> {
         let record = &self.branch().record;
         let peer = line_of(record.event(step)?, record)?;
@@ -277,7 +280,7 @@ impl Run {
     }
 }
 
-/// Who a line is of, in words.
+/// Returns the display name of an endpoint.
 pub fn peer_words(peer: Peer) -> Say {
     super::timeline::peer(peer)
 }

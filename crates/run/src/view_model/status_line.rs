@@ -1,4 +1,4 @@
-//! The verdict on a moment: what the protocol sees, what was promised and what a probe found out.
+//! Builds the status line from the protocol's summary, the probe's diagnosis and any violations.
 
 use quorate_core::say;
 use quorate_protocols::view_model::{Scene, Verdict, VerdictKind};
@@ -6,8 +6,10 @@ use quorate_protocols::view_model::{Scene, Verdict, VerdictKind};
 use super::{PromiseState, Standing};
 use crate::probe::Advice;
 
-/// What stands under the stage: a protocol sees its own nodes only, so that a broken promise, which is
-/// seen from outside, comes first, and what the protocol says after it.
+/// Returns the cluster summary adjusted for a diagnosis and for violated invariants.
+///
+/// A protocol sees only its nodes' state, so an externally observed violation takes precedence over
+/// its own status.
 pub fn summary(scene: &Scene, advice: Option<&Advice>, promises: &[PromiseState]) -> Scene {
     weigh(&advised(scene, advice), promises)
 }
@@ -33,13 +35,13 @@ fn weigh(scene: &Scene, promises: &[PromiseState]) -> Scene {
     scene
 }
 
-/// What a protocol says of the present, with what a probe found out of the future: whether anything is
-/// blocked is for it to say, and the second line is its advice.
+/// Merges in a diagnosis, which determines whether the cluster is blocked and supplies the second
+/// line.
 fn advised(scene: &Scene, advice: Option<&Advice>) -> Scene {
     let advice = advice.filter(|advice| !advice.unasked);
     let mut scene = scene.clone();
     let Scene { verdict, tally, .. } = &mut scene;
-    // Who lost against what was decided is told first.
+    // Keep the protocol's note about a proposal that lost to the decision.
     if verdict.kind != VerdictKind::Committed || verdict.more.is_none() {
         verdict.more = advice.map(Advice::say);
     }
@@ -48,7 +50,7 @@ fn advised(scene: &Scene, advice: Option<&Advice>) -> Scene {
     };
     match (advice.blocked, verdict.kind, advice.request) {
         (true, was, _) => {
-            // A count that cannot be enough says why; anything else is about what was before.
+            // A blocked tally explains the problem; any other status is out of date.
             if was != VerdictKind::Blocked {
                 verdict.body = say!("advice.stuck");
                 *tally = None;
@@ -56,7 +58,7 @@ fn advised(scene: &Scene, advice: Option<&Advice>) -> Scene {
             verdict.kind = VerdictKind::Blocked;
             verdict.head = say!("verdict.blocked");
         }
-        // It will be answered another way; how far the count has come is true all the same.
+        // The request will be answered by another route, but the tally is still accurate.
         (false, VerdictKind::Blocked, Some(_)) => {
             verdict.kind = VerdictKind::Working;
             verdict.head = say!("verdict.waiting");

@@ -1,4 +1,4 @@
-//! The timeline: marks and bands for what was done and what came of it, in words.
+//! Builds the timeline's markers, fault intervals and leader terms, and describes actions in words.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
@@ -12,7 +12,7 @@ use quorate_sim::action::{Action, LinkTrouble};
 use super::{Band, Mark, MarkKind, Moment, Reign};
 use crate::record::{Marked, MarkedWhat};
 
-/// A peer in words.
+/// Returns the display name of an endpoint.
 pub fn peer(peer: Peer) -> Say {
     match peer {
         Peer::Node(node) => say!("peer.node", who = node),
@@ -20,7 +20,7 @@ pub fn peer(peer: Peer) -> Say {
     }
 }
 
-/// What an administrator tells a node, in words.
+/// Describes an admin command.
 pub fn order(order: Order) -> Say {
     match order {
         Order::HandOver(to) => say!("order.hand_over", who = to),
@@ -31,7 +31,7 @@ pub fn order(order: Order) -> Say {
     }
 }
 
-/// An action in words, as something that was done.
+/// Describes an action that has been performed.
 pub fn describe(action: &Action) -> Say {
     match *action {
         Action::Kill(node) => say!("did.kill", who = node),
@@ -78,7 +78,7 @@ pub fn describe(action: &Action) -> Say {
     }
 }
 
-/// A mark in words and kind; `None` for what needs no mark.
+/// Converts a trace marker for display, or returns `None` if the timeline does not show it.
 pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
     let moment = Moment {
         step: marked.step + 1,
@@ -96,7 +96,7 @@ pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
                     (node(n), MarkKind::Fault)
                 }
                 Action::Mend { .. } | Action::HealAll => (None, MarkKind::Healed),
-                Action::Request { .. } => return None, // the asking itself is marked
+                Action::Request { .. } => return None, // The invocation has its own marker.
                 Action::Ring { node: n, .. } => (node(n), MarkKind::Fault),
                 Action::Order { node: n, .. } => (node(n), MarkKind::Ordered),
                 _ => (None, MarkKind::Fault),
@@ -173,7 +173,7 @@ pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
     })
 }
 
-/// Who led when. Of several that believe they lead, the newest counts.
+/// Returns the intervals of leadership. If several nodes claim to lead, the latest claim counts.
 pub fn reigns<'a>(marks: impl Iterator<Item = &'a Marked>) -> Vec<Reign> {
     let mut reigns: Vec<Reign> = Vec::new();
     for mark in marks {
@@ -199,7 +199,7 @@ pub fn reigns<'a>(marks: impl Iterator<Item = &'a Marked>) -> Vec<Reign> {
     reigns
 }
 
-/// The times during which something was wrong with so many nodes, from everything that was done until `now`.
+/// Returns the fault intervals that the actions up to `now` cause in a cluster of `nodes` nodes.
 pub fn bands(
     actions: impl Iterator<Item = (u64, Micros, Action)>,
     nodes: u8,
@@ -289,20 +289,20 @@ pub fn bands(
     bands.into_iter().map(|(_, band)| band).collect()
 }
 
-/// What a band is about.
+/// The fault that an open interval tracks.
 #[derive(PartialEq)]
 enum Trouble {
     Down(NodeId),
     Paused(NodeId),
-    /// The directions that are cut still.
+    /// The directed links that are still cut.
     Cut(Vec<(Peer, Peer)>),
     Slow(Peer, Peer),
-    /// For good.
+    /// Never ends.
     Lies,
 }
 
 impl Trouble {
-    /// Every link between a group of nodes and the rest is cut.
+    /// Returns a cut of every link between `group` and the other nodes.
     fn between(group: NodeSet, nodes: u8) -> Trouble {
         let mut cut = Vec::new();
         for one in group.iter() {
@@ -318,7 +318,7 @@ impl Trouble {
 mod tests {
     use super::*;
 
-    /// When each band ends, of actions a millisecond apart.
+    /// Returns the end of each fault interval in milliseconds, for actions one millisecond apart.
     fn ends(actions: &[Action]) -> Vec<Option<u64>> {
         let at = |number: u64| Micros::from_millis(number);
         let numbered = (0u64..).zip(actions);
