@@ -37,4 +37,4 @@ pub use open::{open, protocol_of, spec_of};
 pub use quorate_protocols::registry::PROTOCOLS;
 pub use tree::Run;
 pub use view_model::property_status::first_broken;
-pub use view_model::timeline::describe as deed;
+pub use view_model::timeline::describe;

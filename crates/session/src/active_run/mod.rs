@@ -119,7 +119,7 @@ impl ActiveRun {
             opened: self.opened.clone(),
             system: self.system,
             mode: RunMode::Detour(Detour {
-                what: quorate_run::deed(action),
+                what: quorate_run::describe(action),
                 from: moment.at,
             }),
             ..ActiveRun::new(self.base.clone(), run, self.learning.clone())
