@@ -1,11 +1,11 @@
-//! Random actions, for tests that try whatever a person may do.
+//! A proptest strategy for user actions.
 
 use proptest::prelude::*;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_sim::action::Action;
 
-/// Cuts or mends a link.
+/// Returns the action that cuts or heals a link in both directions.
 fn link(from: NodeId, to: NodeId, cuts: bool) -> Action {
     let (from, to, both) = (from.into(), to.into(), true);
     match cuts {
@@ -14,7 +14,7 @@ fn link(from: NodeId, to: NodeId, cuts: bool) -> Action {
     }
 }
 
-/// What a person may do, without knowing what is possible.
+/// Generates actions for a five-node cluster. They are not necessarily valid in the current state.
 pub fn any_action() -> impl Strategy<Value = Action> {
     let node = || (0u8..5).prop_map(NodeId);
     prop_oneof![

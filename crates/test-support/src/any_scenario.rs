@@ -1,11 +1,12 @@
-//! A protocol with settings drawn at random, for tests that try them all.
+//! Scenarios with random protocol parameters.
 
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue};
 use quorate_run::{protocol_of, spec_of};
 use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::{Scenario, catalog};
 
-/// Clusters are small, so that much happens to few, and times are short.
+/// Caps a parameter's maximum. Small clusters concentrate the faults, and short timeouts keep runs
+/// short.
 fn most(param: &ParamSpec, max: u32) -> u32 {
     match param.id {
         "nodes" => max.min(7),
@@ -32,7 +33,8 @@ fn any_value(param: &ParamSpec, draw: &mut Draw) -> Option<ParamValue> {
     })
 }
 
-/// About half of the settings are other than usual. Those named stay as they are.
+/// Returns a valid scenario with an empty schedule, in which about half of the parameters are
+/// randomized. Those in `but` keep their defaults.
 pub fn any_scenario(protocol: &str, seed: u64, but: &[&str]) -> Scenario {
     let mut draw = Draw::new(seed, For::Command, 5, 0);
     let mut scenario = Scenario {
@@ -40,8 +42,8 @@ pub fn any_scenario(protocol: &str, seed: u64, but: &[&str]) -> Scenario {
         seed,
         ..catalog::plain(protocol)
     };
-    let spec_now = |scenario: &Scenario| spec_of(scenario).expect("it is sound");
-    // What a setting may be depends on those before it.
+    let spec_now = |scenario: &Scenario| spec_of(scenario).expect("the scenario is valid");
+    // Re-read the specs each time, because a parameter's range can depend on earlier parameters.
     for which in 0..spec_now(&scenario).params.len() {
         let param = &spec_now(&scenario).params[which];
         let is_open = !param.hidden && !but.contains(&param.id);

@@ -1,4 +1,4 @@
-//! A cluster under random interventions, without a record: for tests that run millions of them.
+//! Randomized fault injection. No trace is recorded, so tests can afford millions of actions.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -17,26 +17,29 @@ use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::{Clients, NetworkSettings, Scenario, catalog};
 use quorate_sim::world::World;
 
-/// A cluster, its promises, and what was done to it.
+/// A simulated cluster under random faults and requests, with monitors that check its behavior.
 pub struct Chaos<P: Protocol> {
     pub world: World<P>,
     pub monitor: Monitor,
+    /// The actions applied so far.
     pub done: Vec<Intervention>,
-    /// What the clients saw.
+    /// Checks the client history.
     pub judge: Judge,
-    /// What clients ask for besides writes.
+    /// Whether clients issue reads in addition to writes.
     pub reads: bool,
+    /// Whether clients issue compare-and-swap requests.
     pub swaps: bool,
-    /// Instead of every other swap.
+    /// Whether every second compare-and-swap is replaced by an append.
     pub appends: bool,
-    /// How many keys they ask about.
+    /// The number of keys that clients use.
     pub keys: u8,
-    /// Which messages an honest node never sends with another content, whatever happens to it.
+    /// Identifies the messages on which a correct node must never equivocate, even across restarts:
+    /// all of its messages with the same subject must be equal.
     pub once: fn(&P::Message) -> Option<Word>,
-    /// The first that it did.
+    /// The first equivocation by a non-Byzantine node.
     pub contradiction: Option<(NodeId, [P::Message; 2])>,
     said: BTreeMap<(NodeId, Word), P::Message>,
-    /// The first request that was decided though its client was told that it never will be.
+    /// The first request that was both decided and reported to its client as definitely failed.
     pub refused_and_done: Option<RequestId>,
     decided: BTreeSet<RequestId>,
     refused: BTreeSet<RequestId>,
@@ -44,14 +47,15 @@ pub struct Chaos<P: Protocol> {
     written: u32,
 }
 
-/// What a message is about: its kind, the view or term, and the slot.
+/// The subject of a message: its kind, view or term, and slot.
 pub type Word = (&'static str, u32, Slot);
 
-/// What is heard in one event: facts for the promises, what clients asked and were told, and what nodes say
-/// only once.
+/// The observations collected during one event.
 struct Heard<P: Protocol> {
     facts: Vec<Fact>,
+    /// `Ok` is an invocation and `Err` is a response.
     clients: Vec<(RequestId, Result<Command, Response>)>,
+    /// Sent messages that are checked for equivocation.
     said: Vec<(NodeId, Word, P::Message)>,
     once: fn(&P::Message) -> Option<Word>,
 }
@@ -98,7 +102,7 @@ impl<P: Protocol> Sink<P> for Heard<P> {
     }
 }
 
-/// A network and clients drawn from a seed.
+/// Returns a three-client scenario whose network settings are derived from `seed`.
 pub fn scenario(seed: u64) -> Scenario {
     let mut draw = Draw::new(seed, For::Command, 1, 0);
     let ms = Micros::from_millis;
@@ -118,7 +122,7 @@ pub fn scenario(seed: u64) -> Scenario {
         },
     };
     Scenario {
-        // Old links are played, too.
+        // Also cover version 1, which old permalinks use.
         version: 1 + (seed / 2 % 2) as u16,
         seed,
         network: NetworkSettings {
@@ -162,7 +166,7 @@ impl<P: Teach> Chaos<P> {
         }
     }
 
-    /// Lets one event happen.
+    /// Processes one event. Returns `false` if there is none.
     pub fn step(&mut self) -> bool {
         let mut heard = Heard::new(self.once);
         let moved = self.world.step(&mut heard);
@@ -173,7 +177,7 @@ impl<P: Teach> Chaos<P> {
     fn take_in(&mut self, heard: Heard<P>) {
         self.monitor.take_in(&self.world, &heard.facts);
         for fact in &heard.facts {
-            // An appended digit for which there is no room is decided, and refused all the same.
+            // An append that overflows the value is legitimately both decided and rejected.
             if let Fact::Noted(_, Note::Decided { decree, .. }) = fact
                 && let Some(id) = decree.request
                 && !matches!(decree.command, Command::Append { .. })
@@ -203,7 +207,7 @@ impl<P: Teach> Chaos<P> {
         }
     }
 
-    /// A request is decided, or else its client is told that it never will be.
+    /// Records that a request was decided or rejected, and detects requests that are both.
     fn note_fate(&mut self, id: RequestId, is_decided: bool) {
         let (these, others) = match is_decided {
             true => (&mut self.decided, &self.refused),
@@ -215,7 +219,7 @@ impl<P: Teach> Chaos<P> {
         }
     }
 
-    /// Does something, if it can be done.
+    /// Applies an action. Returns `false` if it is invalid in the current state.
     pub fn act(&mut self, action: Action) -> bool {
         let mut heard = Heard::new(self.once);
         if self.world.act(action, &mut heard).is_err() {
@@ -229,7 +233,7 @@ impl<P: Teach> Chaos<P> {
         true
     }
 
-    /// Does one thing at random, after a few events; true when it was possible.
+    /// Processes up to 12 events, then tries a random action. Returns whether the action was valid.
     pub fn one_intervention(&mut self) -> bool {
         for _ in 0..self.draw.between(0, 12) {
             self.step();
@@ -307,14 +311,14 @@ impl<P: Teach> Chaos<P> {
                     .world
                     .in_flight()
                     .nth(nth)
-                    .expect("there are so many")
+                    .expect("the index is below the count")
                     .key;
                 match self.draw.between(0, 3) {
                     0 => Action::Drop(key),
                     1 => Action::Duplicate(key),
                     2 => Action::Delay {
                         message: key,
-                        // Some messages outlive whole terms.
+                        // Long enough for a message to arrive several terms late.
                         by: Micros::from_millis(self.draw.between(1, 15_000)),
                     },
                     _ => Action::DeliverNow(key),
@@ -335,12 +339,12 @@ impl<P: Teach> Chaos<P> {
 
     fn any_command(&mut self) -> Command {
         let key = match self.keys {
-            1 => Key(0), // and nothing is drawn, so that pinned seeds stay what they were
+            1 => Key(0), // Leaves the RNG untouched, which pinned seeds rely on.
             keys => Key(self.draw.between(0, u64::from(keys) - 1) as u8),
         };
         self.written += 1;
         let value = self.written;
-        // Without a choice nothing is drawn, so that pinned seeds stay what they were.
+        // Sample only if there is a choice: pinned seeds depend on the number of samples.
         let kind = match (self.reads, self.swaps) {
             (false, false) => 0,
             (true, false) => self.draw.between(0, 1),
@@ -361,7 +365,7 @@ impl<P: Teach> Chaos<P> {
         }
     }
 
-    /// Everything is mended: all nodes run, all links work.
+    /// Heals all links, resumes or restarts all nodes, and resets clock skew.
     pub fn heal(&mut self) {
         self.act(Action::HealAll);
         for node in (0..self.world.protocol.size()).map(NodeId) {
@@ -378,8 +382,8 @@ impl<P: Teach> Chaos<P> {
         }
     }
 
-    /// Lets the mended cluster run until nobody waits; the longest that any one request took,
-    /// or `None` when one took longer than `bound`.
+    /// Runs until every request is answered, and returns the highest latency. Returns `None` if a
+    /// request takes longer than `bound` or the events run out.
     pub fn answer_all(&mut self, bound: Micros) -> Option<Micros> {
         let mut asking = vec![None; self.world.clients.len()];
         let mut since = vec![self.world.now(); asking.len()];
@@ -406,8 +410,8 @@ impl<P: Teach> Chaos<P> {
         }
     }
 
-    /// Lets the mended cluster run until all replicas hold the same; false when they still do not after so
-    /// long, though the protocol says that they come to.
+    /// Runs until the replicas converge. Returns `false` if the protocol guarantees convergence and
+    /// they still differ after the response deadline in `spec`.
     pub fn converges(&mut self, spec: &Spec) -> bool {
         let mut promises = spec.promises.iter();
         if !promises.any(|it| it.id == PropertyId::Converges && it.guaranteed) {

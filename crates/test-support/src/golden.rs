@@ -1,12 +1,14 @@
-//! Runs whose hashes are pinned. Native and browser tests hold the same table, so a run that
-//! differs between machines, or a change that would break shared links, shows at once.
+//! Golden runs with pinned state hashes.
+//!
+//! Native and browser tests share this table, which catches both platform-dependent behavior and
+//! changes that would break existing permalinks.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_sim::action::{Action, Intervention, LinkTrouble, MessageKey};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, catalog};
 
-/// Name, scenario, how far to run, the hash then.
+/// Returns the name, scenario, end time and expected hash of each golden run.
 pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
     let ms = Micros::from_millis;
     let opening = catalog::opening();
@@ -49,7 +51,7 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
             action: Action::Restart(NodeId(3)),
         },
     ];
-    // All that a person can do to links, clocks and single messages.
+    // Covers the actions on links, clocks and individual messages.
     let mut meddled = catalog::opening();
     meddled.network.reorder = false;
     meddled.clients.busy_every = Some(ms(150));
@@ -105,7 +107,7 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         ("exponential", exponential, ms(5_000), 0x74f6a81cd3e2dfe9),
         ("broken", broken, ms(6_000), 0xefb3f48b60a3b121),
     ];
-    // They were pinned when there was no other version.
+    // The hashes were recorded with scenario version 1.
     let first = |(name, mut scenario, until, hash): (_, Scenario, _, _)| {
         scenario.version = 1;
         (name, scenario, until, hash)

@@ -1,13 +1,14 @@
-//! Links as they were shared, of every form. They must open for ever: a line that is here stays as
-//! it is, and the run of each branch has the hash that it had. Native and browser tests hold the
-//! same table.
+//! Golden permalinks in every format version, shared by native and browser tests.
+//!
+//! Published links must keep opening with the same hashes, so existing fixture lines must never
+//! change.
 
 use quorate_core::localized::Arg;
 use quorate_run::{EVENTS_AT_ONCE, open_tree};
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::Tree;
 
-/// What was shared of each form: a name, the link, and then for each branch how far it goes, as
+/// One fixture per format version. Each line has a name, a link, and the end of each branch as
 /// `microseconds:hash`.
 pub const FORMS: [&str; 4] = [
     include_str!("../../../tests/fixtures/golden/links/form-1.txt"),
@@ -16,10 +17,11 @@ pub const FORMS: [&str; 4] = [
     include_str!("../../../tests/fixtures/golden/links/form-4.txt"),
 ];
 
-/// Links that are broken on purpose, and what is said to each.
+/// Malformed links, each followed by its expected result (see `answer`).
 pub const BROKEN: &str = include_str!("../../../tests/fixtures/golden/links/broken.txt");
 
-/// How far each branch goes, and its hash there. Links of the older forms name no end.
+/// Returns the end of each branch as `microseconds:hash`. Older formats store no end, so those
+/// branches run for 12 seconds.
 pub fn ends(tree: &Tree) -> Vec<String> {
     const LONG_ENOUGH: u64 = 12_000_000;
     let mut tree = tree.clone();
@@ -28,7 +30,7 @@ pub fn ends(tree: &Tree) -> Vec<String> {
             branch.end.at.0 = LONG_ENOUGH;
         }
     }
-    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("a sound tree");
+    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("the tree is valid");
     assert!(!grown.cut_short);
     let mut player = grown.run;
     let lanes = player.lanes().into_iter().map(|lane| {
@@ -39,7 +41,8 @@ pub fn ends(tree: &Tree) -> Vec<String> {
     lanes.collect()
 }
 
-/// What becomes of a link: `opens`, or the key of what is said and the field that it names.
+/// Tries to open a link. Returns `opens`, or the error's message key and the field that it refers
+/// to, if any.
 pub fn answer(link: &str) -> String {
     let opened = permalink::decode_tree(link).and_then(|tree| open_tree(&tree, 2_000));
     let Err(why) = opened.map(|_| ()) else {
@@ -49,17 +52,17 @@ pub fn answer(link: &str) -> String {
         Arg::Word(word) if *name == "field" && word.starts_with('/') => Some(word),
         _ => None,
     });
-    // A parameter that nobody knows can have any name.
+    // Omit parameter paths, because an unknown parameter can have any name.
     let named = named.filter(|field| !field.starts_with("/params/"));
     named.map_or(why.key.to_string(), |field| format!("{}:{field}", why.key))
 }
 
-/// Holds every line against what comes of it now.
+/// Asserts that every fixture line still gives its recorded result.
 pub fn hold_all() {
     for line in FORMS.iter().flat_map(|form| form.lines()) {
         let mut parts = line.split(' ');
         let (Some(name), Some(link)) = (parts.next(), parts.next()) else {
-            panic!("not a line: {line}");
+            panic!("malformed fixture line: {line}");
         };
         let tree = permalink::decode_tree(link).unwrap_or_else(|why| panic!("{name}: {why:?}"));
         assert_eq!(ends(&tree), parts.collect::<Vec<_>>(), "{name}");

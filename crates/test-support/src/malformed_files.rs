@@ -1,10 +1,8 @@
-//! Files that must be refused, and what the refusal must name: for the native tests, for those in a
-//! browser, and for the page.
+//! Malformed input files and their expected errors, shared by native and browser tests.
 
 use serde_json::Value;
 
-/// Each file with the words that its refusal must have in it. A piece that is there many times is
-/// written once, with how often.
+/// Yields each file's content and a substring that its error message must contain.
 pub fn files() -> impl Iterator<Item = (String, String)> {
     include_str!("../../../tests/fixtures/malformed_files.jsonl")
         .lines()
@@ -14,15 +12,20 @@ pub fn files() -> impl Iterator<Item = (String, String)> {
                 Value::Array(pieces) => pieces.iter().map(piece).collect(),
                 whole => piece(whole),
             };
-            let names = case["names"].as_str().expect("it says what is named");
+            let names = case["names"].as_str().expect("`names` is a string");
             (file, names.to_owned())
         })
 }
 
+/// Expands a fragment of a file, which is either a string or `[string, repetitions]`.
 fn piece(piece: &Value) -> String {
-    let text = |value: &Value| value.as_str().expect("a piece is text").to_owned();
+    let text = |value: &Value| value.as_str().expect("a fragment is a string").to_owned();
     match piece {
-        Value::Array(times) => text(&times[0]).repeat(times[1].as_u64().expect("a count") as usize),
+        Value::Array(times) => text(&times[0]).repeat(
+            times[1]
+                .as_u64()
+                .expect("the repetition count is an integer") as usize,
+        ),
         once => text(once),
     }
 }
