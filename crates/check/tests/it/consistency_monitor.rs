@@ -1,4 +1,4 @@
-//! What clients saw, judged as it happens and put into words.
+//! Tests of the online consistency check of client histories, and of its explanations.
 
 use quorate_check::consistency::{Consistency, Judge};
 use quorate_core::i18n::{Lang, render};
@@ -14,7 +14,7 @@ fn id(client: u8, number: u32) -> RequestId {
     }
 }
 
-/// One operation of a client, from call to answer, while nothing else happens.
+/// Records an operation that overlaps no other.
 fn alone(judge: &mut Judge, id: RequestId, command: Command, response: Response) {
     judge.asked(id, command);
     judge.settled(id, response, 1, Micros(1));
@@ -35,7 +35,10 @@ fn read(judge: &mut Judge, id: RequestId, value: Option<u32>) {
 }
 
 fn why(judge: &Judge) -> String {
-    let broken = judge.broken.as_ref().expect("the answers contradict");
+    let broken = judge
+        .broken
+        .as_ref()
+        .expect("the history is not linearizable");
     render(&broken.why, Lang::En)
 }
 
@@ -51,9 +54,12 @@ fn a_stale_read_is_named() {
         why(&judge),
         "B read x = 4, although A had already written x = 7."
     );
-    let broken = judge.broken.clone().expect("it is broken");
+    let broken = judge
+        .broken
+        .clone()
+        .expect("the history is not linearizable");
     assert_eq!(broken.between, [id(1, 1), id(0, 2)]);
-    // Each client for itself saw things in order.
+    // Sequential consistency still holds, because it ignores real-time order between clients.
     assert_eq!(judge.sequential().0, Consistency::Consistent);
     read(&mut judge, id(1, 2), Some(7));
     read(&mut judge, id(1, 3), Some(4));
@@ -98,7 +104,7 @@ fn a_long_history_stays_short_and_is_still_judged() {
     assert_eq!(
         judge.verdict(),
         Consistency::Consistent,
-        "the unknown write came late"
+        "the indeterminate write may take effect late"
     );
     read(&mut judge, id(1, 30_001), Some(2));
     assert_eq!(judge.verdict(), Consistency::Violated);
@@ -116,7 +122,7 @@ fn appends_are_judged_as_strings() {
     append(&mut judge, id(1, 1), 5);
     read(&mut judge, id(1, 2), Some(735));
     assert_eq!(judge.verdict(), Consistency::Consistent);
-    // One that nobody heard of again may have taken effect, or not yet.
+    // An indeterminate append may take effect at any later time.
     let unknown = Command::Append { key: X, digit: 9 };
     alone(&mut judge, id(2, 1), unknown, Response::Unsure);
     read(&mut judge, id(1, 3), Some(735));
@@ -126,7 +132,7 @@ fn appends_are_judged_as_strings() {
     assert_eq!(
         judge.verdict(),
         Consistency::Violated,
-        "it was there already"
+        "an earlier read already observed the append"
     );
 }
 
@@ -173,5 +179,9 @@ fn keys_that_are_swapped_and_appended_to_are_judged_as_strings() {
     read(&mut judge, id(1, 1), Some(73));
     assert_eq!(judge.verdict(), Consistency::Consistent);
     all(&mut judge, 6, &[(swap(Some(12), 9), worked(true))]);
-    assert_eq!(judge.verdict(), Consistency::Violated, "12 is gone");
+    assert_eq!(
+        judge.verdict(),
+        Consistency::Violated,
+        "the value is no longer 12"
+    );
 }

@@ -1,5 +1,4 @@
-//! Paxos on three nodes, on every order of messages: quorums that meet choose one value, whatever
-//! their sizes, and quorums that do not choose two.
+//! Model checks single-decree Paxos on three nodes, over all message orders.
 
 use quorate_check::cluster::Cluster;
 use quorate_check::cluster::budgets::{Budgets, Cost};
@@ -82,8 +81,8 @@ fn explore(
     (progress, broken)
 }
 
-/// Howard, Malkhi and Spiegelman's theorem, and that it is sharp: all sizes for three nodes, two
-/// proposers with a ballot each.
+/// Checks the Flexible Paxos theorem (Howard, Malkhi and Spiegelman) and its converse for all
+/// quorum sizes, with two proposers that use one ballot each.
 #[test]
 fn one_value_is_chosen_exactly_when_the_quorums_meet() {
     for q1 in 1..=3 {
@@ -103,7 +102,7 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
             let (progress, broken) =
                 explore(config(q1, q2), rivals, Budgets::NONE, &promises, max_states);
             println!(
-                "Q1 {q1}, Q2 {q2}: {} states, broken {broken:?}",
+                "Q1 {q1}, Q2 {q2}: {} states, violated {broken:?}",
                 progress.unique
             );
             let name = format!("Q1 {q1}, Q2 {q2}: {progress:?}");
@@ -161,7 +160,7 @@ fn only_disabled_rules_violate_safety() {
         };
         let (progress, broken) = explore(config, rivals, budgets, &promises, max_states);
         println!(
-            "{broken_rules:?}: {} states, broken {broken:?}",
+            "{broken_rules:?}: {} states, violated {broken:?}",
             progress.unique
         );
         assert_eq!(broken, expected, "{broken_rules:?}: {progress:?}");
@@ -171,7 +170,6 @@ fn only_disabled_rules_violate_safety() {
     }
 }
 
-/// Whatever the order of messages, whoever reads after a write or a read knows no less.
 #[test]
 fn reads_of_a_single_decree_are_linearizable() {
     let table = [

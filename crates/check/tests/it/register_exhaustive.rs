@@ -16,12 +16,13 @@ use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
 const X: Key = Key(0);
 
-/// An operation of the small history: which node is asked, what for, and the operation that must
-/// have returned before (the client is the same, or has heard of it).
+/// An operation of the workload.
 #[derive(Clone, Copy)]
 struct Planned {
+    /// The node that receives the request.
     at: NodeId,
     command: Command,
+    /// The index of an operation that must return before this one is invoked.
     after: Option<usize>,
 }
 
@@ -42,20 +43,20 @@ const fn read(at: u8, after: Option<usize>) -> Planned {
     }
 }
 
-/// One write, and two reads, one after the other, at any time.
+/// One write, concurrent with two sequential reads.
 const WRITE_AND_TWO_READS: [Planned; 3] = [write(0, 7, None), read(1, None), read(2, Some(1))];
 
-/// Two writes at different nodes, one after the other, and a read after both. The later one is at
-/// the node with the lower number: where counters are equal, that one loses.
+/// Two sequential writes at different nodes, then a read. The second write goes to the node with
+/// the lower ID, which loses the tie if the version counters are equal.
 const TWO_WRITES_AND_A_READ: [Planned; 3] =
     [write(1, 4, None), write(0, 7, Some(0)), read(2, Some(1))];
 
-/// Everything there is at a moment. Time plays no part, and nothing is ever late.
+/// The global state. Time is not modeled and timers never fire.
 #[derive(Clone, Hash)]
 struct Small {
     nodes: Vec<(Durable, Volatile)>,
     flights: Vec<(NodeId, NodeId, Message)>,
-    /// What clients asked and were told, in order.
+    /// Invocations (`None`) and responses in order, each with the index of its operation.
     history: Vec<(usize, Option<Response>)>,
 }
 
@@ -104,7 +105,7 @@ impl Small {
                 _ => {}
             }
         }
-        // What nobody waits for any more changes nothing.
+        // Drop queries and replies of completed operations, which have no effect.
         let awaits = |node: NodeId, id: RequestId| {
             let operations = &self.nodes[node.index()].1.operations;
             operations.values().any(|op| op.id == id)
@@ -117,7 +118,7 @@ impl Small {
         self.flights.sort_by_cached_key(hash);
     }
 
-    /// Every state that can come next.
+    /// Returns the states reachable by invoking one operation or delivering one message.
     fn next(&self, register: &Register, plan: &[Planned]) -> Vec<Small> {
         let has = |op: usize, answered: bool| {
             let mut events = self.history.iter();
@@ -162,8 +163,8 @@ impl Small {
     }
 }
 
-/// Goes through everything that can happen; whether all of it can be explained, and how many
-/// states there were.
+/// Searches the state space depth-first. Returns whether all histories are linearizable, and the
+/// number of states visited.
 fn is_safe(register: Register, plan: &[Planned]) -> (bool, usize) {
     let mut seen = BTreeSet::new();
     let mut open = vec![Small::new(&register)];
@@ -178,7 +179,10 @@ fn is_safe(register: Register, plan: &[Planned]) -> (bool, usize) {
                 open.push(next);
             }
         }
-        assert!(seen.len() < 2_000_000, "this was to be small");
+        assert!(
+            seen.len() < 2_000_000,
+            "the state space is unexpectedly large"
+        );
     }
     (true, seen.len())
 }
@@ -196,7 +200,8 @@ fn one_write_and_two_reads_for_every_r_and_w() {
                 };
                 let (safe, states) = is_safe(config, &WRITE_AND_TWO_READS);
                 println!("R={read} W={write} write-back {write_back}: {safe}, {states} states");
-                // A read of all nodes sees whatever an earlier one saw, written back or not.
+                // With R = N a read sees everything that an earlier read saw, even without
+                // write-back.
                 let expected = read + write > 3 && (write_back || read == 3);
                 assert_eq!(safe, expected, "R={read} W={write} write-back {write_back}");
             }
@@ -215,15 +220,15 @@ fn two_writes_and_a_read_with_and_without_asking_first() {
                 ..Register::atomic(3)
             };
             let (safe, states) = is_safe(config, &TWO_WRITES_AND_A_READ);
-            println!("R={read} W={write} asks first {ask_first}: {safe}, {states} states");
-            // Where W = N the coordinator's own copy is as new as any.
+            println!("R={read} W={write} query phase {ask_first}: {safe}, {states} states");
+            // With W = N the coordinator's own replica is always current, so no query phase is
+            // needed.
             let expected = read + write > 3 && (ask_first || write == 3);
-            assert_eq!(safe, expected, "R={read} W={write} asks first {ask_first}");
+            assert_eq!(safe, expected, "R={read} W={write} query phase {ask_first}");
         }
     }
 }
 
-/// Asking fewer nodes at once changes who is asked, not what is safe.
 #[test]
 fn choosing_nodes_does_not_change_what_is_safe() {
     for choice in [Choice::Random, Choice::LeastLoaded, Choice::Nearest] {
