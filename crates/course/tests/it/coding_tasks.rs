@@ -1,5 +1,5 @@
-//! Every task in which somebody writes a protocol: its solution does it, and each mistake is found out as its
-//! file says.
+//! Tests of the coding tasks: reference solutions pass, and incorrect programs get their documented
+//! verdicts.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::Say;
@@ -10,12 +10,15 @@ fn in_english(says: &[Say]) -> Vec<String> {
     says.iter().map(|say| render(say, Lang::En)).collect()
 }
 
-/// The files themselves, so that nothing is built anew for a text.
+/// Reads the tasks from disk, so that editing one needs no rebuild.
 fn files() -> Vec<(String, ProgramTask)> {
     let paths = list_repo_dir("static/tasks");
     let read = paths.iter().map(|path| {
-        let name = path.file_stem().expect("it has a name").to_string_lossy();
-        let task = coding::parse(&std::fs::read(path).expect("it can be read"));
+        let name = path
+            .file_stem()
+            .expect("the path has a file name")
+            .to_string_lossy();
+        let task = coding::parse(&std::fs::read(path).expect("the file is readable"));
         let task = task.unwrap_or_else(|why| panic!("{name}: {}", render(&why, Lang::En)));
         (name.into_owned(), task)
     });
@@ -43,7 +46,7 @@ fn grader_gives_each_program_its_documented_verdict() {
 #[test]
 fn the_program_has_every_task_in_order() {
     let files = files();
-    assert!(files.len() >= 10, "there are tasks");
+    assert!(files.len() >= 10, "task files are missing");
     for (at, (name, task)) in files.iter().enumerate() {
         assert_eq!(*name, format!("{:02}-{}", at + 1, task.id));
     }
@@ -56,11 +59,17 @@ fn the_program_has_every_task_in_order() {
     assert_eq!(coding::all(), tasks);
 }
 
-/// The example in the documentation.
+/// Returns the example task from `docs/task-format.md`.
 fn documented() -> &'static str {
     let text = include_str!("../../../../docs/task-format.md");
-    let example = text.split("```json\n").nth(1).expect("there is an example");
-    example.split("```").next().expect("it ends")
+    let example = text
+        .split("```json\n")
+        .nth(1)
+        .expect("the document has a JSON example");
+    example
+        .split("```")
+        .next()
+        .expect("the code block is closed")
 }
 
 #[test]
@@ -83,17 +92,16 @@ fn what_is_wrong_is_named() {
         ("if key in self", "if key on self", "/solution: "),
     ] {
         let changed = documented().replacen(from, to, 1);
-        assert_ne!(changed, documented(), "{from} is there");
-        let why = coding::parse(changed.as_bytes()).expect_err("this is not sound");
+        assert_ne!(changed, documented(), "the example does not contain {from}");
+        let why = coding::parse(changed.as_bytes()).expect_err("the modified task is invalid");
         let why = render(&why, Lang::En);
         assert!(why.starts_with(names), "{names}{why}");
     }
 }
 
-/// What students do besides: each is told what is wrong in a sentence.
 #[test]
 fn whoever_is_wrong_is_told_why() {
-    let task = coding::parse(documented().as_bytes()).expect("it is sound");
+    let task = coding::parse(documented().as_bytes()).expect("the example is valid");
     let why = |program: &str| {
         let outcome = task.judge(program);
         outcome.why().map(|why| render(&why, Lang::En))

@@ -1,4 +1,4 @@
-//! Every lesson is sound, and its runs bear out what its texts say.
+//! Tests that the lessons are valid and that their runs behave as their texts claim.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -12,16 +12,16 @@ use quorate_run::{Run, open};
 use quorate_sim::action::{Action, Intervention};
 use quorate_test_support::list_repo_dir;
 
-/// The files themselves, so that a text can be put better without building anything again.
+/// Reads the lessons from disk, so that editing one needs no rebuild.
 fn files() -> Vec<(String, Lesson)> {
     let paths = list_repo_dir("static/lessons");
     let read = paths.iter().map(|path| {
         let name = path
             .file_stem()
-            .expect("it has a name")
+            .expect("the path has a file name")
             .to_string_lossy()
             .into_owned();
-        let text = std::fs::read_to_string(path).expect("it can be read");
+        let text = std::fs::read_to_string(path).expect("the file is readable");
         let lesson = lesson::parse(&text);
         let lesson = lesson.unwrap_or_else(|why| panic!("{name}: {}", render(&why, Lang::En)));
         (name, lesson)
@@ -31,7 +31,7 @@ fn files() -> Vec<(String, Lesson)> {
 
 fn find(id: &str) -> Lesson {
     let lesson = files().into_iter().find(|(_, lesson)| lesson.id == id);
-    lesson.expect("it is there").1
+    lesson.expect("the lesson exists").1
 }
 
 #[test]
@@ -43,7 +43,7 @@ fn every_beat_comes_out_as_its_texts_say() {
         assert!(wrong.is_empty(), "{name}:\n{}", wrong.join("\n"));
         beats += lesson.beats.len();
     }
-    assert!(beats >= 40, "there are lessons");
+    assert!(beats >= 40, "lesson steps are missing");
 }
 
 #[test]
@@ -65,15 +65,14 @@ fn the_program_has_every_lesson_in_order() {
     assert!(lesson::all().is_sorted_by_key(|lesson| lesson.number));
 }
 
-/// A lesson that says something untrue, or cannot be shown, is found out with its place.
 #[test]
 fn what_is_wrong_is_named() {
     let split = find("split");
-    let text = serde_json::to_string(&split).expect("it is plain data");
+    let text = serde_json::to_string(&split).expect("the lesson serializes");
     let refused = |from: &str, to: &str| {
         let changed = text.replacen(from, to, 1);
-        assert_ne!(changed, text, "{from} is there");
-        let why = lesson::parse(&changed).expect_err("this is not sound");
+        assert_ne!(changed, text, "the lesson does not contain {from}");
+        let why = lesson::parse(&changed).expect_err("the modified lesson is invalid");
         render(&why, Lang::En)
     };
     for (from, to, names) in [
@@ -108,7 +107,6 @@ fn what_is_wrong_is_named() {
     );
 }
 
-/// The example in the documentation is a lesson, and comes out as it says.
 #[test]
 fn the_documented_example_is_its_own_test() {
     let text = include_str!("../../../../docs/lesson-format.md");
@@ -117,10 +115,10 @@ fn the_documented_example_is_its_own_test() {
         let example = examples.find(|text| text.contains(words));
         example.and_then(|text| text.split("```").next())
     };
-    let example = with("\"beats\"").expect("there is a lesson");
+    let example = with("\"beats\"").expect("the document has an example lesson");
     let lesson = lesson::parse(example).unwrap_or_else(|why| panic!("{}", render(&why, Lang::En)));
     assert_eq!(lesson::verify::unproven(&lesson), []);
-    let lecture = with("\"moments\"").expect("there is a lecture");
+    let lecture = with("\"moments\"").expect("the document has an example lecture");
     let lecture = quorate_course::lecture::parse(lecture.as_bytes());
     let lecture = lecture.unwrap_or_else(|why| panic!("{}", render(&why, Lang::En)));
     assert_eq!(lecture.unproven(lesson::verify::to_the_end), []);
@@ -128,11 +126,11 @@ fn the_documented_example_is_its_own_test() {
 
 #[test]
 fn a_task_judges_what_the_learner_did() {
-    let task = find("majority").task.expect("it has one");
-    let mut player = open(&task.run).expect("it is sound");
+    let task = find("majority").task.expect("the lesson has a challenge");
+    let mut player = open(&task.run).expect("the scenario is valid");
     player.advance_to(task.from);
     let mut does = |action: Action| {
-        player.act(action).expect("this can be done");
+        player.act(action).expect("the action is valid");
         task.judge(&player)
     };
     for node in [6, 5, 4] {
@@ -140,20 +138,16 @@ fn a_task_judges_what_the_learner_did() {
     }
     let done = Judgement::Done { actions: 4 };
     assert_eq!(does(Action::Kill(NodeId(3))), done);
-    // Going on is over par, and done all the same.
+    // Exceeding the target number of actions still counts as solved.
     let done = Judgement::Done { actions: 5 };
     assert_eq!(does(Action::Kill(NodeId(2))), done);
     let foul = Judgement::Foul(Tool::Pause);
     assert_eq!(does(Action::Pause(NodeId(1))), foul);
-    player.undo().expect("it was just done");
-    assert_eq!(
-        task.judge(&player),
-        done,
-        "what was taken back does not count"
-    );
+    player.undo().expect("there is an action to undo");
+    assert_eq!(task.judge(&player), done, "undone actions do not count");
 }
 
-/// Whoever only waits and asks has not done it, at whatever moment.
+/// Sending only the solution's client requests, without its faults, never solves a challenge.
 #[test]
 fn no_task_is_done_by_waiting() {
     for (name, lesson) in files() {
@@ -162,7 +156,7 @@ fn no_task_is_done_by_waiting() {
             let asks = |planned: &&Intervention| matches!(planned.action, Action::Request { .. });
             run.plan.extend(task.solution.iter().filter(asks));
             run.plan.sort_by_key(|planned| planned.at);
-            let mut player = open(&run).expect("it is sound");
+            let mut player = open(&run).expect("the scenario is valid");
             let mut at = task.from;
             while at < task.from.plus(Micros::from_millis(10_000)) {
                 player.advance_to(at);
@@ -174,7 +168,7 @@ fn no_task_is_done_by_waiting() {
     }
 }
 
-/// Where a task cannot be done the page has the search try, which must not find a way.
+/// For an impossible challenge the app offers a counterexample search, which must find nothing.
 #[test]
 fn what_cannot_be_done_is_not_found_by_the_search_either() {
     let mut tried = 0;
@@ -182,21 +176,21 @@ fn what_cannot_be_done_is_not_found_by_the_search_either() {
         for task in lesson.tasks().filter(|task| task.is_in_vain()) {
             let job = Job {
                 states: 60_000,
-                ..Job::about(&task.run, task.from).expect("it is sound")
+                ..Job::about(&task.run, task.from).expect("the scenario is valid")
             };
-            let mut hunt = Hunt::new(job).expect("it is sound");
+            let mut hunt = Hunt::new(job).expect("the job is valid");
             while !hunt.is_done() {
                 assert_eq!(hunt.run_for(10_000), [], "{name}");
             }
             assert_eq!(
                 hunt.coverage().decided,
                 Some(true),
-                "{name}: something was decided"
+                "{name}: the search never reached a decision"
             );
             tried += 1;
         }
     }
-    assert!(tried >= 2, "there are such tasks");
+    assert!(tried >= 2, "impossible challenges are missing");
 }
 
 fn passed(choose: &Choose, values: &[u32]) -> Vec<bool> {
@@ -204,10 +198,14 @@ fn passed(choose: &Choose, values: &[u32]) -> Vec<bool> {
     tried.iter().map(|tried| tried.passed).collect()
 }
 
-/// Each wrong choice fails for the reason that the learner is to see.
+/// Each wrong choice fails the trial that is meant to expose it.
 #[test]
 fn choices_are_tried_by_runs() {
-    let choose = |id| find(id).choose.expect("it has one");
+    let choose = |id| {
+        find(id)
+            .choose
+            .expect("the lesson has a parameter exercise")
+    };
     for (votes, result) in [
         (1, [true, false]),
         (2, [true, false]),
@@ -229,24 +227,29 @@ fn choices_are_tried_by_runs() {
     }
 }
 
-/// The figures that the lesson on costs gives for nodes that are up 90 % of the time.
+/// Checks the figures that the lesson on costs quotes for nodes with 90% uptime.
 #[test]
 fn how_much_of_the_time_a_majority_is_up() {
-    let mut choose = find("price").choose.expect("it has one");
-    let up = choose.trials[0].up.as_mut().expect("it weighs");
+    let mut choose = find("price")
+        .choose
+        .expect("the lesson has a parameter exercise");
+    let up = choose.trials[0]
+        .up
+        .as_mut()
+        .expect("the trial measures availability");
     up.node = 900;
     let share = |nodes| {
         let tried = choose.tried(&[nodes]);
-        tried[0].up.expect("it weighs")
+        tried[0].up.expect("the trial measures availability")
     };
     assert_eq!([1, 2, 3, 4].map(share), [9_000, 8_100, 9_720, 9_477]);
 }
 
-/// The last beat says of other protocols what its run shows of one.
+/// The lesson's last step runs Raft, but claims the same result for other protocols.
 #[test]
 fn others_stop_on_the_smaller_side_as_well() {
     let lesson = find("yours");
-    let raft = &lesson.beats.last().expect("it has beats").run;
+    let raft = &lesson.beats.last().expect("the lesson has steps").run;
     let done = |player: &Run, client| {
         let mut newest_first = player.history(9).into_iter().rev();
         let its_last = newest_first.find(|seen| seen.client == ClientId(client));
@@ -262,25 +265,32 @@ fn others_stop_on_the_smaller_side_as_well() {
             let single = ParamValue::Word("single".to_owned());
             run.params.insert("mode".to_owned(), single);
         }
-        // Before the split Raft elects, and x is written. Paxos decides a key only once.
+        // Drop the write of x that precedes the partition, because single-decree Paxos decides a
+        // key only once.
         let split = Micros::from_millis(500);
         run.plan.retain(|planned| planned.at >= split);
-        let mut player = open(&run).expect("it is sound");
+        let mut player = open(&run).expect("the scenario is valid");
         player.advance_to(Micros::from_millis(3_000));
-        assert!(done(&player, 0), "{protocol}: the larger side goes on");
-        assert!(!done(&player, 1), "{protocol}: the smaller does not");
+        assert!(
+            done(&player, 0),
+            "{protocol}: the majority side makes progress"
+        );
+        assert!(
+            !done(&player, 1),
+            "{protocol}: the minority side is blocked"
+        );
     }
 }
 
-/// What a lecturer did on the stage is there again tomorrow, to the bit, and plays on as it did.
+/// A slide captured from a live run restores the exact state and continues identically.
 #[test]
 fn a_kept_moment_comes_back_from_its_file() {
-    let mut run = open(&find("split").beats[0].run).expect("it is sound");
+    let mut run = open(&find("split").beats[0].run).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(620));
-    run.act(Action::Kill(NodeId(2))).expect("it is up");
+    run.act(Action::Kill(NodeId(2))).expect("the node is up");
     run.advance_to(Micros::from_millis(900));
     let end = (run.moment(), run.hash());
-    // Votes that are counted at the same time are told apart.
+    // Step back by events, since a timestamp alone cannot distinguish simultaneous votes.
     for _ in 0..3 {
         run.step_back();
     }
@@ -291,7 +301,7 @@ fn a_kept_moment_comes_back_from_its_file() {
     lecture.moments.push(Moment::kept(&run, title, &[]));
     let named = quorate_course::lecture::ready_made().moments[6].clone();
     lecture.moments.push(named);
-    let file = serde_json::to_vec_pretty(&lecture).expect("it is plain data");
+    let file = serde_json::to_vec_pretty(&lecture).expect("the lecture serializes");
     assert_eq!(lesson::kind_of(&file), lesson::Kind::Lecture);
     let read = quorate_course::lecture::parse(&file)
         .unwrap_or_else(|why| panic!("{}", render(&why, Lang::En)));
@@ -299,16 +309,16 @@ fn a_kept_moment_comes_back_from_its_file() {
     assert_eq!(read.unproven(lesson::verify::to_the_end), []);
 
     let [kept, named] = &read.moments[..] else {
-        panic!("there are two");
+        panic!("expected two slides");
     };
     assert_eq!(
         named.beat.beat().map(|beat| &beat.ask),
         Some(&find("split").beats[0].ask)
     );
-    let beat = kept.beat.beat().expect("it is its own");
-    let mut again = open(&beat.run).expect("it is sound");
+    let beat = kept.beat.beat().expect("the slide embeds its step");
+    let mut again = open(&beat.run).expect("the scenario is valid");
     again.advance_to(beat.ask_at);
-    again.go_to_step(kept.step.expect("it is kept"));
+    again.go_to_step(kept.step.expect("the slide stores its event number"));
     assert_eq!((again.moment(), again.hash()), begin);
     again.advance_to(beat.until);
     assert_eq!((again.moment(), again.hash()), end);
@@ -361,7 +371,8 @@ fn a_lecture_from_anyone_is_refused_by_name() {
             "/version: ",
         ),
     ] {
-        let why = quorate_course::lecture::parse(file.as_bytes()).expect_err("this is not sound");
+        let why =
+            quorate_course::lecture::parse(file.as_bytes()).expect_err("the lecture is invalid");
         let why = render(&why, Lang::En);
         assert!(why.contains(names), "{names}: {why}");
     }

@@ -1,4 +1,4 @@
-//! What many runs of a chain of blocks come to, held against the formulas.
+//! Compares Monte Carlo simulations of Nakamoto consensus with the closed-form results.
 
 use std::rc::Rc;
 
@@ -32,7 +32,7 @@ fn chain(attack: Attack, share: u8, depth: u8) -> Chain {
     }
 }
 
-/// Messages take next to no time, as the formulas want it.
+/// Creates a network with negligible latency, as the formulas assume.
 fn network(chain: Chain, seed: u64) -> World<Chain> {
     let mut scenario = Scenario {
         seed,
@@ -47,7 +47,7 @@ fn tip(world: &World<Chain>) -> &Block {
     &world.nodes[0].durable.tip
 }
 
-/// Whether a payment that counted as done is undone in the end.
+/// Simulates a double-spend attack and returns whether the confirmed payment was reverted.
 fn is_undone(chain: Chain, seed: u64) -> bool {
     let mut world = network(chain, seed);
     let (client, key) = (ClientId(0), Key(0));
@@ -58,7 +58,9 @@ fn is_undone(chain: Chain, seed: u64) -> bool {
         node,
         command,
     };
-    world.act(request, &mut Deaf).expect("one can always ask");
+    world
+        .act(request, &mut Deaf)
+        .expect("requests are always valid");
     let is_attacked =
         |world: &World<Chain>| world.nodes[ATTACKER.index()].volatile.secret.is_some();
     while !is_attacked(&world) {
@@ -67,14 +69,14 @@ fn is_undone(chain: Chain, seed: u64) -> bool {
     while is_attacked(&world) {
         world.step(&mut Deaf);
     }
-    // What the attacker has just shown is on its way.
+    // Deliver the blocks that the attacker has just published.
     let shown = world.now().plus(Micros::from_millis(2));
     while world.next_at().is_some_and(|next| next < shown) {
         world.step(&mut Deaf);
     }
     assert!(
         world.clients[0].client.asking.is_none(),
-        "it was told that it is done"
+        "the payment was confirmed to the client"
     );
     let node = &world.nodes[0];
     world.protocol.stored(&node.durable, &node.volatile, key) != Some(7)
@@ -87,7 +89,7 @@ fn payments_are_undone_as_often_as_the_formula_says() {
         let chain = chain(Attack::DoubleSpend, share, depth);
         let undone = (0..RUNS).filter(|seed| is_undone(chain.clone(), (*seed).into()));
         let found = undone.count() as f64 / f64::from(RUNS);
-        // The attacker begins when it hears of the payment, without a lead.
+        // The attacker starts with no lead, when it receives the payment.
         let expected = double_spend(f64::from(share) / 100.0, depth.into(), 0);
         let error = (expected * (1.0 - expected) / f64::from(RUNS)).sqrt();
         println!("{share} %, {depth}: {found:.4}, expected {expected:.4} ± {error:.4}");
@@ -95,7 +97,7 @@ fn payments_are_undone_as_often_as_the_formula_says() {
     }
 }
 
-/// Whoever has most of the work can undo any payment, but none that is final.
+/// An attacker with most of the hash power can revert any payment that is not finalized.
 #[test]
 fn no_work_undoes_what_is_final() {
     for (finality, undone) in [(false, 200), (true, 0)] {
@@ -108,8 +110,8 @@ fn no_work_undoes_what_is_final() {
     }
 }
 
-/// Once their chains meet, both sides know who broke a rule: with two votes for one height, or with one
-/// around another.
+/// Once the forks are exchanged, both sides detect Casper's slashing conditions: double votes and
+/// surround votes.
 #[test]
 fn who_breaks_a_rule_of_voting_is_seen() {
     let twice =
@@ -120,13 +122,14 @@ fn who_breaks_a_rule_of_voting_is_seen() {
     is_seen(around, 5_200, 5_300);
 }
 
+/// Asserts that nodes 3 and 4 are shown as slashed at the second time but not at the first.
 fn is_seen(file: &[u8], not_yet: u64, then: u64) {
-    let file = scenario_file(file).expect("it is sound");
-    let mut player = open(&file.scenario()).expect("it is sound");
+    let file = scenario_file(file).expect("the file is valid");
+    let mut player = open(&file.scenario()).expect("the scenario is valid");
     for (until, seen) in [(not_yet, ""), (then, "slashed: 3 and 4")] {
         player.advance_to(Micros::from_millis(until));
         for node in &player.stage().nodes[..2] {
-            let caption = node.face.caption.as_ref().expect("it has one");
+            let caption = node.face.caption.as_ref().expect("the node has a caption");
             let caption = render(caption, Lang::En);
             assert_eq!(caption.contains("slashed"), !seen.is_empty(), "{caption}");
             assert!(caption.contains(seen), "{caption}");
@@ -145,7 +148,7 @@ fn a_selfish_miner_gets_what_the_formula_says() {
         let blocks = tip(&world).back_to(0);
         let found = blocks.filter(|block| block.miner == ATTACKER).count();
         let found = found as f64 / f64::from(tip(&world).height);
-        // All honest nodes hear of an honest block first, and stay with it.
+        // Gamma is 0: honest nodes receive the honest block first and keep mining on it.
         let expected = selfish_mining(f64::from(share) / 100.0, 0.0);
         println!("{share} %: {found:.4}, expected {expected:.4}");
         assert!((found - expected).abs() < 0.015, "{share} %");
