@@ -1,5 +1,7 @@
-//! Links that are cut in one direction only: a leader that all hear and that hears nobody keeps
-//! everybody from electing another.
+//! Liveness and its diagnosis under asymmetric partitions.
+//!
+//! A leader that can send but not receive makes no progress, yet its heartbeats prevent a new
+//! election.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
@@ -13,13 +15,14 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::parse::scenario_file;
 use quorate_sim::scenario::{Scenario, catalog};
 
-/// The first offer of a protocol in which some node leads.
+/// Returns the protocol's first preset, without scheduled actions or background load. An empty
+/// `mode` keeps the default.
 fn led(protocol: &'static str, mode: &str) -> Scenario {
     let mut scenario = catalog::plain_offers(protocol)
         .into_iter()
         .map(|(_, _, scenario)| scenario)
         .next()
-        .expect("every protocol is offered");
+        .expect("every protocol has a preset");
     let params = &mut scenario.params;
     if !mode.is_empty() {
         params.insert("mode".into(), ParamValue::Word(mode.into()));
@@ -29,10 +32,11 @@ fn led(protocol: &'static str, mode: &str) -> Scenario {
     scenario
 }
 
+/// Returns the state of the liveness property that every request is answered.
 fn answered(player: &Run) -> PromiseState {
     let mut promises = player.promises().into_iter();
     let found = promises.find(|state| state.promise.id == PropertyId::Answered);
-    found.expect("every protocol promises it")
+    found.expect("every protocol has this property")
 }
 
 fn ask(player: &mut Run, value: u32) {
@@ -44,7 +48,7 @@ fn ask(player: &mut Run, value: u32) {
             node,
             command,
         })
-        .expect("one can always ask");
+        .expect("requests are always valid");
 }
 
 fn wait(player: &mut Run, seconds: u64) {
@@ -55,13 +59,17 @@ fn wait(player: &mut Run, seconds: u64) {
     player.advance_to(until);
 }
 
-/// Who leads now.
+/// Runs until a leader is elected and has served a write, and returns that leader.
 fn leader(player: &mut Run) -> NodeId {
     wait(player, 10);
     ask(player, 1);
     wait(player, 10);
     assert_eq!(answered(player).standing, Standing::Holds);
-    player.stage().scene.coordinator.expect("somebody leads")
+    player
+        .stage()
+        .scene
+        .coordinator
+        .expect("a leader was elected")
 }
 
 fn others(player: &Run, leader: NodeId) -> Vec<NodeId> {
@@ -77,7 +85,7 @@ fn cut(player: &mut Run, from: NodeId, to: NodeId) {
             to,
             both: false,
         })
-        .expect("it is whole");
+        .expect("the link is not cut yet");
 }
 
 fn protocols() -> Vec<(&'static str, Scenario)> {
@@ -91,7 +99,7 @@ fn protocols() -> Vec<(&'static str, Scenario)> {
 #[test]
 fn a_leader_that_all_hear_and_that_hears_nobody_is_waited_for() {
     for (name, scenario) in protocols() {
-        let mut player = open(&scenario).expect("it is sound");
+        let mut player = open(&scenario).expect("the scenario is valid");
         let leader = leader(&mut player);
         for other in others(&player, leader) {
             cut(&mut player, other, leader);
@@ -104,7 +112,7 @@ fn a_leader_that_all_hear_and_that_hears_nobody_is_waited_for() {
             assert_eq!(state.why.key, key!("promise.one_way"), "{name}, {second} s");
         }
         let advice = advice_on(&player);
-        let held_up = advice.held_up.expect("one is to blame");
+        let held_up = advice.held_up.expect("the diagnosis names a blocking node");
         assert_eq!((held_up.by, held_up.heard_by.len()), (leader, 4), "{name}");
         let helps = [
             Repair::MendAll,
@@ -112,9 +120,7 @@ fn a_leader_that_all_hear_and_that_hears_nobody_is_waited_for() {
             Repair::Kill(leader),
         ];
         assert_eq!(advice.repairs, helps, "{name}");
-        player
-            .act(Action::HealAll)
-            .expect("there is something to mend");
+        player.act(Action::HealAll).expect("some links are cut");
         assert_eq!(answered(&player).standing, Standing::Pending, "{name}");
         wait(&mut player, 20);
         assert_eq!(answered(&player).standing, Standing::Holds, "{name}");
@@ -124,7 +130,7 @@ fn a_leader_that_all_hear_and_that_hears_nobody_is_waited_for() {
 #[test]
 fn a_leader_that_one_node_cannot_hear_is_replaced() {
     for (name, scenario) in protocols() {
-        let mut player = open(&scenario).expect("it is sound");
+        let mut player = open(&scenario).expect("the scenario is valid");
         let leader = leader(&mut player);
         let others = others(&player, leader);
         for other in &others {
@@ -139,13 +145,13 @@ fn a_leader_that_one_node_cannot_hear_is_replaced() {
     }
 }
 
-/// Where a vote is refused to whoever cannot hear the leader, one such node is not enough.
+/// With PreVote, followers that still receive heartbeats reject the one candidate that does not.
 #[test]
 fn loyal_voters_wait_with_those_who_hear_the_leader() {
     let mut scenario = led("raft", "");
     let on = ParamValue::switch(true);
     scenario.params.insert("pre_vote".into(), on);
-    let mut player = open(&scenario).expect("it is sound");
+    let mut player = open(&scenario).expect("the scenario is valid");
     let leader = leader(&mut player);
     let others = others(&player, leader);
     for other in &others {
@@ -157,7 +163,7 @@ fn loyal_voters_wait_with_those_who_hear_the_leader() {
     assert_eq!(answered(&player).why.key, key!("promise.one_way"));
 }
 
-/// A leader that steps down when it does not hear a majority holds nobody up.
+/// With CheckQuorum, a leader that receives no replies from a majority steps down.
 #[test]
 fn a_leader_that_checks_its_quorum_is_not_waited_for() {
     let mut scenario = led("raft", "");
@@ -165,7 +171,7 @@ fn a_leader_that_checks_its_quorum_is_not_waited_for() {
         let on = ParamValue::switch(true);
         scenario.params.insert(name.into(), on);
     }
-    let mut player = open(&scenario).expect("it is sound");
+    let mut player = open(&scenario).expect("the scenario is valid");
     let leader = leader(&mut player);
     for other in others(&player, leader) {
         cut(&mut player, other, leader);
@@ -177,9 +183,10 @@ fn a_leader_that_checks_its_quorum_is_not_waited_for() {
     assert_eq!(answered(&player).standing, Standing::Holds);
 }
 
-/// Cuts as named by places in a cluster that node 1 leads.
+/// Elects a leader, cuts the given `(from, to)` links and sends a write. In `cuts`, index 0 is
+/// swapped with the leader's.
 fn with_cuts(scenario: &Scenario, cuts: &[(u8, u8)]) -> (Run, NodeId) {
-    let mut player = open(scenario).expect("it is sound");
+    let mut player = open(scenario).expect("the scenario is valid");
     let leader = leader(&mut player);
     let at = |place: u8| match NodeId(place) {
         NodeId(0) => leader,
@@ -193,7 +200,7 @@ fn with_cuts(scenario: &Scenario, cuts: &[(u8, u8)]) -> (Run, NodeId) {
     (player, leader)
 }
 
-/// The only node that could serve hears the leader, and is heard by it.
+/// The only node that could form a quorum is still connected to the leader in both directions.
 #[test]
 fn a_hub_that_hears_the_leader_waits_for_it_too() {
     for (name, scenario) in protocols() {
@@ -207,7 +214,7 @@ fn a_hub_that_hears_the_leader_waits_for_it_too() {
     }
 }
 
-/// A node that cannot serve itself stands in vain, and makes the others leave the leader.
+/// A candidate that cannot win still deposes the leader, which lets another node take over.
 #[test]
 fn an_outsider_that_stands_in_vain_ends_the_waiting() {
     for (name, scenario) in protocols() {
@@ -221,11 +228,10 @@ fn an_outsider_that_stands_in_vain_ends_the_waiting() {
     }
 }
 
-/// Where nobody leads yet, nobody is waited for.
 #[test]
 fn before_the_first_election_nobody_is_waited_for() {
     let scenario = led("raft", "");
-    let mut player = open(&scenario).expect("it is sound");
+    let mut player = open(&scenario).expect("the scenario is valid");
     for other in 1..5 {
         cut(&mut player, NodeId(other), NodeId(0));
     }
@@ -237,17 +243,17 @@ fn before_the_first_election_nobody_is_waited_for() {
     }
 }
 
-/// Links cut both ways do it as well, where votes are asked for on trial.
+/// With PreVote, symmetric cuts can block progress as well.
 #[test]
 fn trial_votes_can_be_held_up_by_a_minority() {
     let mut scenario = led("raft", "");
     scenario
         .params
         .insert("pre_vote".into(), ParamValue::switch(true));
-    let mut player = open(&scenario).expect("it is sound");
+    let mut player = open(&scenario).expect("the scenario is valid");
     let leader = leader(&mut player);
     let others = others(&player, leader);
-    player.act(Action::Kill(others[0])).expect("it is up");
+    player.act(Action::Kill(others[0])).expect("the node is up");
     for other in [others[1], others[2]] {
         cut(&mut player, leader, other);
         cut(&mut player, other, leader);
@@ -260,33 +266,36 @@ fn trial_votes_can_be_held_up_by_a_minority() {
     assert!(advice.repairs.contains(&Repair::Kill(leader)));
 }
 
-/// A client that nobody hears waits, however well the cluster is.
 #[test]
 fn a_client_that_is_cut_off_cannot_be_answered() {
-    let mut player = open(&led("raft", "")).expect("it is sound");
+    let mut player = open(&led("raft", "")).expect("the scenario is valid");
     leader(&mut player);
     for node in (0..5).map(NodeId) {
         let (from, to) = (ClientId(0).into(), node.into());
         let both = true;
         let cut = player.act(Action::Cut { from, to, both });
-        cut.expect("it is whole");
+        cut.expect("the link is not cut yet");
     }
     ask(&mut player, 2);
     wait(&mut player, 60);
     assert_eq!(answered(&player).why.key, key!("promise.links_cut"));
     let advice = advice_on(&player);
     let mended = Repair::Mend(ClientId(0).into());
-    assert!(!advice.blocked && advice.stranded, "others are answered");
+    assert!(
+        !advice.blocked && advice.stranded,
+        "other clients are still served"
+    );
     assert!(advice.repairs.contains(&mended));
 }
 
-/// All reach only one node. It votes and never stands, and the others stand in turn: none is to blame alone.
+/// All nodes are connected only to a hub that votes but never campaigns. They campaign in turn, so
+/// no single node is the cause.
 #[test]
 fn where_several_stand_in_vain_none_is_blamed() {
     let file = include_bytes!("../../../../tests/fixtures/scenarios/raft-hub-never-stands.json")
         .as_slice();
-    let scenario = scenario_file(file).expect("it is sound").scenario();
-    let mut player = open(&scenario).expect("it is sound");
+    let scenario = scenario_file(file).expect("the file is valid").scenario();
+    let mut player = open(&scenario).expect("the scenario is valid");
     wait(&mut player, 60);
     let advice = advice_on(&player);
     assert!(advice.blocked && advice.held_up.is_none());

@@ -1,4 +1,4 @@
-//! What the verdict and the chart say of what is still possible is so.
+//! Tests of the status line, the phase chart and the availability diagnosis.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -20,7 +20,7 @@ fn vote(mode: &str, needed: &str) -> Scenario {
 }
 
 fn opened(scenario: &Scenario, millis: u64) -> Run {
-    let mut player = open(scenario).expect("it is sound");
+    let mut player = open(scenario).expect("the scenario is valid");
     player.advance_to(Micros::from_millis(millis));
     player
 }
@@ -39,11 +39,13 @@ fn ask(player: &mut Run) {
             value: 9,
         },
     };
-    player.act(request).expect("one can always ask");
+    player.act(request).expect("requests are always valid");
 }
 
 fn kill(player: &mut Run, node: u8) {
-    player.act(Action::Kill(NodeId(node))).expect("it is up");
+    player
+        .act(Action::Kill(NodeId(node)))
+        .expect("the node is up");
 }
 
 #[test]
@@ -82,7 +84,7 @@ fn the_chart_is_not_at_its_end_while_somebody_waits() {
         loop {
             wait(&mut player, 5);
             let history = player.history(9);
-            let asked = history.last().expect("it was asked");
+            let asked = history.last().expect("the request is in the history");
             if asked.answered.is_some() {
                 break;
             }
@@ -110,10 +112,13 @@ fn a_request_that_gets_nowhere_is_told_of() {
         let Scene { verdict, .. } = player.stage().scene;
         waited |= verdict.head.key == key!("verdict.waiting");
     }
-    assert!(waited, "it went to the node that is down");
+    assert!(
+        waited,
+        "the request to the crashed node is reported as waiting"
+    );
 }
 
-/// Nobody votes on it, and yet it is not lost.
+/// A request is reported as in progress even though it involves no vote.
 #[test]
 fn a_request_that_a_node_works_on_is_told_of() {
     let mut player = at_rest("lock", "", 3);
@@ -132,7 +137,6 @@ fn a_request_that_a_node_works_on_is_told_of() {
     assert_eq!(said, expected);
 }
 
-/// What comes round late takes nobody out of the count.
 #[test]
 fn the_dial_of_what_is_kept_never_goes_back() {
     for mode in ["coordinator", "leaderless"] {
@@ -150,7 +154,9 @@ fn the_dial_of_what_is_kept_never_goes_back() {
             });
             if let Some(message) = to_the_third.filter(|_| !late) {
                 let by = Micros::from_millis(400);
-                player.act(Action::Delay { message, by }).expect("it flies");
+                player
+                    .act(Action::Delay { message, by })
+                    .expect("the message is in flight");
                 late = true;
             }
             let scene = player.stage().scene;
@@ -165,7 +171,6 @@ fn the_dial_of_what_is_kept_never_goes_back() {
     }
 }
 
-/// A network that loses everything is as good as cut.
 #[test]
 fn nothing_can_be_committed_where_all_is_lost() {
     for mode in ["coordinator", "peer", "leaderless"] {
@@ -176,7 +181,7 @@ fn nothing_can_be_committed_where_all_is_lost() {
     }
 }
 
-/// A cluster of a protocol that has served a request and rests.
+/// Returns an idle cluster that has served one write.
 fn at_rest(protocol: &str, mode: &str, nodes: u8) -> Run {
     let mut scenario = Scenario {
         plan: Vec::new(),
@@ -194,9 +199,9 @@ fn at_rest(protocol: &str, mode: &str, nodes: u8) -> Run {
     player
 }
 
-/// What the page and the command say of the future after this was done.
+/// Applies the actions, sends a write, and returns the diagnosis in English two seconds later.
 fn advice_after(player: &mut Run, deeds: &[Action]) -> String {
-    player.act_together(deeds).expect("all of it can be done");
+    player.act_together(deeds).expect("the actions are valid");
     ask(player);
     wait(player, 2_000);
     render(&advice_on(player).say(), Lang::En)
@@ -208,8 +213,8 @@ fn nodes(labels: std::ops::RangeInclusive<u8>) -> impl Iterator<Item = NodeId> {
 
 #[test]
 fn a_replaced_primary_that_goes_on_is_not_counted_upon() {
-    // Whoever stores the data can fail with it, though the one that was cut off still answers.
-    let scenario = catalog::named("redis-sentinel").expect("it is in the library");
+    // The deposed primary still responds, but must not count toward fault tolerance.
+    let scenario = catalog::named("redis-sentinel").expect("the scenario exists");
     let said = advice_on(&opened(&scenario, 2_600)).say();
     assert_eq!(
         render(&said, Lang::En),
@@ -281,7 +286,8 @@ fn every_protocol_gets_the_same_advice_for_the_same_faults() {
     }
 }
 
-/// Some can accept a value without being able to elect whoever proposes one.
+/// With a commit quorum of one but majority elections, a minority can make progress only while it
+/// has the current leader.
 #[test]
 fn whoever_leads_counts_for_more_where_an_election_takes_more_votes() {
     let mut player = opened(&vote("coordinator", "one"), 1_000);
@@ -293,7 +299,7 @@ fn whoever_leads_counts_for_more_where_an_election_takes_more_votes() {
     assert_eq!(said, expected);
 }
 
-/// A protocol with these settings, at rest.
+/// Returns an idle cluster with the given parameters.
 fn copying(protocol: &str, settings: &[(&str, &str)]) -> Run {
     let mut scenario = Scenario {
         plan: Vec::new(),
@@ -305,7 +311,8 @@ fn copying(protocol: &str, settings: &[(&str, &str)]) -> Run {
     opened(&scenario, 5_000)
 }
 
-/// Right after its restart it counts its replicas as there, and takes one write, but no more.
+/// Right after a restart the primary assumes that its replicas are up and accepts one write, but no
+/// more.
 #[test]
 fn a_primary_that_refuses_writes_without_its_replicas_is_not_enough() {
     let mut player = copying("primary", &[("voters", "nobody"), ("min", "1")]);
@@ -316,7 +323,8 @@ fn a_primary_that_refuses_writes_without_its_replicas_is_not_enough() {
     );
 }
 
-/// Who is back is on the list again after a moment. Nothing was done then, and the page has to look again.
+/// Restarted followers rejoin the ISR without any user action, which must invalidate the cached
+/// diagnosis.
 #[test]
 fn what_has_changed_by_itself_is_looked_at_again() {
     let mut player = copying("insync", &[]);
@@ -325,7 +333,9 @@ fn what_has_changed_by_itself_is_looked_at_again() {
     advice_after(&mut player, &kill);
     wait(&mut player, 5_000);
     let restart: Vec<Action> = followers().map(Action::Restart).collect();
-    player.act_together(&restart).expect("they are down");
+    player
+        .act_together(&restart)
+        .expect("the followers are down");
     let said = |player: &Run| render(&advice_on(player).say(), Lang::En);
     let before = player.occasion();
     assert_eq!(said(&player), "If node 1 fails, writes stop.");

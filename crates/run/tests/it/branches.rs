@@ -1,5 +1,4 @@
-//! A run with its branches goes into a link and comes out of it as it was: the same lanes, the same
-//! names, the same hash at the end of each.
+//! Tests that a run's branches survive a round trip through a permalink, and of branch deletion.
 
 use proptest::prelude::*;
 use quorate_core::i18n::{Lang, render};
@@ -14,17 +13,17 @@ use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::{millis, open_scenario, tier};
 
-/// Opens a run from the link that it gives.
+/// Encodes the run as a permalink and opens that link.
 fn reopened(player: &Run) -> Run {
     let tree = player.tree();
-    let again = permalink::decode_tree(&permalink::encode_tree(&tree)).expect("our own link");
-    assert_eq!(again, tree, "what is packed is unpacked");
-    let grown = open_tree(&again, EVENTS_AT_ONCE).expect("our own tree");
+    let again = permalink::decode_tree(&permalink::encode_tree(&tree)).expect("the link decodes");
+    assert_eq!(again, tree, "the tree round-trips");
+    let grown = open_tree(&again, EVENTS_AT_ONCE).expect("the tree is valid");
     assert!(!grown.cut_short);
     grown.run
 }
 
-/// Each lane: its name, where it parted and ended, and the hash there.
+/// Describes each branch by its name, fork point, end and final hash.
 fn lanes(player: &mut Run) -> Vec<String> {
     let (here, at) = (player.lane(), player.moment());
     let lanes = player.lanes().into_iter().map(|lane| {
@@ -48,7 +47,8 @@ fn kill(node: u8) -> Action {
     Action::Kill(NodeId(node))
 }
 
-/// Two deeds in the past, one after the other, and one taken back.
+/// Returns a run with four branches: the root, two forked by acting in the past, and one forked by
+/// undo.
 fn branched() -> Run {
     let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(2_000));
@@ -77,7 +77,11 @@ fn a_link_brings_all_branches_back() {
     assert_eq!(again.lane(), player.lane());
     assert_eq!(again.tree(), player.tree());
     let link = permalink::encode_tree(&player.tree());
-    assert!(link.len() < 230, "short: {} letters", link.len());
+    assert!(
+        link.len() < 230,
+        "the link is too long: {} characters",
+        link.len()
+    );
 }
 
 #[test]
@@ -86,16 +90,16 @@ fn what_was_done_by_hand_can_still_be_taken_back() {
     player.switch_lane(BranchId(1));
     let mut again = reopened(&player);
     for player in [&mut player, &mut again] {
-        assert!(player.undo().is_ok(), "node 5 was killed");
-        assert!(player.undo().is_ok(), "and before that node 1");
-        assert!(player.undo().is_err(), "and that was all");
+        assert!(player.undo().is_ok(), "undoes the crash of node 5");
+        assert!(player.undo().is_ok(), "undoes the crash of node 1");
+        assert!(player.undo().is_err(), "nothing is left to undo");
         assert!(player.stage().nodes.iter().all(is_up));
     }
     assert_eq!(again.moment(), player.moment());
     assert_eq!(again.hash(), player.hash());
 }
 
-/// The branch that undo makes is one thing, what is done on it another.
+/// Creating a branch by undo and acting on that branch are separate undo steps.
 #[test]
 fn undo_after_undo_takes_the_newer_deed_back() {
     let mut player = open_scenario(&catalog::opening());
@@ -107,7 +111,7 @@ fn undo_after_undo_takes_the_newer_deed_back() {
     player.act(kill(3)).expect("node 4 is up");
     player.advance_to(millis(900));
     assert!(player.undo().is_ok());
-    assert_eq!(player.hash(), without, "neither is dead");
+    assert_eq!(player.hash(), without, "both crashes are undone");
     player.advance_to(millis(2_000));
     assert!(player.stage().nodes.iter().all(is_up));
 }
@@ -117,18 +121,26 @@ fn a_name_that_a_person_gave_is_kept() {
     let mut player = branched();
     player
         .call_lane(BranchId(2), "  第二次 <b>try</b> ")
-        .expect("a plain name");
+        .expect("the name is valid");
     assert!(player.call_lane(BranchId(1), "two\nlines").is_err());
     assert!(player.call_lane(BranchId(1), &"x".repeat(61)).is_err());
     let again = reopened(&player);
-    let name = again.lanes()[2].name.clone().expect("it has one");
+    let name = again.lanes()[2]
+        .name
+        .clone()
+        .expect("the branch has a name");
     assert_eq!(render(&name, Lang::Zh), "第二次 <b>try</b>");
-    player.call_lane(BranchId(2), " ").expect("no name is fine");
-    let name = player.lanes()[2].name.clone().expect("its own");
+    player
+        .call_lane(BranchId(2), " ")
+        .expect("a blank name restores the default");
+    let name = player.lanes()[2]
+        .name
+        .clone()
+        .expect("the branch has a default name");
     assert!(render(&name, Lang::En).contains("node 2"));
 }
 
-/// A future that a search has found is a branch like any other.
+/// The counterexample search adds its results to a run by grafting.
 #[test]
 fn a_grafted_branch_comes_back() {
     let mut player = branched();
@@ -138,7 +150,7 @@ fn a_grafted_branch_comes_back() {
     });
     player
         .graft((millis(800), millis(2_500)), &plan, "找到的 one".to_owned())
-        .expect("there is room");
+        .expect("the branch limit is not reached");
     player.advance_to(millis(2_500));
     let before = lanes(&mut player);
     let mut again = reopened(&player);
@@ -146,23 +158,22 @@ fn a_grafted_branch_comes_back() {
     assert!(before[4].contains("找到的 one"), "{before:#?}");
 }
 
-/// A link of one branch is what it always was, and older links open as trees of one.
 #[test]
 fn older_links_are_trees_of_one_branch() {
     for entry in catalog::ENTRIES {
         let scenario = entry.scenario();
-        let tree = permalink::decode_tree(&permalink::encode(&scenario)).expect("our own link");
+        let tree = permalink::decode_tree(&permalink::encode(&scenario)).expect("the link decodes");
         assert_eq!(tree, Tree::of(scenario), "{}", entry.id);
     }
 }
 
-/// What is not replayed when a link is opened comes when time runs on.
+/// Events beyond the replay budget are simulated later, as time advances.
 #[test]
 fn a_long_run_is_opened_in_part_and_loses_nothing() {
     let mut player = branched();
     let before = lanes(&mut player);
     let tree = player.tree();
-    let grown = open_tree(&tree, 40).expect("our own tree");
+    let grown = open_tree(&tree, 40).expect("the tree is valid");
     assert!(grown.cut_short);
     let mut again = grown.run;
     assert!(again.end().step < 50, "{:?}", again.end());
@@ -174,7 +185,8 @@ fn a_long_run_is_opened_in_part_and_loses_nothing() {
     assert_eq!(lanes(&mut again), before);
 }
 
-/// A link that asks for days of a busy cluster, on every branch there may be, is opened at once.
+/// A link with the maximum number of branches, each a day of a busy cluster, opens within the event
+/// budget.
 #[test]
 fn a_link_cannot_keep_the_page_busy() {
     let mut scenario = catalog::plain("raft");
@@ -188,7 +200,7 @@ fn a_link_cannot_keep_the_page_busy() {
     for at in 1..BRANCHES_MAX as u64 {
         player.advance_to(millis(100));
         player.go_to_time(millis(at));
-        player.act(ask).expect("it is always possible");
+        player.act(ask).expect("requests are always valid");
     }
     let mut tree = player.tree();
     assert_eq!(tree.branches.len(), BRANCHES_MAX);
@@ -196,9 +208,9 @@ fn a_link_cannot_keep_the_page_busy() {
         branch.end.at = millis(24 * 3_600_000);
         branch.end.step = 1_000_000_000;
     }
-    let tree =
-        permalink::decode_tree(&permalink::encode_tree(&tree)).expect("it is within all bounds");
-    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("it is sound");
+    let tree = permalink::decode_tree(&permalink::encode_tree(&tree))
+        .expect("the link is within the limits");
+    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("the tree is valid");
     assert!(grown.cut_short);
     let begun = 5 * BRANCHES_MAX as u64;
     let steps = grown
@@ -210,21 +222,17 @@ fn a_link_cannot_keep_the_page_busy() {
     assert!(steps <= EVENTS_AT_ONCE + begun, "{steps}");
 }
 
-/// Doing something where a branch has not been replayed to its end leaves the rest as it was.
+/// Acting on a partially replayed branch forks it and preserves its remaining actions.
 #[test]
 fn acting_before_what_was_done_makes_a_branch() {
     let mut player = branched();
     for (lane, events) in [(BranchId(0), 1), (BranchId(1), 6)] {
         player.switch_lane(lane);
         player.go_to_time(millis(2_000));
-        let few = open_tree(&player.tree(), events).expect("our own tree");
+        let few = open_tree(&player.tree(), events).expect("the tree is valid");
         let mut again = few.run;
         again.act(kill(3)).expect("node 4 is up");
-        assert_eq!(
-            again.lane(),
-            BranchId(4),
-            "before what was done in {lane:?}"
-        );
+        assert_eq!(again.lane(), BranchId(4), "the action forks {lane:?}");
         again.switch_lane(lane);
         again.advance_to(millis(2_000));
         assert_eq!(again.hash(), player.hash());
@@ -260,7 +268,7 @@ fn what_is_wrong_with_a_tree_is_named() {
     ];
     fn parting(tree: &mut Tree) -> &mut Parting {
         let parting = tree.branches[1].parting.as_mut();
-        parting.expect("the second branch has parted")
+        parting.expect("the second branch has a fork point")
     }
     let sound = branched().tree();
     assert_eq!(
@@ -278,7 +286,7 @@ fn what_is_wrong_with_a_tree_is_named() {
     }
 }
 
-/// Where a person may go before doing it.
+/// A navigation step that precedes an action.
 #[derive(Clone, Debug)]
 enum Go {
     On(u64),
@@ -314,7 +322,6 @@ fn story() -> impl Strategy<Value = Scenario> {
 proptest! {
     #![proptest_config(tier::proptest_config(100, 1_000))]
 
-    /// Whatever tree a person makes, its link makes the same.
     #[test]
     fn any_tree_is_the_same_out_of_its_link(
         scenario in story(),
@@ -344,7 +351,7 @@ fn a_branch_is_deleted_and_brought_back_as_it_was() {
     let mut player = branched();
     let before = lanes(&mut player);
     assert!(before.len() >= 4);
-    // The first stays, and so does what others have left.
+    // The root and branches with children cannot be deleted.
     assert!(player.remove_lane(BranchId(0)).is_err());
     let is_left = |player: &Run, lane| {
         let lanes = player.lanes().into_iter();
@@ -362,21 +369,24 @@ fn a_branch_is_deleted_and_brought_back_as_it_was() {
         let fewer = lanes(&mut player);
         assert_eq!(fewer.len(), before.len() - 1);
         assert_ne!(player.lanes().len(), before.len());
-        // The others are what they were, and the link has no trace of it.
+        // The remaining branches are unchanged, and the link omits the deleted one.
         let again = &mut reopened(&player);
         assert_eq!(lanes(again), fewer);
         assert!(player.bring_back_lane());
-        assert!(!player.bring_back_lane(), "it is there once");
+        assert!(
+            !player.bring_back_lane(),
+            "a branch can be restored only once"
+        );
         assert_eq!(lanes(&mut player), before, "{lane:?}");
     }
-    // Behind one that was deleted the others move up, and what is done next is on a branch of its own.
+    // A branch created after a deletion does not prevent restoring the deleted one.
     let leaf = (1..before.len() as u32).map(BranchId);
     let leaf = leaf.rev().find(|lane| !is_left(&player, *lane));
     player
         .remove_lane(leaf.expect("some branch is a leaf"))
-        .expect("it is a leaf");
+        .expect("a leaf can be deleted");
     player.go_to_time(millis(40));
-    player.act(kill(4)).expect("it is up");
+    player.act(kill(4)).expect("the node is up");
     assert_eq!(player.lanes().len(), before.len());
     assert!(player.bring_back_lane());
     assert_eq!(player.lanes().len(), before.len() + 1);
@@ -395,6 +405,6 @@ fn clients_are_where_they_were() {
         node: Some(NodeId(2)),
         command: Command::Read { key: Key(0) },
     };
-    player.act(ask).expect("it is always possible");
+    player.act(ask).expect("requests are always valid");
     assert_eq!(reopened(&player).stage().asked(), player.stage().asked());
 }

@@ -1,5 +1,7 @@
-//! Nodes that lie. One liar breaks every protocol that counts majorities, and the search finds out how;
-//! with enough honest nodes it finds nothing.
+//! Model checks protocols with Byzantine nodes.
+//!
+//! One Byzantine node is enough to violate the safety of majority quorums. With 3f + 1 nodes and
+//! quorums of 2f + 1, there is no counterexample.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::scenario;
@@ -16,7 +18,8 @@ use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;
 
-/// Two clients ask, each at an end of the cluster, half a second after the start.
+/// Returns a scenario in which two clients send a request at 500 ms, one to the first node and one
+/// to the last.
 fn two_ask(protocol: &str, nodes: u32, params: &[(&str, &str)], then: [Command; 2]) -> Scenario {
     let mut scenario = catalog::plain(protocol);
     let nodes_of = ParamValue::Number(nodes);
@@ -52,9 +55,9 @@ fn search(scenario: &Scenario, liars: u8, property: PropertyId, states: u32) -> 
         budgets: Budgets::NONE.with(Cost::Lie, liars).with(Cost::Timeout, 1),
         states,
         ahead: false,
-        ..Job::about(scenario, from).expect("the scenario is sound")
+        ..Job::about(scenario, from).expect("the scenario is valid")
     };
-    let mut hunt = Hunt::new(job).expect("the job is sound");
+    let mut hunt = Hunt::new(job).expect("the job is valid");
     let mut findings: Vec<Finding> = Vec::new();
     while !hunt.is_done() && findings.iter().all(|finding| finding.promise != property) {
         findings.extend(hunt.run_for(1_000));
@@ -62,7 +65,7 @@ fn search(scenario: &Scenario, liars: u8, property: PropertyId, states: u32) -> 
     findings
 }
 
-/// The way for Raft is longer; it is in the library.
+/// Raft is omitted because its counterexample is longer. The scenario catalog has it.
 #[test]
 fn one_liar_breaks_every_majority_protocol() {
     let writes = [write(4), write(9)];
@@ -104,18 +107,19 @@ fn one_liar_breaks_every_majority_protocol() {
         let findings = search(&scenario, 1, promise, 400_000);
         let found = findings.iter().find(|finding| finding.promise == promise);
         let found = found.unwrap_or_else(|| panic!("{name}: only {findings:?}"));
-        assert!(found.schedule.is_some(), "{name}: it plays");
+        assert!(
+            found.schedule.is_some(),
+            "{name}: the counterexample does not replay"
+        );
     }
 }
 
-/// The smallest sizes, with whatever can happen soonest: three nodes of which one lies can decide
-/// differently, and four cannot.
 #[test]
 fn four_nodes_bear_a_liar_and_three_do_not() {
     for (nodes, votes, liars, holds) in [(3, "2", 1, false), (4, "3", 1, true)] {
         let params = [("mode", "peer"), ("threshold", "number"), ("votes", votes)];
         let scenario = two_ask("vote", nodes, &params, [write(4), write(7)]);
-        let protocol = protocol_of(&scenario).expect("it is sound");
+        let protocol = protocol_of(&scenario).expect("the scenario is valid");
         let budgets = Budgets::NONE.with(Cost::Lie, liars);
         let model = scenario::model_about(protocol, &scenario, budgets, &[PropertyId::Agreement]);
         let limits = Limits {
@@ -137,7 +141,7 @@ fn four_nodes_bear_a_liar_and_three_do_not() {
     }
 }
 
-/// One node says anything to anybody, whenever it likes: this is gone through to the last state.
+/// Explores the full state space of Bracha's broadcast with one node that sends arbitrary messages.
 #[test]
 #[ignore = "soak"]
 fn broadcast_tolerates_one_byzantine_node_of_four() {
@@ -145,14 +149,14 @@ fn broadcast_tolerates_one_byzantine_node_of_four() {
         let model = broadcast::model(broken, NodeId(liar));
         let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
         let progress = explorer.run(u64::MAX);
-        assert!(progress.complete, "nothing was left out");
+        assert!(progress.complete, "the search is exhaustive");
         let findings = explorer.findings().iter();
         let findings: Vec<_> = findings.map(|finding| finding.promise).collect();
         (progress.unique, findings)
     };
     let kept = Broken::default();
-    assert_eq!(search(kept, 0), (244_337, vec![]), "the sender");
-    assert_eq!(search(kept, 1), (591_906, vec![]), "another node");
+    assert_eq!(search(kept, 0), (244_337, vec![]), "Byzantine sender");
+    assert_eq!(search(kept, 1), (591_906, vec![]), "Byzantine receiver");
     let too_few = Broken {
         too_few: true,
         ..kept

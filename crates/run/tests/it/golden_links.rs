@@ -18,16 +18,16 @@ fn every_format_version_covers_every_protocol() {
     for (form, table) in (1u8..).zip(golden_links::FORMS) {
         let mut protocols: Vec<String> = Vec::new();
         for line in table.lines() {
-            let link = line.split(' ').nth(1).expect("a line has a link");
-            let bytes = URL_SAFE_NO_PAD.decode(link).expect("it is a link");
+            let link = line.split(' ').nth(1).expect("each line has a link");
+            let bytes = URL_SAFE_NO_PAD.decode(link).expect("the link is base64");
             assert_eq!(bytes[0], form, "{line}");
-            let tree = permalink::decode_tree(link).expect("it opens");
+            let tree = permalink::decode_tree(link).expect("the link decodes");
             protocols.push(tree.setup.protocol);
         }
         for (protocol, ..) in quorate_run::PROTOCOLS {
             assert!(
                 protocols.iter().any(|known| known == protocol),
-                "form {form} has no {protocol}"
+                "format version {form} has no {protocol}"
             );
         }
     }

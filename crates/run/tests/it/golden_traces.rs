@@ -10,7 +10,7 @@ use quorate_sim::rng::{Draw, For};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::{par_map, repo_path};
 
-/// Faults at chance, a few a second, and all mended in the end.
+/// Generates a few random faults and repairs per second, for the first five seconds.
 fn faults(seed: u64, nodes: u8) -> Vec<Intervention> {
     let mut draw = Draw::new(seed, For::Command, 12, 0);
     let mut at = 300;
@@ -39,19 +39,20 @@ fn faults(seed: u64, nodes: u8) -> Vec<Intervention> {
     plan
 }
 
-/// Each protocol as it is, and with one thing changed: a choice, a switch, a rule.
+/// Returns each protocol's default scenario, and variants that change one choice or switch or
+/// disable one rule.
 fn variants() -> Vec<(String, Scenario)> {
     let mut all = Vec::new();
     for (protocol, ..) in PROTOCOLS {
         let mut plain = catalog::plain(protocol);
-        // Of these runs the moves were pinned; how patient clients are has changed since.
+        // The hashes were recorded with version 1, which has different client timeouts.
         plain.version = 1;
         plain.plan.truncate(1);
         plain.clients.count = 3;
         plain.clients.busy_every = Some(Micros::from_millis(70));
         (plain.clients.read_percent, plain.clients.keys) = (30, 2);
         plain.network.loss_permille = 10;
-        let spec = spec_of(&plain).expect("it is sound");
+        let spec = spec_of(&plain).expect("the scenario is valid");
         all.push((protocol.to_string(), plain.clone()));
         for param in &spec.params {
             let words: Vec<&str> = match &param.kind {
@@ -76,14 +77,18 @@ fn variants() -> Vec<(String, Scenario)> {
     all
 }
 
-/// One number for a few runs of a scenario.
+/// Combines the trace hashes of six seeds.
 fn digest(scenario: &Scenario) -> u64 {
     (1..=6).fold(0, |sum: u64, seed| {
         let mut scenario = scenario.clone();
         scenario.seed = seed;
-        let nodes = open(&scenario).expect("it is sound").stage().nodes.len();
+        let nodes = open(&scenario)
+            .expect("the scenario is valid")
+            .stage()
+            .nodes
+            .len();
         scenario.plan.extend(faults(seed, nodes as u8));
-        let mut player = open(&scenario).expect("it is sound");
+        let mut player = open(&scenario).expect("the scenario is valid");
         player.advance_to(Micros::from_millis(6_000));
         sum.rotate_left(9) ^ player.hash()
     })

@@ -1,4 +1,4 @@
-//! What may have led to an event, held against vector clocks that are kept along the same run.
+//! Checks the happens-before relation of the space-time diagram against vector clocks.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ fn all_of(player: &Run) -> Spacetime {
     player.spacetime(Micros::ZERO, player.end().at)
 }
 
-/// The clock of each event: how many events of each line it knows of, itself with them.
+/// Computes the endpoint and vector clock of each event, keyed by event number.
 fn clocks(picture: &Spacetime) -> BTreeMap<u64, (Peer, Clock)> {
     let sent_in: BTreeMap<_, _> = picture
         .ways
@@ -26,7 +26,7 @@ fn clocks(picture: &Spacetime) -> BTreeMap<u64, (Peer, Clock)> {
         let mut clock = now.get(&spot.peer).cloned().unwrap_or_default();
         if let Sort::Taken(no) = spot.sort {
             let (from, sent) = sent_in[&no];
-            // The sender's clock when it sent: of its last event up to then.
+            // The message carries the clock of the sender's last event up to the send.
             let mut known = clocks.range(..=sent).rev();
             if let Some((_, (_, then))) = known.find(|(_, (peer, _))| *peer == from) {
                 for (peer, count) in then {
@@ -46,14 +46,14 @@ fn clocks(picture: &Spacetime) -> BTreeMap<u64, (Peer, Clock)> {
 fn before_and_after_are_as_vector_clocks_say() {
     let mut seen = [0usize; 4];
     for entry in ENTRIES {
-        let mut player = open(&entry.scenario()).expect("the catalogue is sound");
+        let mut player = open(&entry.scenario()).expect("the scenario is valid");
         player.advance_to(Micros::from_millis(1_200));
         let picture = all_of(&player);
         let clocks = clocks(&picture);
         let knows = |of: &Clock, peer: &Peer, count: u64| of.get(peer).is_some_and(|n| *n >= count);
         let every = clocks.len() / 12 + 1;
         for (step, (peer, clock)) in clocks.iter().step_by(every) {
-            let causes = player.causes(*step).expect("it is on a line");
+            let causes = player.causes(*step).expect("the event is in the diagram");
             let (mut led, mut followed) = (0, 0);
             for (other, (line, theirs)) in &clocks {
                 let wanted = if other == step {
@@ -88,7 +88,7 @@ fn before_and_after_are_as_vector_clocks_say() {
 
 #[test]
 fn every_message_that_was_taken_in_ends_in_its_event() {
-    let mut player = open(&ENTRIES[0].scenario()).expect("the catalogue is sound");
+    let mut player = open(&ENTRIES[0].scenario()).expect("the scenario is valid");
     player.advance_to(Micros::from_millis(900));
     let picture = all_of(&player);
     let spot = |step: u64| picture.spots.iter().find(|spot| spot.step == step);
@@ -96,7 +96,7 @@ fn every_message_that_was_taken_in_ends_in_its_event() {
     for way in &picture.ways {
         assert!(way.arrow.lost || way.arrow.end >= way.arrow.sent);
         if let Some(step) = way.taken_in {
-            let spot = spot(step).expect("it is among the events");
+            let spot = spot(step).expect("the receive event is in the diagram");
             assert_eq!((spot.peer, spot.at), (way.arrow.to, way.arrow.end));
             assert_eq!(spot.sort, Sort::Taken(way.arrow.message));
             taken += 1;

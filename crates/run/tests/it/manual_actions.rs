@@ -1,5 +1,5 @@
-//! What was done by hand is marked as such for as long as a run lives, in links of every form: it can
-//! be taken back, and starting afresh leaves it out. A file has it as a part of its plan.
+//! Tests that permalinks preserve which actions were manual, so that they can still be undone.
+//! Scenario files turn them into ordinary scheduled actions.
 
 use quorate_core::ids::NodeId;
 use quorate_protocols::view_model::Condition;
@@ -10,22 +10,24 @@ use quorate_sim::scenario::tree::Tree;
 use quorate_sim::scenario::{catalog, permalink};
 use quorate_test_support::{millis, open_link};
 
-/// The opening scenario, in which node 3 and then node 4 are killed by hand.
+/// Returns the default scenario with manual crashes of node 3 and then node 4.
 fn touched() -> Run {
-    let mut player = open(&catalog::opening()).expect("the opening opens");
+    let mut player = open(&catalog::opening()).expect("the scenario is valid");
     for (at, node) in [(300, 2), (900, 3)] {
         player.advance_to(millis(at));
-        player.act(Action::Kill(NodeId(node))).expect("it is up");
+        player
+            .act(Action::Kill(NodeId(node)))
+            .expect("the node is up");
     }
     player.advance_to(millis(1_500));
     player
 }
 
-/// The same with an older future that it left: node 1 is killed at 600 ms.
+/// Like [`touched`], with a second branch on which node 1 crashes at 600 ms.
 fn branched() -> Run {
     let mut player = touched();
     player.go_to_time(millis(600));
-    player.act(Action::Kill(NodeId(0))).expect("it is up");
+    player.act(Action::Kill(NodeId(0))).expect("the node is up");
     player.advance_to(millis(1_500));
     player
 }
@@ -43,7 +45,7 @@ fn down(player: &Run) -> usize {
 
 #[test]
 fn what_nobody_touched_keeps_the_older_form() {
-    let player = open(&catalog::opening()).expect("the opening opens");
+    let player = open(&catalog::opening()).expect("the scenario is valid");
     let scenario = player.scenario();
     assert_eq!(
         permalink::encode_run(&player.tree()),
@@ -51,7 +53,6 @@ fn what_nobody_touched_keeps_the_older_form() {
     );
 }
 
-/// One branch is no reason to forget who did what.
 #[test]
 fn a_link_of_one_branch_keeps_the_marks() {
     let player = touched();
@@ -61,9 +62,9 @@ fn a_link_of_one_branch_keeps_the_marks() {
     let mut again = open_link(&permalink::encode_run(&player.tree()));
     assert_eq!(marks(&again.tree()), wanted);
     assert_eq!(again.hash(), player.hash());
-    assert!(again.undo().is_ok(), "node 4 was killed");
-    assert!(again.undo().is_ok(), "and before that node 3");
-    assert!(again.undo().is_err(), "and that was all");
+    assert!(again.undo().is_ok(), "undoes the crash of node 4");
+    assert!(again.undo().is_ok(), "undoes the crash of node 3");
+    assert!(again.undo().is_err(), "nothing is left to undo");
     assert_eq!(down(&again), 0);
 }
 
@@ -79,24 +80,22 @@ fn the_branch_shown_keeps_its_marks_without_the_others() {
     assert_eq!(marks(&again.tree())[0], marks(&tree)[tree.shown]);
     assert_eq!(again.hash(), player.hash());
     assert_eq!(down(&again), 2, "nodes 3 and 1");
-    assert!(again.undo().is_ok(), "node 1 was killed");
+    assert!(again.undo().is_ok(), "undoes the crash of node 1");
     assert_eq!(down(&again), 1);
 }
 
-/// A link of many branches: each mark is where it was.
 #[test]
 fn a_link_of_all_branches_keeps_the_marks() {
     let tree = branched().tree();
-    let again = permalink::decode_tree(&permalink::encode_run(&tree)).expect("our own link");
+    let again = permalink::decode_tree(&permalink::encode_run(&tree)).expect("the link decodes");
     assert_eq!(marks(&again), marks(&tree));
 }
 
-/// A scenario file is what comes of it: whoever opens it has a plan, and nothing to take back.
 #[test]
 fn a_file_has_them_as_its_plan() {
     let player = touched();
     let file = ScenarioFile::of(player.scenario());
-    let mut again = open(&file.scenario()).expect("it is a sound file");
+    let mut again = open(&file.scenario()).expect("the scenario is valid");
     again.advance_to(player.moment().at);
     assert_eq!(again.hash(), player.hash());
     assert!(again.tree().is_plain());

@@ -63,7 +63,7 @@ it is `not_made`. A program of your own gives `agreement` if it uses `decide`, a
 |---|---|---|---|
 ";
 
-/// Every guarantee, and which protocols give it.
+/// Renders the table of properties and the protocols that guarantee them.
 fn guarantees() -> String {
     let mut all: Vec<(Promise, Vec<String>)> = Vec::new();
     for (protocol, ..) in PROTOCOLS {
@@ -103,7 +103,8 @@ fn guarantees() -> String {
     out
 }
 
-/// What a protocol says about itself as it is, and with each of its settings changed alone.
+/// Returns the protocol's default specification, followed by one for each change of a single
+/// parameter, labeled with that change.
 fn variants(protocol: &str) -> Vec<(String, Spec)> {
     let with = |set: &[(&str, ParamValue)]| {
         let set = set
@@ -115,14 +116,14 @@ fn variants(protocol: &str) -> Vec<(String, Spec)> {
         };
         spec_of(&scenario).ok()
     };
-    let plain = with(&[]).expect("a protocol runs as it is");
+    let plain = with(&[]).expect("the default parameters are valid");
     let mut all = vec![(String::new(), plain.clone())];
     for param in &plain.params {
         let words: Vec<&str> = match &param.kind {
             ParamKind::Choice(words) => words.iter().map(|(word, _)| *word).collect(),
             ParamKind::Switch => vec![YES, "no"],
             ParamKind::Number { max, .. } if param.id != "nodes" => {
-                // What a small number switches off is there with the largest.
+                // Use the maximum, to reveal parameters that a small value hides.
                 let spec = with(&[(param.id, ParamValue::Number(*max))]);
                 all.extend(spec.map(|spec| (format!("`{}: {max}`", param.id), spec)));
                 continue;
@@ -148,7 +149,7 @@ fn variants(protocol: &str) -> Vec<(String, Spec)> {
     all
 }
 
-/// The variant with other nodes.
+/// The label of the variant that has two more nodes.
 const NODES: &str = "nodes";
 
 fn number(value: &ParamValue) -> u32 {
@@ -158,6 +159,7 @@ fn number(value: &ParamValue) -> u32 {
     }
 }
 
+/// Renders the cells of a parameter's table row that follow its name.
 fn row(param: &ParamSpec, specs: &[(String, Spec)]) -> String {
     let find = |spec: &Spec| {
         spec.params
@@ -218,7 +220,7 @@ fn row(param: &ParamSpec, specs: &[(String, Spec)]) -> String {
     format!("{values} | {default} | {what} |")
 }
 
-/// Every rule that can be broken with some settings.
+/// Returns the rules that can be disabled in at least one variant.
 fn rules(specs: &[(String, Spec)]) -> Vec<Rule> {
     let mut rules: Vec<Rule> = Vec::new();
     for rule in specs.iter().flat_map(|(_, spec)| &spec.rules) {

@@ -1,6 +1,9 @@
-//! What a probe says comes true. A cluster is treated badly; every now and then the advice is tried out on
-//! a copy of the run, some time later, when all delays and time-outs fall differently: what is blocked must
-//! stay so, whatever helps must help, and what can fail must fail without harm.
+//! Checks the availability diagnosis against what actually happens.
+//!
+//! Random faults are injected into a cluster. Each diagnosis is then tested on a copy of the run
+//! after a random delay, which changes all message and timer timings. A blocked cluster must stay
+//! blocked, a suggested repair must unblock it, and a failure reported as tolerable must be
+//! tolerated.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
@@ -15,15 +18,14 @@ use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::any_scenario::any_scenario;
 use quorate_test_support::tier;
 
-/// Long enough for an election, a client's next try and a vote.
+/// Long enough for an election, a client retry and a vote.
 const PATIENCE: Micros = Micros::from_millis(30_000);
 
-/// Choices that a seed makes.
+/// The SplitMix64 random number generator.
 struct Dice(u64);
 
 impl Dice {
     fn below(&mut self, bound: u64) -> u64 {
-        // Splitmix64.
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
@@ -32,7 +34,10 @@ impl Dice {
 
     fn pick(&mut self, nodes: NodeSet) -> NodeId {
         let which = self.below(nodes.len().into()) as usize;
-        nodes.iter().nth(which).expect("there are so many")
+        nodes
+            .iter()
+            .nth(which)
+            .expect("the index is below the length")
     }
 
     fn pick_some(&mut self, mut nodes: NodeSet, count: u8) -> NodeSet {
@@ -59,7 +64,7 @@ fn ask(player: &mut Run, client: u8, node: Option<NodeId>) {
             value: 9,
         },
     };
-    player.act(request).expect("one can always ask");
+    player.act(request).expect("requests are always valid");
 }
 
 fn meddle(player: &mut Run, dice: &mut Dice) {
@@ -82,21 +87,23 @@ fn meddle(player: &mut Run, dice: &mut Dice) {
         9 => Action::HealAll,
         _ => return ask(player, 0, Some(node)),
     };
-    // What cannot be done now is not done.
+    // Actions that are invalid in the current state are skipped.
     let _ = player.act(action);
 }
 
-/// The same run some time later, with this done to it.
+/// Returns a copy of the run that has advanced by `millis` and then applied the given actions.
 fn later(player: &Run, millis: u64, deeds: &[Action]) -> Run {
-    let mut copy = open(&player.scenario()).expect("it was open");
+    let mut copy = open(&player.scenario()).expect("the scenario is valid");
     copy.advance_to(player.moment().at);
     assert_eq!(copy.hash(), player.hash());
     wait(&mut copy, millis);
-    copy.act_together(deeds).expect("nothing else was done");
+    copy.act_together(deeds)
+        .expect("the actions are still valid");
     copy
 }
 
-/// What a client is told in time about the request that it waits for. `Unsure` when it waits no more.
+/// Waits for the response to the client's pending request. Returns `None` on timeout, and `Unsure`
+/// if no request is pending.
 fn told(player: &mut Run, client: u8) -> Option<Response> {
     let history = player.history(usize::MAX);
     let mut its = history.iter().filter(|seen| seen.client.0 == client);
@@ -111,18 +118,19 @@ fn told(player: &mut Run, client: u8) -> Option<Response> {
     Some(response)
 }
 
-/// Whether another client's request is answered, at one of these nodes at least.
+/// Returns whether a second client's write succeeds at any of `nodes`. Each attempt uses a fresh
+/// copy of the run.
 fn serves(again: impl Fn() -> Run, nodes: NodeSet) -> bool {
     nodes.iter().any(|node| {
         let mut player = again();
-        // A primary that has not noticed yet who is gone may still say yes.
+        // Let failure detection catch up. Until then, a primary may still accept writes.
         wait(&mut player, 4_000);
         ask(&mut player, 1, Some(node));
         matches!(told(&mut player, 1), Some(Response::Done { .. }))
     })
 }
 
-/// Whether what somebody waits for is answered, or else a new request.
+/// Returns whether the pending request succeeds or, if there is none, a new one does.
 fn goes_on(again: impl Fn() -> Run, advice: &Advice) -> bool {
     let waits = advice.request.is_some();
     match told(&mut again(), 0).filter(|_| waits) {
@@ -139,7 +147,7 @@ fn up(player: &Run) -> NodeSet {
     up.map(|node| node.id).collect()
 }
 
-/// What is done for a repair, if it is one of those that are a single action.
+/// Returns the action for a repair, if a single action implements it.
 fn deed(repair: &Repair) -> Option<Action> {
     match *repair {
         Repair::Restart(node) => Some(Action::Restart(node)),
@@ -150,7 +158,7 @@ fn deed(repair: &Repair) -> Option<Action> {
     }
 }
 
-/// Tries out what is said: what that was, and whether it was so.
+/// Tests one claim of the diagnosis. Returns the kind of claim and whether it was correct.
 fn try_out(player: &Run, advice: &Advice, dice: &mut Dice) -> (&'static str, bool) {
     let delay = dice.below(900);
     let after = |deeds: &[Action]| later(player, delay, deeds);
@@ -182,7 +190,7 @@ fn try_out(player: &Run, advice: &Advice, dice: &mut Dice) -> (&'static str, boo
         let rest = running.without(one);
         ("vital", !serves(|| after(&[Action::Kill(one)]), rest))
     } else {
-        let protocol = protocol_of(&player.scenario()).expect("it was open");
+        let protocol = protocol_of(&player.scenario()).expect("the scenario is valid");
         let mortal = running.iter().filter(|node| !protocol.never_fails(*node));
         let lost = dice.pick_some(mortal.collect(), advice.spare);
         let deeds: Vec<Action> = lost.iter().map(Action::Kill).collect();
@@ -190,7 +198,7 @@ fn try_out(player: &Run, advice: &Advice, dice: &mut Dice) -> (&'static str, boo
     }
 }
 
-/// A protocol and what is set in it.
+/// A protocol ID and its parameters.
 type Setup = (&'static str, &'static [(&'static str, &'static str)]);
 
 fn scenario((protocol, settings): Setup, nodes: u8, seed: u64) -> Scenario {
@@ -221,7 +229,7 @@ fn comes_true_of(name: &str, seeds: u64, scenario: impl Fn(u64, &mut Dice) -> Sc
     for seed in 0..seeds {
         let mut dice = Dice(seed);
         let scenario = scenario(seed, &mut dice);
-        let mut player = open(&scenario).expect("it is sound");
+        let mut player = open(&scenario).expect("the scenario is valid");
         for _ in 0..6 {
             for _ in 0..2 {
                 meddle(&mut player, &mut dice);
@@ -257,7 +265,7 @@ fn comes_true(setups: &[Setup]) {
     }
 }
 
-/// But for clusters that may never elect anybody.
+/// Excludes the parameters that can prevent a leader from ever being elected.
 #[test]
 fn with_any_settings() {
     let protocols = [

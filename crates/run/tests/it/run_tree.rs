@@ -1,5 +1,7 @@
-//! Moving about in a run: any moment can be gone to, by any way, and is the same; branches never
-//! change the branch they parted from; and a run is the same on every machine.
+//! Tests of determinism, seeking, branching and undo.
+//!
+//! The state at a position must not depend on how the cursor got there, and a branch must never
+//! change its parent.
 
 use proptest::prelude::*;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
@@ -14,7 +16,7 @@ use quorate_test_support::any_action::any_action;
 use quorate_test_support::golden;
 use quorate_test_support::{millis, open_scenario, tier};
 
-/// Everything that can be seen at a moment, as text.
+/// Formats all observable state at the cursor, for comparison.
 fn seen(player: &Run) -> String {
     let mut dots = Vec::new();
     player.dots(&mut dots);
@@ -143,11 +145,11 @@ fn undo_takes_back_and_redo_brings_back() {
     assert!(!player.redo());
     assert!(
         player.undo().is_ok() && player.undo().is_err(),
-        "there was one thing to take back"
+        "only one action can be undone"
     );
 }
 
-/// Nothing is left of what was done, though it was done in the very instant that is shown again.
+/// Undo returns to the timestamp of the action, but must show none of its effects.
 #[test]
 fn undo_leaves_no_trace() {
     for at in [millis(90), millis(110), millis(300)] {
@@ -159,8 +161,8 @@ fn undo_leaves_no_trace() {
         let flying = dots
             .iter()
             .find(|dot| dot.lost.is_none() && dot.progress < 1.0);
-        let flying = flying.expect("something is under way").message;
-        let key = player.message(flying).expect("it is kept").key;
+        let flying = flying.expect("a message is in flight").message;
+        let key = player.message(flying).expect("the message is recorded").key;
         for action in [
             Action::Kill(NodeId(1)),
             Action::Split(NodeSet::from_iter([NodeId(0)])),
@@ -179,18 +181,18 @@ fn undo_leaves_no_trace() {
                 },
             },
         ] {
-            player.act(action).expect("it can be done");
+            player.act(action).expect("the action is valid");
             player.advance_to(Micros(at.0 + 50_000));
             assert!(player.undo().is_ok());
             assert_eq!(seen(&player), before, "{action:?} at {at:?}");
-            let again = player.message(flying).expect("it is kept");
+            let again = player.message(flying).expect("the message is recorded");
             assert_eq!(again.key, key);
             player.go_to_time(at);
         }
     }
 }
 
-/// A line drawn across several links cuts them in one go.
+/// The UI uses a group when one gesture cuts several links.
 #[test]
 fn what_was_done_together_is_taken_back_together() {
     let cut = |to| Action::Cut {
@@ -204,14 +206,16 @@ fn what_was_done_together_is_taken_back_together() {
     player.advance_to(millis(300));
     let before = seen(&player);
     let together = [cut(1), cut(2), cut(3)];
-    player.act_together(&together).expect("all are whole");
+    player
+        .act_together(&together)
+        .expect("the links are not cut yet");
     assert_eq!(player.stage().faults.len(), 6);
     player.advance_to(millis(900));
     let after = seen(&player);
 
     takes_back_and_brings_back(&mut player, &before, &after);
 
-    // What a later branch shares of it is taken back together still.
+    // The group stays intact on a branch that inherits it.
     player.act(Action::Kill(NodeId(3))).expect("node 4 is up");
     player.go_to_time(millis(600));
     player.act(Action::Kill(NodeId(1))).expect("node 2 is up");
@@ -251,17 +255,23 @@ fn refused_actions_change_nothing() {
     assert_eq!(seen(&player), before);
 }
 
-/// At a moment between two things that were done at one time.
+/// Returns a run whose cursor is between two crashes with the same timestamp.
 fn between_two_kills() -> Run {
     let mut player = open_scenario(&catalog::opening());
     player.advance_to(millis(300));
     for node in [1, 2] {
-        player.act(Action::Kill(NodeId(node))).expect("it is up");
+        player
+            .act(Action::Kill(NodeId(node)))
+            .expect("the node is up");
     }
     player.advance_to(millis(900));
     player.go_to_time(millis(300));
     player.step_back();
-    assert_eq!(player.moment().at, millis(300), "still the same time");
+    assert_eq!(
+        player.moment().at,
+        millis(300),
+        "the timestamp is unchanged"
+    );
     player
 }
 
@@ -309,16 +319,19 @@ fn acting_between_things_done_at_one_time_leaves_the_later_ones_out() {
     fresh.advance_to(millis(900));
     assert_eq!(fresh.hash(), player.hash());
     player.switch_lane(BranchId(0));
-    assert_eq!(down(&player), [1, 2], "the old future stays");
+    assert_eq!(down(&player), [1, 2], "the parent branch is unchanged");
 }
 
 #[test]
 fn what_is_refused_in_the_past_leaves_the_very_moment() {
     let mut player = between_two_kills();
     let before = seen(&player);
-    assert!(player.act(Action::Kill(NodeId(1))).is_err(), "it is down");
+    assert!(
+        player.act(Action::Kill(NodeId(1))).is_err(),
+        "node 2 is already down"
+    );
     assert_eq!(seen(&player), before);
-    // What came by itself at that very time is as far away as before, too.
+    // The same holds between simultaneous events that are not actions.
     player.advance_to(millis(900));
     player.go_to_time(millis(200));
     player.step_back();
@@ -327,7 +340,7 @@ fn what_is_refused_in_the_past_leaves_the_very_moment() {
     assert_eq!(seen(&player), before);
 }
 
-/// A cluster in which next to nothing gets through, though it could.
+/// Returns a scenario that loses 99% of messages, so progress is possible but very unlikely.
 fn deaf() -> Scenario {
     let mut scenario = catalog::opening();
     scenario.network.loss_permille = 990;
@@ -340,7 +353,7 @@ fn a_promise_reads_broken_from_where_it_broke() {
     let answered = |player: &Run| {
         let mut promises = player.promises().into_iter();
         let answered = promises.find(|state| state.promise.id == PropertyId::Answered);
-        answered.expect("the vote promises it")
+        answered.expect("the vote protocol has this property")
     };
     player.advance_to(millis(25_000));
     player
@@ -352,19 +365,22 @@ fn a_promise_reads_broken_from_where_it_broke() {
                 value: 9,
             },
         })
-        .expect("it can always ask");
+        .expect("requests are always valid");
     player.advance_to(millis(29_000));
     let before = player.promises();
     assert!(first_broken(&before, &before).is_none());
     player.advance_to(millis(90_000));
     let now = player.promises();
-    let broken = first_broken(&before, &now).expect("nobody has been answered");
+    let broken = first_broken(&before, &now).expect("the request was never answered");
     assert_eq!(broken.promise.id, PropertyId::Answered);
-    assert!(first_broken(&now, &now).is_none(), "that is known");
-    let moment = broken.broken_at.expect("it is broken");
+    assert!(
+        first_broken(&now, &now).is_none(),
+        "the violation is reported only once"
+    );
+    let moment = broken.broken_at.expect("the violation has a position");
     assert!(
         moment.at > millis(30_000) && moment.at < millis(55_000),
-        "with the first request"
+        "the deadline is measured from the first request"
     );
     player.go_to_break(moment);
     assert_eq!(player.moment().at, moment.at);
@@ -382,13 +398,12 @@ fn a_link_makes_the_very_same_run() {
         .act(Action::Split(
             NodeSet::EMPTY.with(NodeId(3)).with(NodeId(4)),
         ))
-        .expect("a split");
+        .expect("the partition is valid");
     player.advance_to(millis(1_500));
-    player
-        .act(Action::HealAll)
-        .expect("healing is always possible");
+    player.act(Action::HealAll).expect("some links are cut");
     player.advance_to(millis(2_500));
-    let scenario = permalink::decode(&permalink::encode(&player.scenario())).expect("our own link");
+    let scenario =
+        permalink::decode(&permalink::encode(&player.scenario())).expect("the link decodes");
     let mut again = self::open_scenario(&scenario);
     again.advance_to(millis(2_500));
     assert_eq!(again.hash(), player.hash());
@@ -397,8 +412,8 @@ fn a_link_makes_the_very_same_run() {
 proptest! {
     #![proptest_config(tier::proptest_config(15, 60))]
 
-    /// Act, move, act in the past, move: wherever one goes, the moment is what a fresh run with
-    /// the same interventions shows.
+    /// After any mix of seeking and acting, the state equals that of a fresh run with the same
+    /// schedule.
     #[test]
     fn every_moment_is_what_its_interventions_make(
         moves in proptest::collection::vec((any_action(), 0u64..900, 0u64..1_200), 1..12),
@@ -425,19 +440,19 @@ proptest! {
 #[test]
 fn running_on_ends_where_a_page_would_stand_still() {
     let hour = Micros::from_millis(3_600_000);
-    let mut idle = open(&catalog::plain("paxos")).expect("the catalogue opens");
+    let mut idle = open(&catalog::plain("paxos")).expect("the scenario is valid");
     assert!(idle.run_on(hour));
     assert_eq!(idle.moment().at, hour);
 
     let mut busy = catalog::plain("raft");
     busy.clients.busy_every = Some(Micros::from_millis(1));
-    let mut busy = open(&busy).expect("the catalogue opens");
+    let mut busy = open(&busy).expect("the scenario is valid");
     assert!(!busy.run_on(hour));
     let got = busy.moment();
     assert!(got.step > 100_000 && got.at < hour, "{got:?}");
 }
 
-/// How far each message under way has come.
+/// Returns the fraction of its path that each in-flight message has covered.
 fn ways(player: &Run) -> Vec<f32> {
     let mut dots = Vec::new();
     player.dots(&mut dots);
@@ -450,11 +465,16 @@ fn a_message_that_is_delayed_again_goes_on_from_where_it_is() {
     player.advance_to(millis(90));
     let mut dots = Vec::new();
     player.dots(&mut dots);
-    let message = player.message(dots[0].message).expect("it is kept").key;
+    let message = player
+        .message(dots[0].message)
+        .expect("the message is recorded")
+        .key;
     let by = millis(200);
     for _ in 0..2 {
         let before = ways(&player);
-        player.act(Action::Delay { message, by }).expect("it flies");
+        player
+            .act(Action::Delay { message, by })
+            .expect("the message is in flight");
         assert_eq!(ways(&player), before);
         player.advance_to(player.moment().at.plus(millis(50)));
     }
@@ -462,6 +482,6 @@ fn a_message_that_is_delayed_again_goes_on_from_where_it_is() {
     fresh.advance_to(millis(300));
     fresh.go_to_time(millis(140));
     player.go_to_time(millis(140));
-    assert!(player.undo().is_ok(), "it was delayed again");
+    assert!(player.undo().is_ok(), "undoes the second delay");
     assert_eq!(ways(&player), ways(&fresh));
 }

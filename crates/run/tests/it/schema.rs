@@ -1,4 +1,4 @@
-//! The published schema takes what the program takes.
+//! Tests that the published JSON Schema and the scenario parser accept the same files.
 
 use boon::{Compiler, SchemaIndex, Schemas};
 use quorate_sim::scenario::parse;
@@ -24,8 +24,8 @@ fn files() -> impl Iterator<Item = (String, Value)> {
     let paths = list_repo_dir("static/scenarios").into_iter();
     let json = paths.filter(|path| path.extension().is_some_and(|end| end == "json"));
     json.map(|path| {
-        let text = std::fs::read_to_string(&path).expect("it can be read");
-        let value = serde_json::from_str(&text).expect("it is JSON");
+        let text = std::fs::read_to_string(&path).expect("the file is readable");
+        let value = serde_json::from_str(&text).expect("the file is JSON");
         (path.display().to_string(), value)
     })
 }
@@ -35,14 +35,14 @@ fn every_scenario_fits_the_schema() {
     let mut count = 0;
     for (path, file) in files() {
         check(&file).unwrap_or_else(|why| panic!("{path}: {why}"));
-        // What the program writes fits as well.
+        // The serializer's output must be valid too.
         let read = parse::scenario_file(file.to_string().as_bytes());
         let read = read.unwrap_or_else(|why| panic!("{path}: {why:?}"));
-        let written = serde_json::to_value(&read).expect("the program writes it");
-        check(&written).unwrap_or_else(|why| panic!("{path}, written again: {why}"));
+        let written = serde_json::to_value(&read).expect("the scenario serializes");
+        check(&written).unwrap_or_else(|why| panic!("{path}, reserialized: {why}"));
         count += 1;
     }
-    assert!(count >= 6, "there are scenarios");
+    assert!(count >= 6, "scenario files are missing");
 }
 
 #[test]
@@ -80,40 +80,52 @@ fn every_action_fits_the_schema() {
     }
 }
 
-/// The example in the documentation is a scenario, and does what it says.
 #[test]
 fn the_documented_example_is_its_own_test() {
     let text = read_repo_file("docs/scenario-format.md");
-    let example = text.split("```json\n").nth(1).expect("there is an example");
-    let example = example.split("```").next().expect("it ends");
-    check(&serde_json::from_str(example).expect("it is JSON")).expect("it fits the schema");
-    let file = parse::scenario_file(example.as_bytes()).expect("the program reads it");
-    let mut player = quorate_run::open(&file.scenario()).expect("it opens");
-    let expect = file.expect.expect("it says what is to come of it");
-    // Further down there is more that is to come of it.
+    let example = text
+        .split("```json\n")
+        .nth(1)
+        .expect("the document has a JSON example");
+    let example = example
+        .split("```")
+        .next()
+        .expect("the code block is closed");
+    check(&serde_json::from_str(example).expect("the example is JSON"))
+        .expect("the example matches the schema");
+    let file = parse::scenario_file(example.as_bytes()).expect("the example parses");
+    let mut player = quorate_run::open(&file.scenario()).expect("the scenario is valid");
+    let expect = file.expect.expect("the example has expectations");
+    // A later snippet has further expectations for the same scenario.
     let more = text.split("```json\n\"expect\": ").nth(1);
     let more = more.and_then(|more| more.split("```").next());
-    let more = serde_json::from_str(more.expect("it is there")).expect("it is one, too");
+    let more = serde_json::from_str(more.expect("the document has an `expect` snippet"))
+        .expect("the snippet parses");
     for expect in [expect, more] {
         let unmet = quorate_run::expect::unmet(&mut player, &expect);
         assert!(unmet.is_empty(), "{unmet:?}");
     }
 }
 
-/// So is the question, with what else it needs.
 #[test]
 fn the_documented_question_is_one() {
     let text = read_repo_file("docs/scenario-format.md");
-    let example = text.split("```json\n").nth(2).expect("there is another");
-    let question = example.split("```").next().expect("it ends");
+    let example = text
+        .split("```json\n")
+        .nth(2)
+        .expect("the document has a second JSON example");
+    let question = example
+        .split("```")
+        .next()
+        .expect("the code block is closed");
     let file =
         format!(r#"{{"version": 2, "protocol": "vote", "title": {{"en": "One"}}, {question}}}"#);
-    check(&serde_json::from_str(&file).expect("it is JSON")).expect("it fits the schema");
-    let file = parse::scenario_file(file.as_bytes()).expect("the program reads it");
+    check(&serde_json::from_str(&file).expect("the example is JSON"))
+        .expect("the example matches the schema");
+    let file = parse::scenario_file(file.as_bytes()).expect("the example parses");
     assert!(file.question.is_some());
 }
 
-/// Words may be in one language alone, and a layout is one of two.
 #[test]
 fn words_and_layout_fit_the_schema() {
     for more in [
@@ -133,10 +145,10 @@ fn words_and_layout_fit_the_schema() {
         let fields = file.as_object_mut().expect("an object");
         fields.extend(more.as_object().expect("an object").clone());
         check(&file).unwrap_or_else(|why| panic!("{more}: {why}"));
-        let read = parse::scenario_file(file.to_string().as_bytes()).expect("the program reads it");
-        let written = serde_json::to_value(&read).expect("the program writes it");
+        let read = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
+        let written = serde_json::to_value(&read).expect("the scenario serializes");
         for (name, value) in more.as_object().expect("an object") {
-            assert_eq!(&written[name], value, "{name} comes back");
+            assert_eq!(&written[name], value, "{name} round-trips");
         }
     }
 }
@@ -149,8 +161,8 @@ fn times_may_have_units() {
         "clients": { "count": 1, "patience": "1.25s" },
         "plan": [{ "at": "620ms", "action": "heal_all" }],
     });
-    check(&file).expect("it fits the schema");
-    let read = parse::scenario_file(file.to_string().as_bytes()).expect("the program reads it");
+    check(&file).expect("the file matches the schema");
+    let read = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
     assert_eq!(
         (read.clients.patience.0, read.plan[0].at.0),
         (1_250_000, 620_000)

@@ -1,13 +1,14 @@
-//! The sentence on what is going on and the dial beside it say the same.
+//! Tests that the quorum gauge and the phase chart advance without skipping states.
 
 use quorate_core::ids::Micros;
 use quorate_protocols::view_model::phases::Progress;
 use quorate_run::{PROTOCOLS, open};
 use quorate_sim::scenario::{Scenario, catalog};
 
-/// What the dial showed of one thing, event by event, and the boxes of the chart that were lit.
+/// Returns the gauge's subject and vote count, and the phase chart's state, after each event of the
+/// first three seconds.
 fn first_three_seconds(scenario: &Scenario) -> (Vec<(String, u8)>, Vec<Progress>) {
-    let mut player = open(scenario).expect("the catalogue is sound");
+    let mut player = open(scenario).expect("the scenario is valid");
     let (mut dial, mut chart) = (Vec::new(), Vec::new());
     player.advance_to(Micros::from_millis(3_000));
     let end = player.moment().step;
@@ -25,8 +26,9 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(String, u8)>, Vec<Progress>
 
 #[test]
 fn the_dial_fills_seat_by_seat() {
-    // A register counts replies first and holders then, and says which. With PBFT and in a broadcast a node
-    // counts its own word and another's at once. A chain counts blocks, a lock and a queue count nothing.
+    // The register's gauge switches from replies to replicas. PBFT and broadcast nodes count their
+    // own vote together with another's. The chain counts blocks, and the lock and the queue have no
+    // gauge.
     let apart = ["register", "pbft", "broadcast", "chain", "lock", "queue"];
     let others = PROTOCOLS.iter().filter(|(id, ..)| !apart.contains(id));
     for (protocol, ..) in others {
@@ -45,11 +47,15 @@ fn the_dial_fills_seat_by_seat() {
 #[test]
 fn the_chart_lights_every_box_and_ends_with_all_behind() {
     for (id, _, scenario) in catalog::plain_offers("vote") {
-        let phases = open(&scenario).expect("it is sound").spec().phases.len();
+        let phases = open(&scenario)
+            .expect("the scenario is valid")
+            .spec()
+            .phases
+            .len();
         let (_, chart) = first_three_seconds(&scenario);
         for phase in 0..phases {
             let lit = chart.iter().any(|progress| progress.is_lit(phase));
-            assert!(lit, "{id}: box {phase} is never lit");
+            assert!(lit, "{id}: phase {phase} is never active");
         }
         assert_eq!(chart.last(), Some(&Progress::END), "{id}");
     }

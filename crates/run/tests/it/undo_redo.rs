@@ -1,4 +1,4 @@
-//! Undo and redo: how far they reach, and what has to make room for them.
+//! Tests of undo and redo, and of the eviction of undone branches at the branch limit.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
@@ -14,18 +14,18 @@ fn kill(node: u8) -> Action {
 }
 
 fn opening() -> Run {
-    open(&catalog::opening()).expect("the scenario is sound")
+    open(&catalog::opening()).expect("the scenario is valid")
 }
 
-/// Where one is, and what has happened until then.
+/// Returns the cursor position and the hash of the trace up to it.
 fn place(player: &Run) -> (Moment, u64) {
     (player.moment(), player.hash())
 }
 
-/// The tree is one that a link can hold.
+/// Asserts that the run's tree is valid and round-trips through a permalink.
 fn is_sound(player: &Run) {
     let tree = player.tree();
-    tree.check().expect("a run makes no other");
+    tree.check().expect("the tree is valid");
     let again = permalink::decode_tree(&permalink::encode_tree(&tree));
     assert_eq!(again, Ok(tree));
 }
@@ -51,7 +51,7 @@ fn what_was_done_together_is_taken_back_together_out_of_a_link() {
     let before = place(&player);
     player
         .act_together(&[cut(1), cut(2), cut(3)])
-        .expect("all are whole");
+        .expect("the links are not cut yet");
     player
         .act_together(&[kill(1), kill(2)])
         .expect("both are up");
@@ -66,7 +66,7 @@ fn what_was_done_together_is_taken_back_together_out_of_a_link() {
     assert_eq!(place(&again), before);
     again.undo().expect("node 5 was killed");
     assert!(again.undo().is_err());
-    // Two bytes for each group, and one for each branch.
+    // Grouping costs two bytes per group and one per branch.
     let mut single = player.tree();
     for deed in &mut single.branches[0].plan {
         deed.with_last = false;
@@ -74,14 +74,13 @@ fn what_was_done_together_is_taken_back_together_out_of_a_link() {
     assert!(text.len() <= permalink::encode_run(&single).len() + 9);
 }
 
-/// The one that is left half-way keeps what it had of it.
 #[test]
 fn a_branch_that_parts_between_things_done_together_keeps_the_first_of_them() {
     let mut player = opening();
     player.advance_to(millis(300));
     player
         .act_together(&[cut(1), cut(2), cut(3)])
-        .expect("all are whole");
+        .expect("the links are not cut yet");
     player.advance_to(millis(900));
     player.go_to_time(millis(300));
     player.step_back();
@@ -95,10 +94,11 @@ fn a_branch_that_parts_between_things_done_together_keeps_the_first_of_them() {
     assert_eq!(again.lane(), BranchId(0));
     again.switch_lane(BranchId(1));
     again.go_to_time(millis(900));
-    // What makes the branch is one thing, and what it shares another.
+    // The action that forked the branch and the inherited part of the group are separate undo
+    // steps.
     again.undo().expect("node 5 was killed");
     assert_eq!(faults(&again), 4);
-    again.undo().expect("the links were cut in one go");
+    again.undo().expect("the links were cut as a group");
     assert_eq!(faults(&again), 0);
 }
 
@@ -108,11 +108,11 @@ fn what_changes_nothing_is_refused_and_leaves_no_trace() {
     player.advance_to(millis(900));
     let refuses = |player: &mut Run, action, key| {
         let (before, plan) = (place(player), player.scenario().plan);
-        let why = player.act(action).expect_err("it changes nothing");
+        let why = player.act(action).expect_err("the action is a no-op");
         assert_eq!(why.key, key);
         assert_eq!(place(player), before);
         assert_eq!(player.scenario().plan, plan);
-        assert_eq!(player.lanes().len(), 1, "no branch was begun");
+        assert_eq!(player.lanes().len(), 1, "no branch was created");
     };
     refuses(&mut player, Action::HealAll, key!("refused.healthy"));
     player.go_to_time(millis(300));
@@ -120,7 +120,7 @@ fn what_changes_nothing_is_refused_and_leaves_no_trace() {
     player.go_to_time(millis(900));
     player
         .act(Action::Isolate(NodeId(2)))
-        .expect("it is in touch");
+        .expect("the node is connected");
     refuses(
         &mut player,
         Action::Isolate(NodeId(2)),
@@ -128,15 +128,15 @@ fn what_changes_nothing_is_refused_and_leaves_no_trace() {
     );
     let group = NodeSet::EMPTY.with(NodeId(2));
     refuses(&mut player, Action::Split(group), key!("refused.apart"));
-    // One link of it is whole again, and that is something to cut.
+    // Once one direction of a link is healed, isolating the node has an effect again.
     let (from, to) = (NodeId(2).into(), NodeId(0).into());
     let mend = |both| Action::Mend { from, to, both };
-    player.act(mend(false)).expect("it was cut");
+    player.act(mend(false)).expect("the link is cut");
     player
         .act(Action::Isolate(NodeId(2)))
-        .expect("one link is half whole");
+        .expect("one direction is still connected");
     player.act(Action::HealAll).expect("links are cut");
-    player.undo().expect("all was healed");
+    player.undo().expect("all links were healed");
     assert_eq!(faults(&player), 8);
 }
 
@@ -146,7 +146,7 @@ fn what_undo_leaves_behind_makes_room_for_more() {
     player.advance_to(millis(300));
     for turn in 0..40 {
         let before = place(&player);
-        player.act(kill(turn % 5)).expect("it is up");
+        player.act(kill(turn % 5)).expect("the node is up");
         player.advance_to(millis(320));
         let after = place(&player);
         for _ in 0..2 {
@@ -168,22 +168,22 @@ fn what_was_done_before_stays_when_room_is_made() {
     player.act(kill(4)).expect("node 5 is up");
     player.advance_to(millis(300));
     for turn in 0..40 {
-        player.act(kill(turn % 4)).expect("it is up");
+        player.act(kill(turn % 4)).expect("the node is up");
         player.advance_to(player.moment().at.plus(millis(10)));
-        player.undo().expect("there is something to take back");
+        player.undo().expect("there is an action to undo");
         if turn % 3 == 0 {
-            // A branch that hangs on what undo left behind.
+            // Fork from the branch that undo created.
             let at = player.moment().at;
             player.advance_to(at.plus(millis(30)));
-            player.act(kill((turn + 1) % 4)).expect("it is up");
-            player.undo().expect("it was done");
+            player.act(kill((turn + 1) % 4)).expect("the node is up");
+            player.undo().expect("there is an action to undo");
         }
         is_sound(&player);
     }
     player.undo().expect("node 5 was killed");
     assert_eq!(player.moment().at, millis(200));
     assert!(player.undo().is_err());
-    assert!(player.redo(), "it is down again");
+    assert!(player.redo(), "redoes the crash of node 5");
 }
 
 #[test]
@@ -191,12 +191,14 @@ fn what_has_a_name_or_was_gone_back_to_stays() {
     let mut player = opening();
     player.advance_to(millis(300));
     player.act(kill(0)).expect("node 1 is up");
-    player.undo().expect("it was killed");
+    player.undo().expect("node 1 was killed");
     player.act(kill(1)).expect("node 2 is up");
-    player.undo().expect("it was killed");
+    player.undo().expect("node 2 was killed");
     player.act(kill(2)).expect("node 3 is up");
-    player.undo().expect("it was killed");
-    player.call_lane(BranchId(1), "mine").expect("it is short");
+    player.undo().expect("node 3 was killed");
+    player
+        .call_lane(BranchId(1), "mine")
+        .expect("the name is valid");
     player.switch_lane(BranchId(2));
     player.switch_lane(BranchId(3));
     let plans = |player: &Run| {
@@ -205,14 +207,14 @@ fn what_has_a_name_or_was_gone_back_to_stays() {
     };
     let [first, second] = [1, 2].map(|place| plans(&player)[place].clone());
     for turn in 0..40 {
-        player.act(kill(turn % 5)).expect("it is up");
-        player.undo().expect("it was killed");
+        player.act(kill(turn % 5)).expect("the node is up");
+        player.undo().expect("the node was killed");
     }
     assert_eq!(plans(&player)[1], first);
     assert_eq!(plans(&player)[2], second);
 }
 
-/// As many branches as there may be, each of them made on purpose.
+/// Returns a run at the branch limit, in which no branch can be evicted.
 fn full() -> Run {
     let mut player = opening();
     player.advance_to(millis(400));
@@ -232,18 +234,18 @@ fn full() -> Run {
 fn at_the_limit_nothing_moves_and_the_limit_is_named() {
     let mut player = full();
     let before = place(&player);
-    let why = player.undo().expect_err("there is no room");
+    let why = player.undo().expect_err("the branch limit is reached");
     assert_eq!(why.key, key!("refused.branches"));
     assert_eq!(place(&player), before);
-    let why = player.act(kill(1)).expect_err("there is no room");
+    let why = player
+        .act(kill(1))
+        .expect_err("the branch limit is reached");
     assert_eq!(why.key, key!("refused.branches"));
     assert_eq!(place(&player), before);
     assert_eq!(player.lane(), BranchId(0));
-    // What needs no branch is taken back still.
+    // Undo still works if it needs no new branch.
     player.switch_lane(BranchId(1));
-    player
-        .undo()
-        .expect("the branch it left is the one without it");
+    player.undo().expect("undo switches to the parent branch");
     assert!(player.redo());
     assert_eq!(player.lane(), BranchId(1));
 }
@@ -254,10 +256,10 @@ fn redo_keeps_what_it_leads_to() {
     player.advance_to(millis(300));
     let mut places = Vec::new();
     for turn in 0..30 {
-        player.act(kill(turn % 5)).expect("it is up");
+        player.act(kill(turn % 5)).expect("the node is up");
         player
             .act(Action::Restart(NodeId(turn % 5)))
-            .expect("it is down");
+            .expect("the node is down");
         player.advance_to(player.moment().at.plus(millis(10)));
         places.push(place(&player));
     }
@@ -265,7 +267,11 @@ fn redo_keeps_what_it_leads_to() {
     while player.undo().is_ok() {
         taken_back += 1;
     }
-    assert_eq!(taken_back, BRANCHES_MAX - 1, "all can be redone");
+    assert_eq!(
+        taken_back,
+        BRANCHES_MAX - 1,
+        "undo stops before evicting a redo target"
+    );
     for _ in 0..taken_back {
         assert!(player.redo());
     }
@@ -277,18 +283,18 @@ fn at_the_limit_what_redo_leads_to_gives_way_to_what_is_done() {
     let mut player = opening();
     player.advance_to(millis(300));
     for turn in 0..30 {
-        player.act(kill(turn % 5)).expect("it is up");
+        player.act(kill(turn % 5)).expect("the node is up");
         let node = NodeId(turn % 5);
-        player.act(Action::Restart(node)).expect("it is down");
+        player.act(Action::Restart(node)).expect("the node is down");
         player.advance_to(player.moment().at.plus(millis(10)));
     }
     while player.undo().is_ok() {}
     assert_eq!(player.lanes().len(), BRANCHES_MAX);
     let before = Micros(player.moment().at.0 - 5_000);
     player.go_to_time(before);
-    player.act(kill(3)).expect("there is room to be made");
+    player.act(kill(3)).expect("a redo branch can be evicted");
     is_sound(&player);
-    assert!(!player.redo(), "something else was done");
+    assert!(!player.redo(), "a new action clears the redo stack");
 }
 
 #[test]
@@ -298,10 +304,10 @@ fn what_was_brought_back_stays() {
     player.go_to_time(millis(300));
     player.act(kill(0)).expect("node 1 is up");
     player.advance_to(millis(700));
-    player.undo().expect("it was killed");
+    player.undo().expect("node 1 was killed");
     player
         .remove_lane(BranchId(1))
-        .expect("nothing hangs on it");
+        .expect("the branch is a leaf");
     assert!(player.bring_back_lane());
     let plan = player.tree().branches[1].plan.clone();
     for _ in 0..BRANCHES_MAX {
@@ -313,14 +319,14 @@ fn what_was_brought_back_stays() {
     assert_eq!(player.tree().branches[1].plan, plan);
 }
 
-/// Several events happen at the same time: what is shown at one of them knows nothing of the next.
+/// Among events with the same timestamp, the view at one must not include the effects of the next.
 #[test]
 fn a_moment_shows_the_same_whatever_was_run_beyond_it() {
     for entry in catalog::ENTRIES.iter() {
         let scenario = entry.scenario();
-        let mut far = open(&scenario).expect("the catalogue is sound");
+        let mut far = open(&scenario).expect("the scenario is valid");
         far.advance_to(millis(3_000));
-        let mut fresh = open(&scenario).expect("the catalogue is sound");
+        let mut fresh = open(&scenario).expect("the scenario is valid");
         for step in 0..far.end().step.min(300) {
             fresh.go_to_step(step);
             far.go_to_step(step);

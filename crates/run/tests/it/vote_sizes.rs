@@ -1,4 +1,4 @@
-//! The vote in clusters of every size, under every rule for how many votes are enough.
+//! Tests of the vote protocol with different cluster sizes and vote thresholds.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
@@ -14,7 +14,7 @@ use quorate_sim::scenario::{Scenario, catalog};
 
 const MODES: [&str; 3] = ["coordinator", "peer", "leaderless"];
 
-/// A threshold rule, its parameters, and how many votes of seven it asks for.
+/// A threshold, its parameters, and the number of votes that it requires among seven nodes.
 type Rule<'a> = (&'a str, &'a [(&'a str, ParamValue)], u8);
 
 fn asked(mode: &str, nodes: u32) -> Scenario {
@@ -37,18 +37,18 @@ fn standing(player: &Run, promise: PropertyId) -> Standing {
         .promises()
         .into_iter()
         .find(|p| p.promise.id == promise);
-    found.expect("every vote makes this promise").standing
+    found.expect("the vote protocol has this property").standing
 }
 
-/// Kills so many nodes, the last ones first, before anybody asks anything.
+/// Crashes the last `dead` nodes before the first request, and runs for 1.5 seconds.
 fn played(scenario: &Scenario, dead: u32) -> Run {
-    let mut player = open(scenario).expect("the scenario is sound");
+    let mut player = open(scenario).expect("the scenario is valid");
     let nodes = player.stage().nodes.len() as u32;
     player.advance_to(Micros::from_millis(50));
     for node in nodes - dead..nodes {
         player
             .act(Action::Kill(NodeId(node as u8)))
-            .expect("it is up");
+            .expect("the node is up");
     }
     player.advance_to(Micros::from_millis(1_500));
     player
@@ -122,7 +122,7 @@ fn a_threshold_asks_for_so_many_votes() {
                 Standing::Reached,
                 "{name}"
             );
-            // One fewer is not enough.
+            // One vote below the threshold commits nothing.
             if need > 1 {
                 let player = played(&scenario, dead + 1);
                 assert_eq!(
@@ -131,7 +131,7 @@ fn a_threshold_asks_for_so_many_votes() {
                     "{name}"
                 );
             }
-            // Fewer than a majority commit something that a minority can lose.
+            // Below a majority, a committed value can be lost with a minority of the nodes.
             let safe = need >= majority(7);
             let survival = standing(&played(&scenario, dead), PropertyId::Survival);
             assert_eq!(survival == Standing::Holds, safe, "{name}: {survival:?}");
@@ -156,7 +156,7 @@ fn numbers_out_of_range_are_refused_with_the_range() {
     ];
     for (id, value, words) in cases {
         let scenario = with(asked("peer", 7), &[(id, value)]);
-        let bad = quorate_run::spec_of(&scenario).expect_err("this is out of range");
+        let bad = quorate_run::spec_of(&scenario).expect_err("the value is invalid");
         assert_eq!(bad.id, id);
         let why = render(&bad.why, Lang::En);
         assert!(why.contains(words), "{id}: {why}");
@@ -164,27 +164,29 @@ fn numbers_out_of_range_are_refused_with_the_range() {
     }
 }
 
-/// What was committed while a node was down is on its disk soon after it is back: with a coordinator
-/// by itself, and elsewhere as soon as it takes part again.
+/// With a coordinator, a restarted node catches up without a new request. In the other modes it
+/// does so at the next vote.
 #[test]
 fn a_restarted_node_catches_up() {
     for mode in MODES {
-        let mut player = open(&asked(mode, 5)).expect("it is sound");
-        player.act(Action::Kill(NodeId(4))).expect("it is up");
+        let mut player = open(&asked(mode, 5)).expect("the scenario is valid");
+        player.act(Action::Kill(NodeId(4))).expect("the node is up");
         player.advance_to(Micros::from_millis(2_000));
         let holds = |player: &Run, node: usize| {
             let stage = player.stage();
             stage.nodes[node].face.caption.clone()
         };
-        let value = holds(&player, 0).expect("it was committed");
+        let value = holds(&player, 0).expect("the write was committed");
         assert_ne!(holds(&player, 4).as_ref(), Some(&value), "{mode}");
-        player.act(Action::Restart(NodeId(4))).expect("it is down");
+        player
+            .act(Action::Restart(NodeId(4)))
+            .expect("the node is down");
         if mode != "coordinator" {
             let again = catalog::write_at(0, 9).action;
-            player.act(again).expect("one can always ask");
+            player.act(again).expect("requests are always valid");
         }
         player.advance_to(Micros::from_millis(4_000));
-        let latest = holds(&player, 0).expect("it was committed");
+        let latest = holds(&player, 0).expect("the write was committed");
         assert_eq!(latest == value, mode == "coordinator");
         assert_eq!(holds(&player, 4), Some(latest), "{mode}");
         let decided = |node: usize| {
@@ -192,7 +194,10 @@ fn a_restarted_node_catches_up() {
             let says = |key| [key!("field.decided"), key!("field.log")].contains(&key);
             let mut fields = face.fields.iter();
             let field = fields.find(|field| says(field.name.key));
-            field.expect("every node says so").value.clone()
+            field
+                .expect("every node reports its decisions")
+                .value
+                .clone()
         };
         assert_eq!(decided(4), decided(0), "{mode}");
     }

@@ -20,7 +20,7 @@ pub type Nudge<P> = fn(&mut Chaos<P>, &mut Draw);
 /// The probability of a nudge after each random fault.
 const NUDGE_PERMILLE: u16 = 50;
 
-/// Byzantine nodes choose new victims after this many faults.
+/// Byzantine nodes choose new targets after this many faults.
 const LIE_INTERVAL: usize = 100;
 
 /// One run that is about to start.
@@ -102,7 +102,8 @@ impl<P: Teach> Trial<P> {
         self.recover()
     }
 
-    /// Makes as many nodes as the protocol tolerates lie, each to about half of its peers.
+    /// Makes as many nodes Byzantine as the protocol tolerates. Each equivocates to about half of
+    /// its peers.
     fn start_lying(&mut self) {
         let chaos = &mut self.chaos;
         for liar in (0..chaos.world.protocol.capabilities().max_byzantine).map(NodeId) {

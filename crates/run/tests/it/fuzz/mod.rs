@@ -12,7 +12,8 @@ use quorate_sim::scenario::catalog::{ENTRIES, opening};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::{malformed_files, read_repo_file, tier};
 
-/// A few random changes: bytes changed, put in, taken out, doubled, cut off.
+/// Applies one to four random mutations: overwrite, bit flip, insertion, deletion, truncation or
+/// duplication.
 fn spoil(bytes: &mut Vec<u8>, draw: &mut Draw) {
     for _ in 0..draw.between(1, 4) {
         let length = bytes.len() as u64;
@@ -28,7 +29,7 @@ fn spoil(bytes: &mut Vec<u8>, draw: &mut Draw) {
                 bytes.remove(at);
             }
             4 => bytes.truncate(at),
-            // Numbers at their limits.
+            // Boundary values of a varint byte.
             5 => bytes[at] = [0, 1, 0x7f, 0x80, 0xff][draw.between(0, 4) as usize],
             _ => {
                 let end = (at + draw.between(1, 8) as usize).min(bytes.len());
@@ -40,7 +41,7 @@ fn spoil(bytes: &mut Vec<u8>, draw: &mut Draw) {
     }
 }
 
-/// Whatever was let in must run, at least for a moment.
+/// Opens the scenario and runs it briefly. Returns `false` if it is rejected.
 fn runs(scenario: &Scenario) -> bool {
     match open(scenario) {
         Ok(mut player) => {
@@ -48,8 +49,14 @@ fn runs(scenario: &Scenario) -> bool {
             true
         }
         Err(why) => {
-            assert!(!render(&why, Lang::En).is_empty(), "a refusal says why");
-            assert!(!render(&why, Lang::Zh).is_empty(), "in both languages");
+            assert!(
+                !render(&why, Lang::En).is_empty(),
+                "the error has an English message"
+            );
+            assert!(
+                !render(&why, Lang::Zh).is_empty(),
+                "the error has a Chinese message"
+            );
             false
         }
     }
@@ -60,22 +67,14 @@ fn corrupted_links_are_rejected_or_run() {
     let mut seeds: Vec<Vec<u8>> = ENTRIES
         .iter()
         .map(|entry| permalink::encode(&entry.scenario()))
-        .map(|link| {
-            URL_SAFE_NO_PAD
-                .decode(link)
-                .expect("our own links are sound")
-        })
+        .map(|link| URL_SAFE_NO_PAD.decode(link).expect("the link is base64"))
         .collect();
     let mut mixed = opening();
     mixed.clients.read_percent = 50;
     mixed.clients.keys = 3;
     mixed.clients.busy_every = Some(Micros::from_millis(20));
     let mixed = permalink::encode(&mixed);
-    seeds.push(
-        URL_SAFE_NO_PAD
-            .decode(mixed)
-            .expect("our own links are sound"),
-    );
+    seeds.push(URL_SAFE_NO_PAD.decode(mixed).expect("the link is base64"));
     let (mut refused, mut opened, mut ran) = (0u64, 0u64, 0u64);
     for number in tier::seeds(30_000, 1_000_000) {
         let mut draw = Draw::new(number, For::Command, 7, 0);
@@ -86,7 +85,7 @@ fn corrupted_links_are_rejected_or_run() {
                 assert!(!render(&why, Lang::En).is_empty());
                 refused += 1;
             }
-            // Opening costs more than all else, so not all of them are run.
+            // Running is the most expensive step, so run only a sample.
             Ok(scenario) if opened.is_multiple_of(8) => {
                 opened += 1;
                 ran += u64::from(runs(&scenario));
@@ -96,11 +95,11 @@ fn corrupted_links_are_rejected_or_run() {
     }
     assert!(
         refused > 0 && ran > 0,
-        "both happen: {refused} {opened} {ran}"
+        "expected both outcomes: {refused} rejected, {opened} accepted, {ran} run"
     );
 }
 
-/// What a number, a name or a word is replaced with.
+/// Edge-case replacements for a JSON token.
 const ODD: [&str; 22] = [
     "0",
     "-1",
@@ -126,7 +125,7 @@ const ODD: [&str; 22] = [
     "86400000000",
 ];
 
-/// Puts something odd in place of a whole number, name or word.
+/// Replaces a random number, key or string with an edge case.
 fn spoil_a_value(bytes: &mut Vec<u8>, draw: &mut Draw) {
     let is_part = |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'"' | b'_' | b'-');
     let at = draw.between(0, bytes.len() as u64 - 1) as usize;
@@ -162,7 +161,7 @@ fn corrupted_files_are_rejected_or_run() {
                 refused += 1;
                 named += u64::from(said.starts_with('/'));
             }
-            // Opening costs more than all else, so not all of them are run.
+            // Running is the most expensive step, so run only a sample.
             Ok(file) if opened.is_multiple_of(8) => {
                 opened += 1;
                 ran += u64::from(runs(&file.scenario()));
@@ -170,12 +169,18 @@ fn corrupted_files_are_rejected_or_run() {
             Ok(_) => opened += 1,
         }
     }
-    println!("{refused} refused, {named} of them with a place, {opened} let in, {ran} run");
-    assert!(named * 2 > refused, "most say where: {named} of {refused}");
-    assert!(refused > 0 && ran > 0, "both happen: {refused} {ran}");
+    println!("{refused} rejected ({named} with a path), {opened} accepted, {ran} run");
+    assert!(
+        named * 2 > refused,
+        "too few errors have a path: {named} of {refused}"
+    );
+    assert!(
+        refused > 0 && ran > 0,
+        "expected both outcomes: {refused} rejected, {ran} run"
+    );
 }
 
-/// What people and enemies get wrong is named, in both languages, and never as markup.
+/// Each malformed fixture gives a short error that names the problem, in both languages.
 #[test]
 fn a_refusal_names_the_field() {
     let mut count = 0;
@@ -195,5 +200,5 @@ fn a_refusal_names_the_field() {
         assert!(!chinese.is_ascii(), "{short}: {chinese}");
         count += 1;
     }
-    assert!(count > 90, "the files were found");
+    assert!(count > 90, "fixtures are missing");
 }

@@ -15,36 +15,35 @@ use quorate_test_support::tier;
 
 use super::spoil;
 
-/// Trees of branches, as people make them.
+/// Returns the seed corpus: the encoded trees of runs with several branches.
 fn trees() -> Vec<Vec<u8>> {
     let kill = |node| Action::Kill(NodeId(node));
     let trees = ["majority-survives", "raft-returns", "register-sloppy"].map(|id| {
         let entry = ENTRIES.iter().find(|entry| entry.id == id);
-        let mut player = open(&entry.expect("it is there").scenario()).expect("it is sound");
+        let mut player =
+            open(&entry.expect("the scenario exists").scenario()).expect("the scenario is valid");
         player.advance_to(Micros::from_millis(900));
         for (at, node) in [(300, 0), (420, 1), (100, 2)] {
             player.go_to_time(Micros::from_millis(at));
-            // Where it is down already, the tree has a branch less.
+            // If the node is already down, the tree just has one branch fewer.
             let _ = player.act(kill(node));
             player.advance_to(Micros::from_millis(at + 200));
         }
         let _ = player.undo();
-        player.call_lane(BranchId(1), "二号").expect("a plain name");
+        player
+            .call_lane(BranchId(1), "二号")
+            .expect("the name is valid");
         permalink::encode_tree(&player.tree())
     });
-    let sound = |link| {
-        URL_SAFE_NO_PAD
-            .decode(link)
-            .expect("our own links are sound")
-    };
+    let sound = |link| URL_SAFE_NO_PAD.decode(link).expect("the link is base64");
     trees.map(sound).to_vec()
 }
 
-/// Whatever tree was let in is the same out of a link of its own, and everything a person may do
-/// with its branches can be done.
+/// Asserts that an accepted tree round-trips, both before and after using each of its branches.
+/// Returns `false` if it does not open.
 fn grows(tree: &Tree) -> bool {
     let again = permalink::decode_tree(&permalink::encode_tree(tree));
-    assert_eq!(again.as_ref(), Ok(tree), "what is sound stays as it is");
+    assert_eq!(again.as_ref(), Ok(tree), "the tree round-trips");
     let Ok(grown) = open_tree(tree, 2_000) else {
         return false;
     };
@@ -57,7 +56,7 @@ fn grows(tree: &Tree) -> bool {
         let _ = player.act(Action::HealAll);
     }
     let again = permalink::decode_tree(&permalink::encode_tree(&player.tree()));
-    assert_eq!(again, Ok(player.tree()), "and whatever comes of it too");
+    assert_eq!(again, Ok(player.tree()), "the modified tree round-trips");
     true
 }
 
@@ -83,6 +82,6 @@ fn corrupted_trees_are_rejected_or_run() {
     }
     assert!(
         refused > 0 && grew > 0,
-        "both happen: {refused} {opened} {grew}"
+        "expected both outcomes: {refused} rejected, {opened} accepted, {grew} run"
     );
 }

@@ -1,4 +1,5 @@
-//! Reliable broadcast. Each search begins when the sender lies: what it says to node 3 is another value.
+//! Known bugs of Bracha's reliable broadcast. Each search starts when the Byzantine sender
+//! equivocates, by sending node 3 a different value.
 
 use crate::known_bugs::harness::Line;
 
@@ -20,7 +21,7 @@ fn one_honest_word_is_not_enough() {
     broken.is_found("agreement", 6, &right);
 }
 
-/// Nobody delivers anything else, but some deliver nothing.
+/// No two nodes deliver different values, but some deliver nothing.
 #[test]
 fn without_ready_some_are_left_behind() {
     let right = two_stories().about(&["converges"]).ahead();

@@ -1,11 +1,12 @@
-//! With every rule on, a search finds nothing within its budgets: each of these is also what the
-//! mutants of its protocol (tests/mutants.txt) have to be found out by.
+//! With all rules enabled, the model checker finds no violation within the budgets.
+//!
+//! `tests/mutants.txt` refers to these tests by name: each must detect the mutants of its protocol.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::{Line, small};
 
-/// Two clients write, each at an end of the cluster of three.
+/// Two clients write, one at the first of three nodes and one at the last.
 fn two_write(protocol: &str, params: &[(&str, &str)]) -> Line {
     small(protocol, 3, params).writes(0, 0, 4).writes(1, 2, 9)
 }
@@ -39,7 +40,7 @@ fn register() {
     line.about(&["linearizable"]).holds(18);
 }
 
-/// One client writes twice and reads, and a message comes twice.
+/// One client writes twice and then reads. One message may be duplicated.
 #[test]
 fn register_in_order() {
     let params = [("read", "1"), ("write", "2"), ("ask_first", "no")];
@@ -70,22 +71,23 @@ fn raft() {
     line.spending(Cost::Timeout, 2).holds(13);
 }
 
-/// The sender tells node 3 something else. This is all that can happen.
+/// The sender equivocates to node 3. The depth covers the whole state space.
 #[test]
 fn broadcast() {
     let line = Line::of_catalogue("broadcast-two-stories", 20);
     line.about(&["agreement", "converges"]).ahead().holds(30);
 }
 
-/// Server 3 leads, and a client writes at server 1.
+/// Server 3 is the leader, and a client writes at server 1.
 #[test]
 fn zab() {
     let line = Line::of_catalogue("zab-highest-zxid", 900).about(VALUES);
     line.spending(Cost::Timeout, 2).holds(12);
 }
 
-/// Two sides without enough votes; five of seven who have voted, while two have a longer chain; and the same
-/// when the five's payment is final.
+/// Starts from three states: a partition in which neither side has enough votes; five of seven
+/// validators have voted while the other two have a longer chain; and the same after the five have
+/// finalized a payment.
 #[test]
 fn finality() {
     let halves = Line::of_catalogue("chain-half", 2_150).keeping_all_rules();

@@ -1,10 +1,10 @@
-//! A lock, and a store that does not look at its number.
+//! Known bugs of a lease-based lock whose store ignores fencing tokens.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::small;
 
-/// The lock of the first runs out; the second gets it, and both write.
+/// The first holder's lease expires, a second holder acquires the lock, and both write.
 #[test]
 fn a_write_under_an_old_lock() {
     let right = small("lock", 2, &[])

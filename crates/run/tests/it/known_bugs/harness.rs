@@ -1,4 +1,4 @@
-//! One line of the gallery: a small scenario, what may be spent on it, and what a search makes of it.
+//! A builder for model checker test cases.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::schedule::lay_out_so_that;
@@ -19,25 +19,27 @@ use quorate_test_support::tier;
 /// The quick tier cuts off searches that are expected to find nothing after this many states.
 const QUICK_MAX_STATES: u32 = 20_000;
 
-/// What is searched, and how.
+/// A scenario to model check, with the properties, fault budgets and search limits.
 #[derive(Clone)]
 pub struct Line {
     pub scenario: Scenario,
+    /// The properties to check. If empty, the model's defaults are checked.
     about: Vec<PropertyId>,
     budgets: Budgets,
+    /// The time in the scenario's run at which the search starts, or `None` for the initial state.
     from: Option<Micros>,
     ahead: bool,
     order: Order,
     limits: Limits,
 }
 
-/// What came of it.
+/// A finished search.
 pub struct Found {
     explorer: Explorer<Cluster<AnyProtocol, Planned>>,
     pub covered: Option<Covered>,
 }
 
-/// A cluster of so many nodes in which clients ask what they are told to, and nothing is wrong.
+/// Returns a case with no requests, no disabled rules and empty fault budgets.
 pub fn small(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Line {
     let mut scenario = catalog::plain(protocol);
     scenario.plan.clear();
@@ -62,12 +64,12 @@ pub fn small(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Line {
 }
 
 impl Line {
-    /// A scenario of the catalogue, as it is at that time.
+    /// Starts from the state of a bundled scenario at `from_ms`.
     pub fn of_catalogue(id: &str, from_ms: u64) -> Line {
         let mut entries = catalog::ENTRIES.iter();
         let entry = entries.find(|entry| entry.id == id);
         Line {
-            scenario: entry.expect("it is in the catalogue").scenario(),
+            scenario: entry.expect("the scenario exists").scenario(),
             from: Some(Micros::from_millis(from_ms)),
             ..small("vote", 3, &[])
         }
@@ -126,13 +128,13 @@ impl Line {
         self
     }
 
-    /// Holds every state against its calm future.
+    /// Also checks liveness, by simulating a fair execution from every state.
     pub fn ahead(mut self) -> Line {
         self.ahead = true;
         self
     }
 
-    /// Begins with everything as it is at that time.
+    /// Starts from the state of the scenario's run at the given time.
     pub fn from(mut self, millis: u64) -> Line {
         self.from = Some(Micros::from_millis(millis));
         self
@@ -149,7 +151,7 @@ impl Line {
     }
 
     pub fn search(&self) -> Found {
-        let protocol = protocol_of(&self.scenario).expect("the scenario is sound");
+        let protocol = protocol_of(&self.scenario).expect("the scenario is valid");
         let model = match (self.from, &self.about[..]) {
             (Some(from), about) => {
                 let about = (!about.is_empty()).then_some(about);
@@ -170,22 +172,25 @@ impl Line {
         }
     }
 
-    /// Down to the first finding.
+    /// Searches until the first counterexample.
     fn search_for_one(&self) -> Found {
         let mut line = self.clone();
         line.limits.first = true;
         line.search()
     }
 
-    /// Whether a run of the finding, with times, breaks what it is about.
+    /// Returns whether the counterexample can be turned into a timed run that violates the same
+    /// property.
     fn replays(&self, found: &mut Found, finding: Finding) -> bool {
         let explorer = &mut found.explorer;
-        let way = explorer.way_of(finding).expect("it is somewhere");
+        let way = explorer
+            .way_of(finding)
+            .expect("the counterexample has a trace");
         let model = explorer.model();
         let steps: Vec<_> = way.into_iter().map(|choice| model.step(choice)).collect();
         let breaks = |laid_out: &Scenario| {
             let last = laid_out.plan.last().map_or(Micros::ZERO, |last| last.at);
-            let mut player = open(laid_out).expect("the plan is sound");
+            let mut player = open(laid_out).expect("the schedule is valid");
             player.advance_to(last.plus(Micros(1)));
             let mut states = player.promises().into_iter();
             states.find(|s| s.promise.id == finding.promise && s.standing == Standing::Broken)
@@ -194,24 +199,23 @@ impl Line {
         lay_out_so_that(protocol, clients, &self.scenario, self.from, &steps, breaks).is_some()
     }
 
-    /// A shortest way to a broken promise has so many steps, and the same happens in a run; while
-    /// the same search finds nothing when it is done right, down to the same depth and one more.
+    /// Asserts that the shortest counterexample to the property has `steps` steps and replays in
+    /// the simulator, and that `right` has no counterexample up to a slightly greater depth.
     pub fn is_found(&self, promise: &str, steps: usize, right: &Line) {
         let mut found = self.search_for_one();
         assert_eq!(found.names(), [(promise.to_owned(), steps)]);
         let finding = found.explorer.findings()[0];
         assert!(
             self.replays(&mut found, finding),
-            "it happens in a run, too"
+            "the counterexample replays in the simulator"
         );
         right.holds(steps as u32 + 2);
     }
 
-    /// The same for what only a calm future tells; says after how long everything comes back to the
-    /// same, if it does.
+    /// Like [`Self::is_found`] for a liveness property, but without the replay. Returns the period
+    /// of the livelock, if the execution cycles.
     pub fn goes_on_for_ever(&self, promise: &str, steps: usize, right: &Line) -> Option<Micros> {
-        let found = self.search_for_one();
-        let mut found = found;
+        let mut found = self.search_for_one();
         assert_eq!(found.names(), [(promise.to_owned(), steps)]);
         let lap = found.explorer.model().lap();
         right.holds(steps as u32 + 2);
@@ -237,7 +241,7 @@ impl Line {
 }
 
 impl Found {
-    /// The promises that are broken, and after how many steps each.
+    /// Returns each violated property with the length of its counterexample.
     pub fn names(&mut self) -> Vec<(String, usize)> {
         let findings = self.explorer.findings().to_vec();
         let named = findings.into_iter().map(|finding| {
@@ -247,7 +251,7 @@ impl Found {
         named.collect()
     }
 
-    /// The budgets that would have allowed more.
+    /// Returns the budgets that limited the search.
     pub fn ran_out(&self) -> Vec<Cost> {
         self.explorer.model().ran_out().collect()
     }

@@ -1,10 +1,11 @@
-//! In-sync replicas.
+//! Known bugs of Kafka's in-sync replica (ISR) protocol.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::{Line, small};
 
-/// A follower is struck off the list, the leader has a write alone, and then the leader is gone.
+/// The follower is removed from the ISR, the leader commits a write alone, and the follower then
+/// takes over.
 #[test]
 fn a_leader_that_was_not_on_the_list() {
     let right = small("insync", 2, &[])
@@ -15,7 +16,8 @@ fn a_leader_that_was_not_on_the_list() {
     broken.is_found("survival", 9, &right);
 }
 
-/// Four copies. Node 3 has just taken the lead and does not know that x = 7 is done; node 1 lacks it.
+/// With four replicas, node 3 has just become leader and does not know that x = 7 is committed.
+/// Node 1 lacks that write.
 #[test]
 fn a_replica_that_is_back_too_early() {
     let broken = Line::of_catalogue("insync-rejoin", 2_200)
@@ -25,8 +27,8 @@ fn a_replica_that_is_back_too_early() {
     broken.is_found("agreement", 15, &right);
 }
 
-/// Two copies have a write and do not know yet that it is done. The first leader is gone: who follows the
-/// second cuts the write off, and leads next.
+/// Two replicas have a write but do not know yet that it is committed. After the leader fails, one
+/// of them truncates the write on following the new leader, and then becomes leader itself.
 #[test]
 fn a_log_cut_off_at_the_last_known_commit() {
     let right = small("insync", 3, &[])

@@ -1,5 +1,7 @@
-//! The known failures of quorum systems, each found anew by a search from its rule switch, by a way
-//! whose number of steps is pinned; and the same searches with every rule on, which find nothing.
+//! Model checker regression tests for known bugs of quorum protocols.
+//!
+//! A typical test disables one rule and asserts the length of the shortest counterexample. It then
+//! checks that the same search finds nothing with all rules enabled.
 
 mod bracha;
 mod correct_protocols;
@@ -20,8 +22,8 @@ mod zab;
 use quorate_core::i18n::TextKey;
 use quorate_sim::scenario::catalog::ENTRIES;
 
-/// Each protocol has a file here, and each of its rules a search that finds out when it is broken: by its
-/// name, or in a scenario of the catalogue that breaks it.
+/// Every rule must be covered by a test in its protocol's file, which either disables the rule by
+/// name or starts from a bundled scenario that disables it.
 #[test]
 fn every_rule_is_found_out() {
     let files = [
@@ -42,15 +44,18 @@ fn every_rule_is_found_out() {
         .map(TextKey::name)
         .filter(|key| !key.ends_with(".hint"));
     let rules: Vec<_> = keys.filter_map(|key| key.split_once(".rule.")).collect();
-    assert!(rules.len() > files.len(), "the rules were not found");
+    assert!(
+        rules.len() > files.len(),
+        "no rules found among the message keys"
+    );
     for (protocol, rule) in rules {
         let file = files.iter().find(|(name, _)| *name == protocol);
         let (_, searches) = file.unwrap_or_else(|| panic!("{protocol} has no file"));
         let in_a_story = ENTRIES.iter().any(|entry| {
             let breaks = || entry.scenario().broken_rules.iter().any(|it| it == rule);
-            searches.contains(&format!("of_catalogue(\"{}\"", entry.id)) && breaks()
+            searches.contains(&format!("\"{}\"", entry.id)) && breaks()
         });
-        let by_name = searches.contains(&format!("breaking(\"{rule}\")"));
-        assert!(by_name || in_a_story, "no search for {protocol}: {rule}");
+        let by_name = searches.contains(&format!("(\"{rule}\")"));
+        assert!(by_name || in_a_story, "no test disables {protocol}: {rule}");
     }
 }

@@ -1,10 +1,10 @@
-//! A chain of blocks.
+//! Known bugs of Nakamoto consensus and of its finality gadget.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::{Line, small};
 
-/// The same payment goes into one block after the other.
+/// The same payment is included in two consecutive blocks.
 #[test]
 fn a_payment_without_a_look_at_the_coin() {
     let right = small("chain", 2, &[])
@@ -15,7 +15,7 @@ fn a_payment_without_a_look_at_the_coin() {
     broken.is_found("spent_once", 3, &right);
 }
 
-/// Two and two validators find one more block each, and both sides have half of the votes in their chain.
+/// In a 2-2 partition each side mines one more block, and then has half of the votes in its chain.
 #[test]
 fn half_of_the_votes() {
     let broken = Line::of_catalogue("chain-half", 2_150)

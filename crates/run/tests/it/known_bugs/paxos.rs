@@ -1,4 +1,4 @@
-//! Paxos.
+//! Known bugs of single-decree Paxos.
 
 use quorate_check::cluster::budgets::Cost;
 
@@ -6,7 +6,7 @@ use crate::known_bugs::harness::{Line, small};
 
 const VALUES: &[&str] = &["agreement", "survival"];
 
-/// Two clients write, each at an end of the cluster.
+/// Two clients write, one at the first node and one at the last.
 fn two_write(nodes: u32, params: &[(&str, &str)]) -> Line {
     small("paxos", nodes, params)
         .set("mode", "single")
@@ -31,7 +31,7 @@ fn a_proposer_that_ignores_what_it_learns() {
     broken.is_found("survival", 8, &right);
 }
 
-/// Four nodes: two and two need not meet, three and two must.
+/// Among four nodes, quorums of 2 and 2 can be disjoint, but quorums of 3 and 2 always intersect.
 #[test]
 fn quorums_that_do_not_meet_beside_ones_that_do() {
     let sizes = |q1, q2| two_write(4, &[("quorums", "sizes"), ("q1", q1), ("q2", q2)]);
@@ -39,7 +39,7 @@ fn quorums_that_do_not_meet_beside_ones_that_do() {
     broken.is_found("survival", 5, &sizes("3", "2"));
 }
 
-/// Nobody loses a message, nobody dies: and no value is ever chosen.
+/// No value is ever chosen, although no message is lost and no node crashes.
 #[test]
 fn proposers_that_duel() {
     let right = two_write(3, &[])
@@ -48,5 +48,5 @@ fn proposers_that_duel() {
         .at_most(4_000);
     let broken = right.clone().set("back_off", "no");
     let lap = broken.goes_on_for_ever("answered", 0, &right);
-    assert!(lap.is_some(), "everything comes back to the same");
+    assert!(lap.is_some(), "the execution is a livelock");
 }

@@ -1,4 +1,4 @@
-//! Agreement among liars. Each search begins when the liar has said what it says.
+//! Known bugs of PBFT. Each search starts after the Byzantine node has equivocated.
 
 use crate::known_bugs::harness::Line;
 

@@ -1,10 +1,10 @@
-//! A primary and its replicas.
+//! Known bugs of primary-backup replication.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::small;
 
-/// Two replicas stand for the same term, and each gets two votes.
+/// Two replicas campaign in the same term, and each gets two votes.
 #[test]
 fn two_votes_in_one_term() {
     let right = small("primary", 3, &[])
@@ -14,7 +14,7 @@ fn two_votes_in_one_term() {
     broken.is_found("one_leader", 10, &right);
 }
 
-/// Node 2 has a write that was answered, and votes for node 3, which has not.
+/// Node 2 has an acknowledged write, but votes for node 3, which lacks it.
 #[test]
 fn a_vote_for_who_has_less() {
     let right = small("primary", 3, &[("waits_for", "1")])
@@ -26,7 +26,7 @@ fn a_vote_for_who_has_less() {
     broken.is_found("survival", 12, &right);
 }
 
-/// Everybody has x = 4. A disk is lost, and its node is back before anybody has missed it.
+/// Every node has x = 4. One loses its disk and restarts before its failure is detected.
 #[test]
 fn a_blank_disk() {
     small("primary", 3, &[("waits_for", "2")])

@@ -1,10 +1,10 @@
-//! A queue whose consumer goes down before it confirms, and a store that does not remember.
+//! Known bugs of an at-least-once queue whose store does not deduplicate.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::small;
 
-/// The work was done, but not confirmed in time.
+/// A job is processed but not acknowledged in time, so it is redelivered.
 #[test]
 fn work_that_is_done_twice() {
     let right = small("queue", 2, &[])

@@ -1,10 +1,10 @@
-//! Raft.
+//! Known safety and liveness bugs of Raft.
 
 use quorate_check::cluster::budgets::Cost;
 
 use crate::known_bugs::harness::{Line, small};
 
-/// Three nodes; client A writes at node 1.
+/// Three nodes, and client A writes at node 1.
 fn one_writes(params: &[(&str, &str)]) -> Line {
     small("raft", 3, &[("timers", "spread")])
         .writes(0, 0, 4)
@@ -39,8 +39,8 @@ fn a_vote_for_a_log_that_lacks_what_is_committed() {
     broken.is_found("survival", 12, &right);
 }
 
-/// Figure 8 of the paper, from its third picture on: node 1 has an entry of term 1, node 2 one of
-/// term 2 and is down, node 3 has nothing, and node 1 stands for term 3.
+/// Starts at panel (c) of figure 8 in the Raft paper. Node 1 has an entry from term 1 and campaigns
+/// in term 3, node 2 has an entry from term 2 and is down, and node 3 has an empty log.
 #[test]
 fn an_entry_of_an_old_term_counted_as_committed() {
     let broken = Line::of_catalogue("raft-figure-8", 1_010)
@@ -51,7 +51,8 @@ fn an_entry_of_an_old_term_counted_as_committed() {
     broken.is_found("survival", 14, &right);
 }
 
-/// Node 1 has removed node 2 and was cut off before anybody knew; node 2 leads.
+/// Node 1 appended the removal of node 2 but was partitioned before replicating it. Node 2 is now
+/// the leader.
 #[test]
 fn members_changed_before_anything_of_the_term_is_committed() {
     let broken = Line::of_catalogue("raft-early-change", 490)
@@ -84,7 +85,7 @@ fn a_one_way_cut_that_keeps_electing() {
     broken.goes_on_for_ever("steady", 2, &right);
 }
 
-/// All timers run equally long: everybody votes for itself, term after term.
+/// With identical election timeouts, every node votes for itself in every term.
 #[test]
 fn a_vote_that_is_split_evenly_for_ever() {
     let broken = one_writes(&[])
@@ -93,10 +94,10 @@ fn a_vote_that_is_split_evenly_for_ever() {
         .ahead();
     let right = broken.clone().set("timers", "random");
     let lap = broken.goes_on_for_ever("answered", 0, &right);
-    assert!(lap.is_some(), "everything comes back to the same");
+    assert!(lap.is_some(), "the execution is a livelock");
 }
 
-/// Node 1 led until it was cut off. Its clock runs at half the speed, and node 2 leads by now.
+/// Node 1 is a partitioned former leader whose clock runs at half speed. Node 2 is now the leader.
 #[test]
 fn a_lease_that_outlives_its_leader() {
     let broken = Line::of_catalogue("raft-slow-clock", 2_040).about(&["linearizable"]);

@@ -1,4 +1,4 @@
-//! The leaderless register.
+//! Known linearizability violations of the leaderless quorum register.
 
 use quorate_check::cluster::budgets::Cost;
 
@@ -6,7 +6,7 @@ use crate::known_bugs::harness::{Line, small};
 
 const HISTORY: &[&str] = &["linearizable"];
 
-/// One writes, another reads elsewhere.
+/// One client writes at node 1 and another reads at node 2.
 fn write_then_read(nodes: u32, params: &[(&str, &str)]) -> Line {
     small("register", nodes, params)
         .writes(0, 0, 4)

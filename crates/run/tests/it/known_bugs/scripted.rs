@@ -1,4 +1,5 @@
-//! Protocols of one's own: one press finds what is wrong with each example, and nothing in the right ones.
+//! Tests of the verification of user programs: it finds the bug in each buggy example, and nothing
+//! in the correct ones.
 
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
@@ -7,24 +8,27 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{ENTRIES, named, plain};
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
 
-/// What is found first in an example.
+/// Returns the first property that is found to be violated in a bundled example.
 fn found(id: &str) -> Option<PropertyId> {
-    let scenario = named(id).unwrap_or_else(|| panic!("{id} comes with the page"));
+    let scenario = named(id).unwrap_or_else(|| panic!("no bundled scenario has the id {id}"));
     found_in(&scenario, id)
 }
 
 fn found_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
-    for job in attacks(scenario).expect("the program is sound") {
-        // To look into the future of a state takes as long as many others.
+    for job in attacks(scenario).expect("the program is valid") {
+        // Liveness checks simulate a fair execution from each state, so they get a smaller limit.
         let states = match job.only {
             _ if job.ahead => 6_000,
             Some(_) => job.states,
             None => 40_000,
         };
-        let mut hunt = Hunt::new(Job { states, ..job }).expect("the job is sound");
+        let mut hunt = Hunt::new(Job { states, ..job }).expect("the job is valid");
         while !hunt.is_done() {
             if let Some(finding) = hunt.run_for(1_000).into_iter().next() {
-                assert!(finding.schedule.is_some(), "{id}: it cannot be played");
+                assert!(
+                    finding.schedule.is_some(),
+                    "{id}: the counterexample does not replay"
+                );
                 return Some(finding.promise);
             }
         }
@@ -75,7 +79,7 @@ fn buggy_examples_violate_the_expected_property() {
         ("own-backup", PropertyId::Linearizable),
         ("own-elect-document", PropertyId::Answered),
         ("own-lock", PropertyId::Asserted),
-        // The service that hands it out is alone.
+        // The lock service is a single point of failure.
         ("own-lock-fenced", PropertyId::Answered),
         ("own-majority-write", PropertyId::Linearizable),
         ("own-no-write-back", PropertyId::Linearizable),

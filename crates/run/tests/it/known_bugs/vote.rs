@@ -1,11 +1,11 @@
-//! The majority vote.
+//! Known bugs of the majority vote.
 
 use quorate_check::cluster::budgets::Cost;
 use quorate_check::model_checker::search::Covered;
 
 use crate::known_bugs::harness::{Line, small};
 
-/// Two clients write, each at an end of the cluster.
+/// Two clients write, one at the first node and one at the last.
 fn two_write(nodes: u32, mode: &str) -> Line {
     small("vote", nodes, &[("mode", mode)])
         .writes(0, 0, 4)
@@ -38,8 +38,8 @@ fn a_vote_forgotten_on_restart() {
     broken.is_found("survival", 5, &right);
 }
 
-/// What a failure needs has to be in the budget: without it the search says that it has seen
-/// everything within the budgets, and of which there was too little.
+/// If a bug needs a fault that is not in the budget, the search completes without a counterexample
+/// and names the exhausted budget.
 #[test]
 fn a_budget_too_small_is_said_to_be_too_small() {
     let line = two_write(3, "leaderless")

@@ -1,5 +1,5 @@
-//! Numbers of states that are known from elsewhere: from the examples that stateright 0.31 comes
-//! with, run natively for these sizes without stopping at what they find.
+//! Compares state counts with those of the examples in stateright 0.31, which were run to
+//! completion at the same sizes.
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_check::model_checker::Model;
@@ -11,13 +11,13 @@ use quorate_check::models::single_copy::SingleCopy;
 use quorate_check::models::two_phase::TwoPhase;
 use quorate_protocols::Protocol;
 
-/// Unique states, generated states and depth of a whole space.
+/// The unique states, generated states and depth of a complete state space.
 pub type Counts = (u32, u64, u32);
 
 fn counts(model: impl Model) -> Counts {
     let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
     let progress = explorer.run(u64::MAX);
-    assert!(progress.complete, "nothing was left out");
+    assert!(progress.complete, "the search is exhaustive");
     (progress.unique, progress.generated, progress.depth)
 }
 
@@ -25,7 +25,7 @@ pub fn register_counts(servers: impl Protocol, clients: u8) -> Counts {
     counts(register::model(servers, clients, Budgets::NONE))
 }
 
-/// For so many servers and clients.
+/// Checks a table of `((servers, clients), expected counts)`.
 fn check<P: Protocol>(protocol: impl Fn(u8) -> P, table: &[((u8, u8), Counts)]) {
     for &((servers, clients), expected) in table {
         let found = register_counts(protocol(servers), clients);

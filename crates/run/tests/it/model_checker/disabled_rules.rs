@@ -1,4 +1,5 @@
-//! Rules that are switched off are found out, by shortest ways; with the rules on nothing is found.
+//! Tests that the model checker finds shortest counterexamples when a rule of the vote protocol is
+//! disabled, and none otherwise.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::scenario::{self, usual_budgets};
@@ -11,7 +12,7 @@ use quorate_run::protocol_of;
 use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, catalog};
 
-/// Every client asks a node of its own for a write.
+/// Returns a scenario in which each client sends a write to a different node.
 pub fn vote(mode: &str, nodes: u32, clients: u8, broken_rules: &[&str]) -> Scenario {
     let mut scenario = catalog::vote(mode, nodes);
     scenario.broken_rules = broken_rules.iter().map(|&rule| rule.to_owned()).collect();
@@ -32,9 +33,10 @@ pub fn vote(mode: &str, nodes: u32, clients: u8, broken_rules: &[&str]) -> Scena
     scenario
 }
 
-/// What is found down to a depth, and after how many steps each; and whether that is all there is.
+/// Searches to `depth`. Returns each violated property with the length of its counterexample, and
+/// whether the search was exhaustive.
 fn found(scenario: &Scenario, budgets: Budgets, depth: u32) -> (Vec<(PropertyId, usize)>, bool) {
-    let protocol = protocol_of(scenario).expect("the scenario is sound");
+    let protocol = protocol_of(scenario).expect("the scenario is valid");
     let model = scenario::model(protocol, scenario, budgets);
     let limits = Limits {
         depth,
@@ -52,7 +54,7 @@ fn found(scenario: &Scenario, budgets: Budgets, depth: u32) -> (Vec<(PropertyId,
 
 fn check(mode: &str, nodes: u32, rule: &str, expected: &[(PropertyId, usize)]) {
     let deepest = expected.iter().map(|(_, steps)| *steps).max();
-    let depth = deepest.expect("something is expected") as u32 + 1;
+    let depth = deepest.expect("`expected` is not empty") as u32 + 1;
     let broken = vote(mode, nodes, 2, &[rule]);
     assert_eq!(found(&broken, usual_budgets(), depth).0, expected);
     let sound = vote(mode, nodes, 2, &[]);
@@ -85,12 +87,13 @@ fn believing_leaders_is_found_out() {
     );
 }
 
-/// A restart is what it takes: without one in the budget nothing is found, and that is said.
+/// The bug needs a restart. Without one in the budget, the search finds nothing and reports that
+/// budget as exhausted.
 #[test]
 fn too_small_a_budget_is_said_to_be_too_small() {
     let scenario = vote("leaderless", 3, 1, &["forget_on_restart"]);
     let none = Budgets::NONE.with(Cost::Kill, 1);
-    let protocol = protocol_of(&scenario).expect("the scenario is sound");
+    let protocol = protocol_of(&scenario).expect("the scenario is valid");
     let model = scenario::model(protocol, &scenario, none);
     let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
     let progress = explorer.run(u64::MAX);
@@ -101,7 +104,8 @@ fn too_small_a_budget_is_said_to_be_too_small() {
     assert_eq!(findings, [(PropertyId::Survival, 5)]);
 }
 
-/// A vote of all is not answered when one node is dead. That breaks nothing: too few are left.
+/// A unanimous vote stalls when one node crashes. That is not a liveness violation, because no
+/// quorum is left.
 #[test]
 fn what_too_few_cannot_answer_breaks_nothing() {
     let budgets = Budgets::NONE.with(Cost::Kill, 1);

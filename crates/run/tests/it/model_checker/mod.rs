@@ -1,4 +1,5 @@
-//! The explorer: that it goes everywhere, and nowhere else.
+//! Tests that the model checker visits exactly the reachable states and finds valid
+//! counterexamples.
 
 mod counts;
 mod differential;

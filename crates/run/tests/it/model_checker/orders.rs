@@ -1,4 +1,4 @@
-//! In whatever order and in however many slices, a search comes to the same.
+//! Tests of search strategies, limits, fault budgets and incremental searching.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_check::cluster::{Step, scenario};
@@ -22,9 +22,15 @@ fn search(model: impl Model, order: Order, limits: Limits) -> (Stats, Fingerprin
 fn same_either_way<M: Model>(model: impl Fn() -> M) {
     let (broad, in_level_order) = search(model(), Order::Breadth, Limits::NONE);
     let (deep, in_depth_order) = search(model(), Order::Depth, Limits::NONE);
-    assert_eq!(in_level_order, in_depth_order, "not the same states");
+    assert_eq!(
+        in_level_order, in_depth_order,
+        "BFS and DFS visit the same states"
+    );
     assert_eq!(broad.unique, deep.unique);
-    assert_eq!(broad.generated, deep.generated, "each is gone through once");
+    assert_eq!(
+        broad.generated, deep.generated,
+        "each state is expanded once"
+    );
     assert!(broad.depth <= deep.depth && broad.complete && deep.complete);
 }
 
@@ -54,7 +60,7 @@ fn slices_come_to_the_same_as_one_go() {
         while !sliced.run(7).done {
             slices += 1;
         }
-        assert!(slices > 10, "it was sliced");
+        assert!(slices > 10, "the search ran in several slices");
         let (progress, digest) = search(model(), order, Limits::NONE);
         assert_eq!((sliced.stats(), sliced.digest()), (progress, digest));
     }
@@ -75,7 +81,7 @@ fn what_was_cut_short_says_so() {
     assert_eq!((cut.unique, cut.complete, cut.done), (100, false, true));
     let shallow = limited(1_000, 5);
     assert_eq!((shallow.depth, shallow.complete), (5, false));
-    // Exactly as much as there is is enough.
+    // Limits that equal the size and depth of the state space are sufficient.
     let enough = limited(265, 14);
     assert_eq!((enough.unique, enough.complete), (265, true));
     assert!(!limited(264, 14).complete && !limited(265, 13).complete);
@@ -94,8 +100,8 @@ fn walks_find_what_is_easily_found_and_never_claim_to_be_complete() {
     assert!(!progress.complete && progress.unique <= 62);
     let finding = explorer.findings()[0];
     assert_eq!(finding.promise, PropertyId::Linearizable);
-    let way = explorer.way_to(finding.state.expect("it is somewhere"));
-    assert!(way.len() >= 4, "the shortest way has four steps");
+    let way = explorer.way_to(finding.state.expect("the counterexample has a state"));
+    assert!(way.len() >= 4, "the shortest trace has four steps");
 }
 
 #[test]
@@ -105,10 +111,13 @@ fn a_beam_that_is_wide_enough_sees_everything_and_a_narrow_one_less() {
     let (wide, _) = search(TwoPhase::new(3), beam(1_000), Limits::NONE);
     assert_eq!((wide.unique, wide.depth), (all.unique, all.depth));
     let (narrow, _) = search(TwoPhase::new(3), beam(2), Limits::NONE);
-    // It may meet nothing but ends before the last level.
+    // A narrow beam may reach only terminal states before the last level.
     assert!(narrow.unique < all.unique && narrow.depth <= all.depth);
     assert_eq!(search(TwoPhase::new(3), beam(2), Limits::NONE).0, narrow);
-    assert!(!wide.complete && !narrow.complete, "chance claims nothing");
+    assert!(
+        !wide.complete && !narrow.complete,
+        "a randomized search is never complete"
+    );
 }
 
 #[test]
@@ -120,7 +129,7 @@ fn what_is_never_reached_is_a_finding_of_a_whole_search_only() {
     assert_eq!(
         finding.promise,
         PropertyId::ValueSeen,
-        "one server hears nobody"
+        "a single server never receives a quorum of replies"
     );
     assert_eq!(
         (finding.promise.kind(), finding.state),
@@ -135,7 +144,7 @@ fn what_is_never_reached_is_a_finding_of_a_whole_search_only() {
     assert!(cut.findings().is_empty() && cut.unreached().len() == 1);
 }
 
-/// On no way is more spent than there is, and what runs out is named.
+/// No trace exceeds a budget, and exhausted budgets are reported.
 #[test]
 fn budgets_are_kept() {
     let budgets = Budgets::NONE
@@ -144,7 +153,7 @@ fn budgets_are_kept() {
         .with(Cost::Restart, 1)
         .with(Cost::Drop, 1);
     let opening = catalog::opening();
-    let protocol = protocol_of(&opening).expect("the scenario is sound");
+    let protocol = protocol_of(&opening).expect("the scenario is valid");
     let model = scenario::model(protocol, &opening, budgets);
     let limits = Limits {
         states: 20_000,

@@ -1,5 +1,5 @@
-//! What the explorer finds, the world does: a way becomes a plan, and the run of it breaks the same
-//! promise. And ways that wander are made shorter first.
+//! Tests that counterexamples are shrunk and converted to schedules that violate the same property
+//! in the simulator.
 
 use quorate_check::cluster::scenario::{self, usual_budgets};
 use quorate_check::cluster::schedule::{lay_out, lay_out_so_that};
@@ -22,26 +22,28 @@ fn explored(
     order: Order,
     limits: Limits,
 ) -> Explorer<Cluster<AnyProtocol, Planned>> {
-    let protocol = protocol_of(scenario).expect("the scenario is sound");
+    let protocol = protocol_of(scenario).expect("the scenario is valid");
     let model = scenario::model(protocol, scenario, usual_budgets());
     let mut explorer = Explorer::new(model, order, limits);
     explorer.run(u64::MAX);
     explorer
 }
 
-/// Whether a run of the finding, with times, breaks what it is about.
+/// Returns whether a timed run of the counterexample violates its property.
 fn breaks(
     explorer: &mut Explorer<Cluster<AnyProtocol, Planned>>,
     scenario: &Scenario,
     finding: Finding,
 ) -> bool {
-    let way = explorer.way_of(finding).expect("it is somewhere");
+    let way = explorer
+        .way_of(finding)
+        .expect("the counterexample has a trace");
     let model = explorer.model();
     let steps: Vec<_> = way.into_iter().map(|choice| model.step(choice)).collect();
     let laid_out = lay_out(model.protocol(), model.clients(), scenario, &steps);
-    let laid_out = laid_out.expect("these steps can be planned");
-    let last = laid_out.plan.last().expect("something is planned").at;
-    let mut player = open(&laid_out).expect("the plan is sound");
+    let laid_out = laid_out.expect("the trace can be scheduled");
+    let last = laid_out.plan.last().expect("the schedule is not empty").at;
+    let mut player = open(&laid_out).expect("the schedule is valid");
     player.advance_to(last.plus(Micros(1)));
     let mut states = player.promises().into_iter();
     states.any(|s| s.promise.id == finding.promise && s.standing == Standing::Broken)
@@ -65,14 +67,14 @@ fn what_is_found_happens_in_a_run() {
         let findings = explorer.findings().to_vec();
         assert!(findings.len() >= least, "{mode}, {rule}: {findings:?}");
         for finding in findings {
-            let broken = breaks(&mut explorer, &scenario, finding);
-            assert!(broken, "{mode}, {rule}: {finding:?}");
+            let violates = breaks(&mut explorer, &scenario, finding);
+            assert!(violates, "{mode}, {rule}: {finding:?}");
         }
     }
 }
 
-/// Whatever is done before the first step, each step has its own time: what is said of a step is said
-/// when it happens.
+/// Each step is scheduled at its reported time, regardless of the setup actions that precede the
+/// first step.
 #[test]
 fn every_step_has_its_time_also_where_a_clock_runs_wrong() {
     let scenario = vote("leaderless", 4, 2, &["count_replies_only"]);
@@ -82,7 +84,9 @@ fn every_step_has_its_time_also_where_a_clock_runs_wrong() {
     };
     let mut explorer = explored(&scenario, Order::Breadth, limits);
     let finding = explorer.findings()[0];
-    let way = explorer.way_of(finding).expect("it is somewhere");
+    let way = explorer
+        .way_of(finding)
+        .expect("the counterexample has a trace");
     let model = explorer.model();
     let steps: Vec<_> = way.into_iter().map(|choice| model.step(choice)).collect();
     let skewed = |laid_out: &Scenario| {
@@ -93,7 +97,7 @@ fn every_step_has_its_time_also_where_a_clock_runs_wrong() {
         let good_for = |laid_out: &Scenario| (skewed(laid_out) == wants_skew).then_some(());
         let (protocol, clients) = (model.protocol(), model.clients());
         let laid_out = lay_out_so_that(protocol, clients, &scenario, None, &steps, good_for);
-        let (laid_out, ()) = laid_out.expect("there is a way");
+        let (laid_out, ()) = laid_out.expect("a matching schedule exists");
         let begun: Vec<Action> = laid_out.begun.iter().map(|begun| begun.action).collect();
         let asked = begun.iter();
         let asked = asked.filter(|action| matches!(action, Action::Request { .. }));
@@ -109,7 +113,7 @@ fn every_step_has_its_time_also_where_a_clock_runs_wrong() {
                 Step::Ring(node, ..) => {
                     matches!(then[..], [Action::Ring { node: n, .. }] if n == *node)
                 }
-                other => panic!("this way has none: {other:?}"),
+                other => panic!("unexpected step: {other:?}"),
             };
             assert!(is_it, "{step:?} at {at:?}: {then:?}");
         }
@@ -133,11 +137,13 @@ fn a_way_that_wanders_is_made_shorter() {
         };
         let mut explorer = explored(&scenario, walks, first);
         let finding = explorer.findings()[0];
-        let long = explorer.way_to(finding.state.expect("it is somewhere"));
-        let short = explorer.way_of(finding).expect("it is somewhere");
+        let long = explorer.way_to(finding.state.expect("the counterexample has a state"));
+        let short = explorer
+            .way_of(finding)
+            .expect("the counterexample has a trace");
         assert!((5..=long.len()).contains(&short.len()), "seed {seed}");
         assert!(breaks(&mut explorer, &scenario, finding), "seed {seed}");
         saved += long.len() - short.len();
     }
-    assert!(saved > 0, "some step could be done without");
+    assert!(saved > 0, "shrinking removed no step");
 }

@@ -66,7 +66,7 @@ where
                     let Response::Done { value } = response else {
                         continue;
                     };
-                    // A client's first request is its put and has the client's own number.
+                    // A client's first request is its put, whose ID is the client's actor index.
                     let message = if number == client as u64 {
                         RegisterMsg::PutOk(number)
                     } else {

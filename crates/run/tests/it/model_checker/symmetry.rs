@@ -1,5 +1,6 @@
-//! A folded search is held against the full one: the same promises, after as many steps, and as
-//! many states as there are orbits, counted by renaming every state in every possible way.
+//! Compares symmetry reduction with the full search. Both must give the same results, and the
+//! reduced search must visit one state per orbit. Orbits are counted by brute force, over all
+//! permutations.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,7 @@ impl Take<Choice> for Collected {
     }
 }
 
-/// All states, as they are.
+/// Returns all reachable states, without reduction.
 fn all(mut model: TwoPhase) -> BTreeSet<Vec<u8>> {
     let mut waiting: Vec<Vec<u8>> = model.start().into_iter().map(|start| start.1).collect();
     let mut seen = BTreeSet::new();
@@ -34,7 +35,7 @@ fn all(mut model: TwoPhase) -> BTreeSet<Vec<u8>> {
     seen
 }
 
-/// A state with resource manager i called by the name `names[i]`.
+/// Moves resource manager `i` to position `names[i]`.
 fn renamed(state: &[u8], names: &[usize]) -> Vec<u8> {
     let mut to = state.to_vec();
     to[..8].fill(0);
@@ -47,7 +48,7 @@ fn renamed(state: &[u8], names: &[usize]) -> Vec<u8> {
     to
 }
 
-/// All orders of the numbers below n.
+/// Returns all permutations of `0..n`.
 fn orders(n: usize) -> Vec<Vec<usize>> {
     if n == 0 {
         return vec![Vec::new()];
@@ -64,7 +65,7 @@ fn orders(n: usize) -> Vec<Vec<usize>> {
 
 #[test]
 fn orbits_stand_for_all_their_states() {
-    // 314 is known from elsewhere.
+    // 314 is an independently known count for five resource managers.
     for (rms, known) in [(1, None), (2, None), (3, None), (4, None), (5, Some(314))] {
         let names = orders(rms.into());
         let smallest = |state: &Vec<u8>| names.iter().map(|names| renamed(state, names)).min();
@@ -76,7 +77,7 @@ fn orbits_stand_for_all_their_states() {
         assert_eq!(few.unique as usize, orbits.len(), "{rms} managers");
         assert_eq!(known.unwrap_or(few.unique), few.unique);
         assert_eq!(many.unique as usize, states.len());
-        assert_eq!(few.depth, many.depth, "nothing is further away");
+        assert_eq!(few.depth, many.depth, "reduction preserves the depth");
         assert_eq!(folded.findings(), full.findings());
         assert_eq!(folded.unreached(), full.unreached());
     }

@@ -1,9 +1,9 @@
-//! Whom a coordinator asks, how often, and what it says when they do not answer.
+//! Tests of replica selection, retries and timeouts at the coordinator.
 
 use super::*;
 
-/// One write and one read at rest cost the round trips of the paper: a write two, a read one, for
-/// what is read is on enough nodes already.
+/// As in ABD, a write takes two round trips. An uncontended read takes one, because its value is
+/// already on a quorum and needs no write-back.
 #[test]
 fn round_trips() {
     let table = [
@@ -45,7 +45,7 @@ fn round_trips() {
     }
 }
 
-/// With a choice of nodes only as many are asked as are needed, and more when they are slow.
+/// Unless all replicas are selected, the coordinator contacts only a quorum plus the spares.
 #[test]
 fn as_many_are_asked_as_are_needed() {
     let asks = |message: &Message| matches!(message, Message::Ask { .. });
@@ -65,7 +65,7 @@ fn as_many_are_asked_as_are_needed() {
         small.run(15);
         assert_eq!(small.under_way(asks).len(), asked, "{choice:?} + {spare}");
     }
-    // By lot, and by load, other requests go to other nodes.
+    // Random and least-loaded selection spread requests over different replicas.
     for choice in [Choice::Random, Choice::LeastLoaded] {
         let mut small = Small::new(Register { choice, ..base });
         let mut sets = Vec::new();
@@ -81,7 +81,8 @@ fn as_many_are_asked_as_are_needed() {
     }
 }
 
-/// One node is down: without speculation the time-out (250 ms) has to pass, with it two fifths.
+/// With one replica down, the retry waits for the 250 ms timeout. With speculation it waits for two
+/// fifths of that.
 #[test]
 fn a_speculative_retry_does_not_wait_for_the_time_out() {
     let took = |speculate| {
@@ -92,7 +93,7 @@ fn a_speculative_retry_does_not_wait_for_the_time_out() {
         });
         small.act(Action::Kill(NodeId(1)));
         let took = small.read(1).1;
-        // Whoever did not answer comes last from now on.
+        // A replica that timed out is ranked last from then on.
         assert_eq!(small.read(1).1, if speculate { took } else { 40 });
         took
     };
@@ -100,7 +101,7 @@ fn a_speculative_retry_does_not_wait_for_the_time_out() {
     assert_eq!(took(true), 10 + 100 + 20 + 10);
 }
 
-/// The network delivers a write twice, late; it must not be done again.
+/// A late duplicate of a write request must not be executed again.
 #[test]
 fn a_write_is_begun_once() {
     let mut small = Small::new(Register::atomic(3));
@@ -110,7 +111,7 @@ fn a_write_is_begun_once() {
         .world
         .in_flight()
         .next()
-        .expect("the request")
+        .expect("the request is in flight")
         .key;
     small.act(Action::Duplicate(key));
     small.act(Action::Delay {
@@ -120,14 +121,13 @@ fn a_write_is_begun_once() {
     small.run(500);
     small.ask(1, 2, Command::Write { key: X, value: 7 });
     small.run(500);
-    // Not even by a node that has forgotten everything but its disk.
+    // Deduplication survives a restart.
     small.act(Action::Kill(NodeId(0)));
     small.act(Action::Restart(NodeId(0)));
     small.run(5_000);
     assert_eq!(small.held(), [7, 7, 7]);
 }
 
-/// How operations end when too few nodes are there.
 #[test]
 fn giving_up_says_what_is_known() {
     let outcome = |isolate_at: u64, partial_failed: bool| {
@@ -151,15 +151,15 @@ fn giving_up_says_what_is_known() {
             }
         }
     };
-    // Nothing was sent yet that could be stored: it has failed for good.
+    // No replica can have stored the value, so the write has definitely failed.
     assert_eq!(outcome(15, false), (Response::Failed, vec![0, 0, 0]));
-    // It is on the coordinator's own disk: nobody can tell.
+    // The coordinator has stored the value, so the outcome is indeterminate.
     assert_eq!(outcome(35, false), (Response::Unsure, vec![7, 0, 0]));
     assert_eq!(outcome(35, true), (Response::Failed, vec![7, 0, 0]));
 }
 
-/// A read is asked for twice at one node. What was acknowledged for the first try, an older version,
-/// does not count for the second.
+/// A read is retried at the same node. Acknowledgements of the first attempt's older version must
+/// not count toward the second attempt's write-back.
 #[test]
 fn late_acknowledgements_of_something_older_do_not_count() {
     let register = Register::atomic(5);
@@ -235,7 +235,7 @@ fn replicas_lie_in_a_row_on_the_ring() {
     assert_eq!(replicas(0), [1, 2, 3]);
     assert_eq!(replicas(4), [1, 2, 5]);
     let group = |nodes: &[u8]| nodes.iter().map(|&n| NodeId(n - 1)).collect::<NodeSet>();
-    // Any four of five nodes have two of the three replicas of each key, but not three.
+    // Any four of five nodes include two of each key's three replicas, but not always all three.
     assert!(!register.can_serve(group(&[1, 2, 3, 4])));
     let majorities = Register {
         read: 2,

@@ -1,5 +1,4 @@
-//! What each option of the register does, tried alone: who is asked, who holds what in the end, and
-//! what a client is told.
+//! Tests of each option of the quorum register in isolation.
 
 mod asking;
 mod repair;
@@ -17,7 +16,7 @@ use quorate_test_support::chaos::Chaos;
 
 const X: Key = Key(0);
 
-/// A quiet cluster in which a message takes exactly 10 ms.
+/// A fault-free cluster in which every message takes exactly 10 ms.
 struct Small {
     chaos: Chaos<Register>,
     register: Register,
@@ -51,10 +50,10 @@ impl Small {
     }
 
     fn act(&mut self, action: Action) {
-        assert!(self.chaos.act(action), "{action:?} can be done");
+        assert!(self.chaos.act(action), "{action:?} is invalid");
     }
 
-    /// A client asks a node (people count from 1).
+    /// Sends a request to the node with the given 1-based label.
     fn ask(&mut self, client: u8, node: u8, command: Command) {
         self.act(Action::Request {
             client: ClientId(client),
@@ -68,7 +67,7 @@ impl Small {
         self.run(2_000);
     }
 
-    /// What each node would say, 0 for nothing.
+    /// Returns each node's stored value of `X`, or 0 if it has none.
     fn held(&self) -> Vec<u32> {
         let slots = self.chaos.world.nodes.iter();
         slots
@@ -77,13 +76,13 @@ impl Small {
             .collect()
     }
 
-    /// What client 2 is told when it reads at a node, and how long it takes (with 10 ms each way
-    /// between client and node).
+    /// Reads `X` at a node as client 1. Returns the value and the latency in milliseconds, which
+    /// includes 10 ms each way between client and node.
     fn read(&mut self, node: u8) -> (u32, u64) {
         let start = self.chaos.world.now();
         self.ask(1, node, Command::Read { key: X });
         while self.waits(1) {
-            assert!(self.chaos.step(), "a read is answered");
+            assert!(self.chaos.step(), "the read was never answered");
         }
         let took = self.chaos.world.now().minus(start).0 / 1_000;
         let seen = self.chaos.world.clients[1].client.last_seen(X);
@@ -94,7 +93,7 @@ impl Small {
         self.chaos.world.clients[client].client.asking.is_some()
     }
 
-    /// Whom messages of a kind are under way to.
+    /// Returns the sorted labels of the recipients of the matching in-flight messages.
     fn under_way(&self, is: impl Fn(&Message) -> bool) -> Vec<u32> {
         let flights = self.chaos.world.in_flight();
         let mut to: Vec<u32> = flights

@@ -1,8 +1,8 @@
-//! What mends what a node has missed.
+//! Tests of write-back, read repair, anti-entropy and hinted handoff.
 
 use super::*;
 
-/// A read that finds the newest on too few nodes stores it on enough of them before it answers.
+/// A read that finds the newest value on too few replicas writes it to a quorum before returning.
 #[test]
 fn a_read_writes_back_before_it_answers() {
     let mut small = Small::new(Register::atomic(5));
@@ -34,25 +34,25 @@ fn read_repair_and_comparing_mend_what_was_missed_and_nothing_else_does() {
     let mut small = missed(plain);
     assert_eq!(small.read(1).0, 7);
     small.run(20_000);
-    assert_eq!(small.held(), [7, 7, 4], "nobody tells node 3");
+    assert_eq!(small.held(), [7, 7, 4], "node 3 stays stale");
 
     let mut small = missed(Register {
         read_repair: true,
         ..plain
     });
-    assert_eq!(small.read(1), (7, 40), "the read is not slower for it");
+    assert_eq!(small.read(1), (7, 40), "read repair adds no latency");
     small.run(100);
-    assert_eq!(small.held(), [7, 7, 7], "after the read, node 3 is told");
+    assert_eq!(small.held(), [7, 7, 7], "read repair updates node 3");
 
     let mut small = missed(Register {
         anti_entropy: true,
         ..plain
     });
     small.run(10_000);
-    assert_eq!(small.held(), [7, 7, 7], "without anybody reading");
+    assert_eq!(small.held(), [7, 7, 7], "anti-entropy needs no read");
 }
 
-/// Substitutes take a write for replicas that are out of reach, and hand it over.
+/// In a sloppy quorum, fallback nodes store hints for unreachable replicas and hand them off later.
 #[test]
 fn substitutes_hold_and_hand_over() {
     let config = Register {
@@ -66,8 +66,8 @@ fn substitutes_hold_and_hand_over() {
     small.act(Action::Split([NodeId(3), NodeId(4)].into_iter().collect()));
     small.ask(0, 4, Command::Write { key: X, value: 7 });
     small.run(1_000);
-    assert!(!small.waits(0), "it is written");
-    assert_eq!(small.held(), [0; 5], "but not where it belongs");
+    assert!(!small.waits(0), "the write has completed");
+    assert_eq!(small.held(), [0; 5], "no home replica has the value");
     let hints = |small: &Small| {
         let slots = small.chaos.world.nodes.iter();
         slots.map(|slot| slot.durable.hints.len()).sum::<usize>()
@@ -75,6 +75,10 @@ fn substitutes_hold_and_hand_over() {
     assert_eq!(hints(&small), 2);
     small.act(Action::HealAll);
     small.run(2_000);
-    assert_eq!(small.held(), [7, 7, 0, 0, 0], "two replicas have it");
+    assert_eq!(
+        small.held(),
+        [7, 7, 0, 0, 0],
+        "the hints were handed off to two replicas"
+    );
     assert_eq!(hints(&small), 0);
 }

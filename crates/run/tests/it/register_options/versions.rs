@@ -1,8 +1,8 @@
-//! Which of two values is the newer.
+//! Tests of version ordering.
 
 use super::*;
 
-/// Writes that do not know of each other stand side by side until the next one.
+/// Concurrent writes are kept as siblings until the next write supersedes them.
 #[test]
 fn siblings() {
     let mut small = Small::new(Register::atomic(3));
@@ -11,7 +11,7 @@ fn siblings() {
     small.run(300);
     for slot in &small.chaos.world.nodes {
         let copies = &slot.durable.copies[0];
-        let version = copies.version().expect("it was written");
+        let version = copies.version().expect("the key was written");
         assert_eq!((version.stamp, version.node.label()), (1, 2));
         assert_eq!(copies.newest().map(|item| item.value), Some(7));
         let lost: Vec<u32> = copies.siblings().iter().map(|item| item.value).collect();
@@ -24,7 +24,7 @@ fn siblings() {
     assert!(small.chaos.world.nodes.iter().all(none));
 }
 
-/// A fast clock's version wins over everything that is written later, unless the writer asks first.
+/// A timestamp from a fast clock beats later writes, unless they have a query phase.
 #[test]
 fn a_fast_clock_wins() {
     let after = |ask_first| {
@@ -43,13 +43,13 @@ fn a_fast_clock_wins() {
         small.run(100);
         small.ask(0, 2, Command::Write { key: X, value: 7 });
         small.run(100);
-        assert!(!small.waits(0), "both writers are told that it is done");
+        assert!(!small.waits(0), "both writes have completed");
         small.read(3).0
     };
     assert_eq!(after(false), 4, "the update is lost");
     assert_eq!(
         after(true),
         7,
-        "one beyond the newest, whatever the clock says"
+        "the query phase picks a version above the newest, regardless of the clock"
     );
 }

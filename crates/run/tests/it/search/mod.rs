@@ -1,5 +1,5 @@
-//! "Can this break?": what a hunt finds from a moment of a run, plays in that run as a branch; and
-//! what it says of what it has covered when it finds nothing.
+//! Tests of the counterexample search: its results must replay as a branch of the run, and it must
+//! report its coverage accurately.
 
 use quorate_check::cluster::budgets::{Budgets, Cost};
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -14,7 +14,8 @@ use quorate_sim::action::{Action, Intervention};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::millis;
 
-/// Two clients write, each at an end of the cluster, half a second after the start.
+/// Returns a scenario in which two clients write at 500 ms, one at the first node and one at the
+/// last.
 fn two_write(protocol: &str, nodes: u32, params: &[(&str, &str)], rules: &[&str]) -> Scenario {
     let mut scenario = catalog::plain(protocol);
     scenario
@@ -44,13 +45,13 @@ fn asks(client: u8, node: u8, value: u32) -> Intervention {
 fn job(scenario: &Scenario, from: Micros) -> Job {
     Job {
         states: 60_000,
-        ..Job::about(scenario, from).expect("the scenario is sound")
+        ..Job::about(scenario, from).expect("the scenario is valid")
     }
 }
 
-/// All that a hunt finds, to its end.
+/// Runs a search to completion.
 fn hunted(job: &Job) -> (Vec<Finding>, Coverage) {
-    let mut hunt = Hunt::new(job.clone()).expect("the job is sound");
+    let mut hunt = Hunt::new(job.clone()).expect("the job is valid");
     let mut findings = Vec::new();
     while !hunt.is_done() {
         findings.extend(hunt.run_for(1_000));
@@ -62,29 +63,40 @@ fn name() -> String {
     "Counterexample: somehow".to_owned()
 }
 
-/// Plays what was found as a branch of the run that was hunted, and reopens it from its link.
+/// Asserts that the counterexample replays as a branch of the searched run, survives a permalink,
+/// and can be undone.
 fn watch(scenario: &Scenario, from: Micros, finding: &Finding) {
-    let schedule = finding.schedule.as_ref().expect("it can be given times");
+    let schedule = finding
+        .schedule
+        .as_ref()
+        .expect("the counterexample has a schedule");
     assert_eq!(schedule.times.len(), finding.steps.len());
     assert!(schedule.times.is_sorted());
-    let mut player = open(scenario).expect("the scenario is sound");
+    let mut player = open(scenario).expect("the scenario is valid");
     player.advance_to(from.plus(millis(40)));
     player
         .graft((from, schedule.until), &schedule.plan, name())
-        .expect("there is room for a branch");
-    assert_eq!(player.moment().at, from, "its beginning is shown");
+        .expect("the branch limit is not reached");
+    assert_eq!(
+        player.moment().at,
+        from,
+        "the cursor is at the start of the branch"
+    );
     assert!(!is_broken(&player, finding.promise));
     player.advance_to(schedule.until);
     assert!(is_broken(&player, finding.promise));
     assert_eq!(player.hash(), schedule.hash);
 
     let link = permalink::encode(&player.scenario());
-    let again = permalink::decode(&link).expect("the link opens");
-    let mut again = open(&again).expect("the link is sound");
+    let again = permalink::decode(&link).expect("the link decodes");
+    let mut again = open(&again).expect("the scenario is valid");
     again.advance_to(schedule.until);
     assert_eq!(again.hash(), schedule.hash);
 
-    assert!(player.undo().is_ok(), "one undo takes it all back");
+    assert!(
+        player.undo().is_ok(),
+        "one undo removes the whole counterexample"
+    );
     assert_eq!(player.lane(), BranchId(0));
     assert!(!is_broken(&player, finding.promise));
     assert_eq!(player.scenario().plan, scenario.plan);
@@ -95,7 +107,8 @@ fn is_broken(player: &Run, promise: PropertyId) -> bool {
     states.any(|state| state.promise.id == promise && state.standing == Standing::Broken)
 }
 
-/// A rule that is broken is found out, in so many steps, and plays; with the rule on nothing is found.
+/// Asserts that the search finds a replayable counterexample of `steps` steps, and none with all
+/// rules enabled.
 fn is_found_out(broken: &Scenario, from: Micros, promise: PropertyId, steps: usize) {
     let (findings, _) = hunted(&job(broken, from));
     let found = findings.iter().find(|finding| finding.promise == promise);
@@ -114,7 +127,7 @@ fn is_found_out(broken: &Scenario, from: Micros, promise: PropertyId, steps: usi
 fn of_catalogue(id: &str) -> Scenario {
     let mut entries = catalog::ENTRIES.iter();
     let entry = entries.find(|entry| entry.id == id);
-    entry.expect("it is in the catalogue").scenario()
+    entry.expect("the scenario exists").scenario()
 }
 
 #[test]
@@ -138,8 +151,8 @@ fn default_search_finds_disabled_isr_rules() {
     for (rule, nodes) in [("unclean", 2), ("cut_at_commit", 3)] {
         let broken = two_write("insync", nodes, &[], &[rule]);
         let from = millis(499);
-        let job = Job::about(&broken, from).expect("the scenario is sound");
-        let mut hunt = Hunt::new(job).expect("the job is sound");
+        let job = Job::about(&broken, from).expect("the scenario is valid");
+        let mut hunt = Hunt::new(job).expect("the job is valid");
         let mut found = Vec::new();
         while found.is_empty() && !hunt.is_done() {
             found = hunt.run_for(10_000);
@@ -161,7 +174,7 @@ fn deep_search_finds_raft_figure_8() {
     let found = findings
         .iter()
         .find(|found| found.promise == PropertyId::Survival);
-    watch(&broken, from, found.expect("it is found"));
+    watch(&broken, from, found.expect("a counterexample is found"));
 }
 
 #[test]
@@ -170,8 +183,8 @@ fn what_clients_see_is_hunted_where_the_protocol_promises_something_of_it() {
     is_found_out(&broken, Micros::ZERO, PropertyId::Linearizable, 12);
 }
 
-/// Three clients, as whoever tries it would set it up: one writes, and of two that read one after the other
-/// the second can get the older value.
+/// With three clients and no write-back, the second of two sequential reads can return an older
+/// value than the first.
 #[test]
 fn new_then_old_is_found_as_suggested() {
     let mut scenario = catalog::plain("register");
@@ -183,7 +196,7 @@ fn new_then_old_is_found_as_suggested() {
     let no = ParamValue::Word("no".to_owned());
     scenario.params.insert("write_back".to_owned(), no);
     scenario.clients.count = 3;
-    let job = Job::about(&scenario, millis(400)).expect("the scenario is sound");
+    let job = Job::about(&scenario, millis(400)).expect("the scenario is valid");
     let (findings, coverage) = hunted(&job);
     let found = findings
         .iter()
@@ -191,7 +204,8 @@ fn new_then_old_is_found_as_suggested() {
     assert!(found, "{job:?} {coverage:?}");
 }
 
-/// What plays leaves the network as it is: messages travel, and none is put where it should be.
+/// The schedule uses no link degradation or clock skew, and lets some messages arrive without being
+/// forced.
 #[test]
 fn what_was_found_plays_as_a_run_does() {
     let rule = &["count_replies_only"];
@@ -199,7 +213,7 @@ fn what_was_found_plays_as_a_run_does() {
     let (findings, _) = hunted(&job(&broken, Micros::ZERO));
     assert!(!findings.is_empty());
     for finding in findings {
-        let schedule = finding.schedule.expect("it can be given times");
+        let schedule = finding.schedule.expect("the counterexample has a schedule");
         let plan = schedule.plan.iter();
         let by_force =
             plan.filter(|step| matches!(step.action, Action::Trouble { .. } | Action::Skew { .. }));
@@ -231,7 +245,7 @@ fn all_there_is_within_the_bounds_is_said_to_be_all() {
     assert!(coverage.is_all() && !coverage.was_stopped(), "{coverage:?}");
     let topics: Vec<_> = coverage.passes.iter().map(|pass| pass.topic).collect();
     assert_eq!(topics, [Topic::Values, Topic::Answers]);
-    assert_eq!(coverage.left_out, 1, "the planned fault");
+    assert_eq!(coverage.left_out, 1, "the scheduled crash is ignored");
     assert_eq!(coverage.decided, Some(true));
     assert!(coverage.ran_out.contains(&Cost::Restart));
 
@@ -257,10 +271,10 @@ fn what_is_not_judged_is_named() {
 #[test]
 fn a_hunt_can_be_stopped_and_has_bounds_of_memory() {
     let scenario = two_write("vote", 5, &[], &[]);
-    let mut hunt = Hunt::new(job(&scenario, Micros::ZERO)).expect("the job is sound");
+    let mut hunt = Hunt::new(job(&scenario, Micros::ZERO)).expect("the job is valid");
     assert_eq!(hunt.progress(), None);
     hunt.run_for(500);
-    let progress = hunt.progress().expect("it is under way");
+    let progress = hunt.progress().expect("the search is running");
     assert!(progress.states > 500 && progress.waiting > 0);
     assert_eq!((progress.pass, progress.passes), (1, 3));
     hunt.stop(Ended::Stopped);
@@ -317,7 +331,6 @@ fn messages_arrive_as_they_were_sent() {
     assert_eq!(worker_protocol::from_bytes::<FromWorker>(&[0, 0]), None);
 }
 
-/// Whoever acts in the middle of what is watched goes on without the rest of it.
 #[test]
 fn acting_on_a_graft_leaves_its_rest_behind() {
     let scenario = two_write(
@@ -327,15 +340,18 @@ fn acting_on_a_graft_leaves_its_rest_behind() {
         &["count_replies_only"],
     );
     let (findings, _) = hunted(&job(&scenario, Micros::ZERO));
-    let schedule = findings[1].schedule.clone().expect("it can be given times");
-    let mut player = open(&scenario).expect("the scenario is sound");
+    let schedule = findings[1]
+        .schedule
+        .clone()
+        .expect("the counterexample has a schedule");
+    let mut player = open(&scenario).expect("the scenario is valid");
     let between = (Micros::ZERO, schedule.until);
     player
         .graft(between, &schedule.plan, name())
-        .expect("there is room");
+        .expect("the branch limit is not reached");
     let all = player.scenario().plan.len();
     player.go_to_time(schedule.times[2]);
-    player.act(Action::Kill(NodeId(0))).expect("it is up");
+    player.act(Action::Kill(NodeId(0))).expect("the node is up");
     assert_eq!(player.lanes().len(), 3);
     let plan = player.scenario().plan;
     assert!(plan.len() < all, "{plan:?}");
@@ -354,7 +370,7 @@ fn acting_on_a_graft_leaves_its_rest_behind() {
 #[test]
 fn a_run_with_all_its_branches_takes_no_graft() {
     let scenario = two_write("vote", 3, &[], &[]);
-    let mut player = open(&scenario).expect("the scenario is sound");
+    let mut player = open(&scenario).expect("the scenario is valid");
     let mut grafted = 0;
     let plan = [asks(0, 0, 1)];
     while player
