@@ -1,9 +1,11 @@
-//! The latest of numbered things. A sorted list: there are few, the oldest goes when a new one comes,
-//! and a copy of all is part of every snapshot.
+//! A map that retains only its highest keys, such as the most recent slots or terms.
+//!
+//! It is a sorted vector because it is small and is cloned with every snapshot.
 
-/// How many are kept; what is older was folded away long ago.
+/// The maximum number of entries. Older slots have long been compacted.
 pub const KEPT: usize = 128;
 
+/// A map from `u32` keys that evicts its lowest key when it exceeds [`KEPT`] entries.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Latest<T>(Vec<(u32, T)>);
 
@@ -36,7 +38,7 @@ impl<T> Latest<T> {
         Some(&mut self.0[at].1)
     }
 
-    /// Takes in one that is not known yet; when there are too many, the oldest goes.
+    /// Inserts `value` unless the key is present, and evicts the lowest key if the map overflows.
     pub fn insert(&mut self, number: u32, value: T) {
         if let Err(at) = self.find(number) {
             self.0.insert(at, (number, value));
@@ -52,17 +54,17 @@ impl<T> Latest<T> {
         }
     }
 
-    /// Whether there is no room for one that is older than all.
+    /// Returns whether the map is full and the key is lower than all of its keys.
     pub fn is_past(&self, number: u32) -> bool {
         self.0.len() >= KEPT && number < self.0[0].0
     }
 
-    /// Forgets all from a number on.
+    /// Removes all entries whose key is at least `from`.
     pub fn forget(&mut self, from: u32) {
         self.0.retain(|(known, _)| *known < from);
     }
 
-    /// The numbers from one on, in order.
+    /// Returns the keys that are at least `from`, in ascending order.
     pub fn numbers(&self, from: u32) -> Vec<u32> {
         let numbers = self.0.iter().map(|(number, _)| *number);
         numbers.filter(|number| *number >= from).collect()
@@ -86,7 +88,7 @@ mod tests {
         assert_eq!((latest.get(171), latest.get(172)), (None, Some(&1720)));
         assert_eq!(latest.get(174), Some(&1740));
         latest.insert(174, 1);
-        assert_eq!(latest.get(174), Some(&1740), "known already");
+        assert_eq!(latest.get(174), Some(&1740), "insert must not overwrite");
         assert_eq!(latest.get(299), Some(&2990));
         latest.forget(298);
         assert_eq!(latest.numbers(296), [296, 297]);

@@ -1,6 +1,9 @@
-//! What the clients saw, judged as it happens: is there an order of all operations, each somewhere
-//! between its call and its answer, in which every answer is what a single copy would have said? A
-//! contradiction is put into words and names the operations that it is made of.
+//! Online linearizability checking of the clients' history.
+//!
+//! A history is linearizable if each operation can be placed between its invocation and its
+//! response such that all responses match those of a single copy of the data. A violation is
+//! reported with a message and the conflicting operations. After a violation, the monitor falls
+//! back to checking sequential consistency.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
@@ -10,63 +13,65 @@ use quorate_linearizability::incremental::{KeyState, Live, Ticket};
 use quorate_linearizability::sequential::{self, Sequential};
 use quorate_linearizability::{Action, Clash, Model, Value};
 
-/// Steps that judging one answer may take.
+/// The search budget for checking one response.
 const STEPS: u64 = 20_000;
 
-/// A history longer than this is cut down to what still matters and the latest operations.
+/// A longer history is pruned to the operations that the checker still needs and the [`LATEST`]
+/// most recent ones.
 const OPERATIONS_MAX: usize = 6_000;
 const LATEST: usize = 1_000;
 
-/// Limits on the weaker question: the length of the history, and the places to look at.
+/// The longest history that is checked for sequential consistency.
 const SEQUENTIAL_MAX: usize = 80;
+/// The maximum number of search states for that check.
 const PLACES_MAX: usize = 3_000;
 
-/// Answers that fit no order.
+/// A linearizability violation.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Contradiction {
     pub step: u64,
     pub at: Micros,
     pub why: Say,
-    /// The operations that contradict each other; the one that could not be placed is first.
+    /// The conflicting operations, starting with the one that could not be linearized.
     pub between: Vec<RequestId>,
 }
 
-/// Whether what clients saw is consistent.
+/// The result of checking a history against a consistency model.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Consistency {
-    /// Some order explains it.
     Consistent,
-    /// None does.
     Violated,
-    /// The search for an order took too long.
+    /// The check exceeded its budget, or the history is incomplete.
     Unknown,
 }
 
-/// An operation as it was asked for.
 #[derive(Clone, Copy, Debug)]
 struct Asked {
     id: RequestId,
     command: Command,
 }
 
-/// Follows the operations of all clients. A plain value.
+/// Checks the operations of all clients as they complete.
 #[derive(Clone, Debug)]
 pub struct Judge {
-    /// The keys as registers with compare-and-set, and as strings of digits that can be appended
-    /// to, which takes longer. A key is judged by the one that its operations ask for; both know
-    /// all operations.
+    /// Models each key as a compare-and-set register.
     registers: Live,
+    /// Models each key as a string of digits that supports append, which is slower. Both checkers
+    /// receive every operation.
     strings: Live,
+    /// Whether each key has been appended to, in which case `strings` determines its result.
     appended: [bool; Key::COUNT as usize],
-    /// By ticket.
-    asked: Vec<Asked>,
-    /// Neither answered nor given up on: by client, at most one each.
+    /// The invocations, indexed by ticket.
+    invocations: Vec<Asked>,
+    /// Operations that have neither completed nor been abandoned; at most one per client.
     open: Vec<Ticket>,
-    /// Operations were let go, so a value may have been written by somebody forgotten.
+    /// The history was pruned, so a value may stem from a write that is no longer known.
     forgot: bool,
+    /// The search budget was exceeded, or the history is incomplete.
     too_much: bool,
     pub broken: Option<Contradiction>,
-    /// Whether at least each client's own order could be kept: since when it could not.
+    /// `Ok` while the history is sequentially consistent; otherwise the result, and the step and
+    /// time at which it was reached.
     sequential: Result<(), (Consistency, u64, Micros)>,
     pub answers: u64,
 }
@@ -77,7 +82,7 @@ impl Default for Judge {
             registers: Live::new(Model::Cas, STEPS),
             strings: Live::new(Model::Kv, STEPS),
             appended: [false; Key::COUNT as usize],
-            asked: Vec::new(),
+            invocations: Vec::new(),
             open: Vec::new(),
             forgot: false,
             too_much: false,
@@ -89,17 +94,17 @@ impl Default for Judge {
 }
 
 impl Judge {
-    /// One that has seen nothing yet.
+    /// Returns a monitor with an empty history.
     pub fn begin() -> Option<Judge> {
         Some(Judge::default())
     }
 
-    /// The first answer that fits no order.
+    /// Returns the first linearizability violation.
     pub fn broken(&self) -> Option<&Contradiction> {
         self.broken.as_ref()
     }
 
-    /// How many answers were judged.
+    /// Returns the number of responses checked.
     pub fn answers(&self) -> u64 {
         self.answers
     }
@@ -112,7 +117,8 @@ impl Judge {
         }
     }
 
-    /// Whether the history is at least sequentially consistent, and since when it is not.
+    /// Returns the result for sequential consistency, and the step and time at which it stopped
+    /// being `Consistent`.
     pub fn sequential(&self) -> (Consistency, Option<(u64, Micros)>) {
         match self.sequential {
             _ if self.broken.is_none() => (self.verdict(), None),
@@ -121,16 +127,17 @@ impl Judge {
         }
     }
 
-    /// How many operations are remembered.
+    /// Returns the number of operations retained.
     pub fn remembered(&self) -> usize {
-        self.asked.len()
+        self.invocations.len()
     }
 
-    /// The history is not whole: nothing can be said of it from here on.
+    /// Marks the history as incomplete, so that it is no longer reported as consistent.
     pub fn lost_its_beginning(&mut self) {
         self.too_much = true;
     }
 
+    /// Records an invocation. Commands without a key are ignored.
     pub fn asked(&mut self, id: RequestId, command: Command) {
         let Some(key) = command.key() else { return };
         let place = usize::from(key.0 % Key::COUNT);
@@ -140,19 +147,20 @@ impl Judge {
         let ticket = self.registers.call(client, number, action);
         let action = self::action(&mut self.strings, Model::Kv, command, None);
         assert_eq!(ticket, self.strings.call(client, number, action));
-        assert_eq!(ticket, self.asked.len(), "tickets count up");
-        self.asked.push(Asked { id, command });
+        assert_eq!(ticket, self.invocations.len(), "tickets are consecutive");
+        self.invocations.push(Asked { id, command });
         self.open.push(ticket);
     }
 
-    /// A client got its answer, or knows that it will get none.
+    /// Records and checks the outcome of a request. `Response::Unsure` means that the client gave
+    /// up.
     pub fn settled(&mut self, id: RequestId, response: Response, step: u64, at: Micros) {
-        let is_it = |ticket: &Ticket| self.asked[*ticket].id == id;
+        let is_it = |ticket: &Ticket| self.invocations[*ticket].id == id;
         let Some(place) = self.open.iter().position(is_it) else {
             return;
         };
         let ticket = self.open.swap_remove(place);
-        let command = self.asked[ticket].command;
+        let command = self.invocations[ticket].command;
         self.answers += 1;
         let settle = |live: &mut Live, model| -> KeyState {
             let standing = match response {
@@ -167,7 +175,7 @@ impl Judge {
         };
         let as_register = settle(&mut self.registers, Model::Cas);
         let as_string = settle(&mut self.strings, Model::Kv);
-        let key = command.key().expect("only what has a key is judged");
+        let key = command.key().expect("only keyed commands are recorded");
         let place = usize::from(key.0 % Key::COUNT);
         let standing = match self.appended[place] {
             true => as_string,
@@ -190,13 +198,13 @@ impl Judge {
         if self.broken.is_some() && self.sequential.is_ok() {
             self.ask_less(step, at);
         }
-        if self.asked.len() > OPERATIONS_MAX {
+        if self.invocations.len() > OPERATIONS_MAX {
             self.forget();
         }
     }
 
     fn ask_less(&mut self, step: u64, at: Micros) {
-        let short = self.asked.len() <= SEQUENTIAL_MAX && !self.forgot;
+        let short = self.invocations.len() <= SEQUENTIAL_MAX && !self.forgot;
         let history = match self.appended.contains(&true) {
             true => self.strings.history(),
             false => self.registers.history(),
@@ -210,8 +218,9 @@ impl Judge {
         self.sequential = Err((verdict, step, at));
     }
 
+    /// Drops old operations that the checkers no longer need, and renumbers the tickets.
     fn forget(&mut self) {
-        let total = self.asked.len();
+        let total = self.invocations.len();
         let mut kept: Vec<Ticket> = (total.saturating_sub(LATEST)..total).collect();
         kept.extend(self.registers.needed().chain(self.strings.needed()));
         kept.extend(&self.open);
@@ -219,16 +228,21 @@ impl Judge {
         kept.dedup();
         self.registers.keep(&kept);
         self.strings.keep(&kept);
-        self.asked = kept.iter().map(|&ticket| self.asked[ticket]).collect();
+        self.invocations = kept
+            .iter()
+            .map(|&ticket| self.invocations[ticket])
+            .collect();
         for ticket in &mut self.open {
-            *ticket = kept.binary_search(ticket).expect("what is open is kept");
+            *ticket = kept
+                .binary_search(ticket)
+                .expect("pending operations are retained");
         }
         self.forgot = true;
     }
 
-    /// A contradiction in words, and the operations in it.
+    /// Returns a description of the conflict and the operations involved.
     fn in_words(&self, key: Key, blocked: Ticket, clash: &Clash) -> (Say, Vec<RequestId>) {
-        let id = |ticket: Ticket| self.asked[ticket].id;
+        let id = |ticket: Ticket| self.invocations[ticket].id;
         let shown = |value: Value| self.shown(key, value);
         let plain = || {
             let why = say!("clash.no_order", who = id(blocked).client);
@@ -248,7 +262,7 @@ impl Judge {
                 (why, vec![id(blocked), id(write)])
             }
             Clash::Stale { old, new, seen, .. } => {
-                let first = match self.asked[seen].command {
+                let first = match self.invocations[seen].command {
                     Command::Read { .. } => {
                         say!("clash.had_read", who = id(seen).client, what = shown(new))
                     }
@@ -259,7 +273,7 @@ impl Judge {
                     ),
                 };
                 let who = id(blocked).client;
-                let why = match self.asked[blocked].command {
+                let why = match self.invocations[blocked].command {
                     Command::Swap { .. } => {
                         say!(
                             "clash.stale_swap",
@@ -281,6 +295,7 @@ impl Judge {
         }
     }
 
+    /// Formats a value of `key` for a violation message.
     fn shown(&self, key: Key, value: Value) -> Say {
         let live = match self.appended[usize::from(key.0 % Key::COUNT)] {
             true => &self.strings,
@@ -293,8 +308,8 @@ impl Judge {
     }
 }
 
-/// An operation with what its answer says, as one of the two models sees it. Registers do not know
-/// of appends, which change nothing for them: they do not judge the keys on which that happens.
+/// Converts a command and its response to an action of `model`. The register model treats an append
+/// as a no-op, since its result is ignored for keys that are appended to.
 fn action(live: &mut Live, model: Model, command: Command, response: Option<Response>) -> Action {
     let mut spelt = |value: Option<u32>| match value {
         None => live.value(model.initial()),

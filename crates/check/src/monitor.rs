@@ -1,6 +1,8 @@
-//! The promises about decisions, watched event by event. A protocol notes what its nodes wrote
-//! and decided; the monitor holds that against what was promised, and remembers the first break
-//! with its reason. It stands outside the nodes and sees all disks, as no node can.
+//! Runtime monitor for safety properties: agreement, survival of decided values, election safety
+//! and protocol-specific invariants.
+//!
+//! Protocols report what their nodes store and decide. The monitor checks these events against a
+//! global view of all durable state and records the first violation of each property.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::Say;
@@ -15,17 +17,17 @@ use quorate_sim::world::{NodeSlot, World};
 use crate::bounded_map::Latest;
 use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
 
-/// Something that happened in one event and matters to a promise.
+/// An occurrence within a simulation step that is relevant to a property.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Fact {
     Noted(NodeId, Note),
     Started(NodeId),
     DiskLost(NodeId),
-    /// Somebody did something to the cluster.
+    /// An action was applied to the cluster.
     Disturbed,
 }
 
-/// How a promise was broken.
+/// A property violation and the step and time at which it occurred.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Break {
     pub step: u64,
@@ -33,58 +35,61 @@ pub struct Break {
     pub why: Say,
 }
 
-/// What is watched about one decided slot.
 #[derive(Clone, PartialEq, Debug)]
 struct Watched {
     decree: Decree,
+    /// The first node to decide the value.
     first: NodeId,
-    /// Whose disks hold it.
+    /// The nodes that store the value durably.
     holders: NodeSet,
 }
 
-/// The state of all promises. A plain value: it is part of every snapshot.
+/// The state of all monitored properties. It is cloned with every snapshot.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Monitor {
     decided: Latest<Watched>,
+    /// Two different values were decided for one slot.
     pub agreement: Option<Break>,
+    /// A quorum existed in which no node stored a decided value.
     pub survival: Option<Break>,
-    /// The latest slot that it is about.
+    /// The slot that the `survival` message refers to.
     unsafe_slot: Slot,
-    /// Something stands where it cannot.
+    /// A node's durable state violated a protocol-specific invariant.
     pub unsound: Option<Break>,
-    /// The first decision that was taken back.
+    /// A decision was revoked and its value lost.
     pub taken_back: Option<Break>,
-    /// Who led in each of the latest terms.
+    /// The leader of each recent term.
     leaders: Latest<NodeId>,
+    /// Two nodes were leader in the same term.
     pub one_leader: Option<Break>,
-    /// How many terms had a leader so far.
+    /// The number of terms that have had a leader.
     pub led: u64,
     membership: Option<Membership>,
-    /// Slots decided so far.
+    /// The number of slots decided so far.
     pub commits: u64,
-    /// Writes without a slot that enough nodes hold, and the last of them.
+    /// The number of completed writes, for protocols without log slots.
     pub writes: u64,
+    /// The most recent such write.
     written: Option<Command>,
-    /// Whose disks were lost, and when.
     lost_disks: Vec<(Micros, NodeId)>,
-    /// Since when nobody has done anything to the cluster.
+    /// The time of the last action applied to the cluster.
     pub calm_since: Micros,
 }
 
 impl Monitor {
-    /// Takes in what happened in the event that led to `world`.
+    /// Processes the events of the simulation step that produced `world`.
     pub fn take_in<P: Teach>(&mut self, world: &World<P>, facts: &[Fact]) {
         for fact in facts {
             match *fact {
                 Fact::Noted(node, Note::Decided { slot, decree }) => {
-                    self.decided(world, node, slot, decree);
+                    self.on_decided(world, node, slot, decree);
                 }
                 Fact::Noted(node, Note::Holds { slot, decree }) => {
                     self.hold(world, node, slot, Held::Value(decree));
                     self.judge_disk(world, node);
                 }
                 Fact::Noted(node, Note::TakenBack { slot, decree, lost }) => {
-                    self.taken_back(world, node, (slot, decree), lost);
+                    self.on_revoked(world, node, (slot, decree), lost);
                 }
                 Fact::Noted(node, Note::Settled { .. }) => {
                     self.look_at_disk(world, node);
@@ -126,14 +131,15 @@ impl Monitor {
         }
     }
 
-    /// What a disk holds has changed without a step of its node.
+    /// Recomputes which decided values a node stores, after its durable state changed without
+    /// per-slot events.
     fn look_at_disk<P: Teach>(&mut self, world: &World<P>, node: NodeId) {
         for slot in self.decided.numbers(0) {
             self.hold(world, node, slot, disk(world, node, slot));
         }
     }
 
-    /// Whose disks were lost until then.
+    /// Returns the nodes that lost their disk at or before `until`.
     pub fn lost_disks(&self, until: Micros) -> NodeSet {
         let lost = self.lost_disks.iter().filter(|(at, _)| *at <= until);
         lost.map(|(_, node)| *node).collect()
@@ -150,8 +156,9 @@ impl Monitor {
         }
     }
 
-    /// What stands in this slot now may be decided in its place.
-    fn taken_back<P: Teach>(
+    /// Handles a revoked decision. Another value may now be decided for the slot without violating
+    /// agreement.
+    fn on_revoked<P: Teach>(
         &mut self,
         world: &World<P>,
         node: NodeId,
@@ -180,12 +187,11 @@ impl Monitor {
         }
     }
 
-    /// Everybody who has led.
+    /// Returns the leaders of all recent terms.
     pub fn leaders(&self) -> NodeSet {
         self.leaders.iter().copied().collect()
     }
 
-    /// Who was the last to lead.
     pub fn last_leader(&self) -> Option<NodeId> {
         self.leaders.last().copied()
     }
@@ -208,7 +214,7 @@ impl Monitor {
         }
     }
 
-    fn decided<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, decree: Decree) {
+    fn on_decided<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, decree: Decree) {
         if let Some(watched) = self.decided.get(slot) {
             if watched.decree == decree {
                 return;
@@ -235,11 +241,12 @@ impl Monitor {
             {
                 return;
             }
-            // Too few had the first, and the cluster goes on with this: what came after it is gone, too.
+            // The first value was not on a quorum, so the cluster continues with the new one and
+            // the later slots are lost as well.
             self.decided.forget(slot);
         }
         if self.decided.is_past(slot) {
-            return; // older than anything watched
+            return; // older than every tracked slot
         }
         self.commits += 1;
         let all = (0..world.protocol.size()).map(NodeId);
@@ -257,7 +264,7 @@ impl Monitor {
         self.check_copies(world, slot);
     }
 
-    /// A disk now holds this for a slot.
+    /// Records what a node durably stores for a slot.
     fn hold<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, held: Held) {
         let Some(watched) = self.decided.get_mut(slot) else {
             return;
@@ -273,7 +280,7 @@ impl Monitor {
         }
     }
 
-    /// What clients asked for and was decided last, and whose disks hold it.
+    /// Returns the most recently decided client command and the nodes that store it.
     pub fn last<P: Protocol>(&self, world: &World<P>) -> Option<Last> {
         if let Some(Command::Write { key, value }) = self.written {
             return Some(written(world, key, value));
@@ -323,8 +330,8 @@ impl Monitor {
     }
 
     fn check_copies<P: Teach>(&mut self, world: &World<P>, slot: Slot) {
-        // Broken is broken; of what could have been lost the latest is told, as others may have the rest
-        // by now.
+        // Keep the time of the first violation but describe the highest affected slot, since
+        // earlier slots may have been replicated by now.
         if self.survival.is_some() && slot <= self.unsafe_slot {
             return;
         }
@@ -362,8 +369,8 @@ impl Monitor {
     }
 }
 
-/// Who has a value that was written without a slot. Of two writes at the same time the one that was done
-/// last may have lost: then it is the value that most nodes have.
+/// Returns the nodes that store a write, for protocols without log slots. If a concurrent write has
+/// overwritten it everywhere, reports the most widely stored value instead.
 fn written<P: Protocol>(world: &World<P>, key: Key, value: u32) -> Last {
     let stored = |slot: &NodeSlot<P>| world.protocol.stored(&slot.durable, &slot.volatile, key);
     let stored: Vec<Option<u32>> = world.nodes.iter().map(stored).collect();

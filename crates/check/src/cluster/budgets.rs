@@ -1,40 +1,38 @@
-//! How often the explorer may do what no protocol asks for. Hearing messages costs nothing; all
-//! else is counted, since without a bound there would be no end of it.
+//! Budgets that bound the faults and timeouts along one trace, which keeps the state space finite.
+//! Message deliveries are not budgeted.
 
 use std::fmt;
 
 use quorate_core::ids::{NodeId, Peer};
 use serde::{Deserialize, Serialize};
 
-/// What is counted.
+/// A kind of transition that draws on a budget.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Cost {
-    /// A message is lost for good. One that is never heard is as good as lost, so this only
-    /// matters for what is promised to happen eventually.
+    /// A message is lost. This only matters for liveness, since for safety a lost message equals
+    /// one that is never delivered.
     Drop,
-    /// A message gets a copy.
     Duplicate,
-    /// A timer rings.
+    /// A timer fires.
     Timeout,
     Kill,
     Restart,
-    /// A node is paused. So, in effect, is one to which nothing is delivered; this only matters for what is
-    /// promised to happen eventually.
+    /// A node is paused. This only matters for liveness, like `Drop`.
     Pause,
-    /// A client times out and asks elsewhere.
+    /// A client times out and retries at another node.
     Retry,
-    /// One direction of a link between two nodes lets nothing through from now on. What is never
-    /// heard is as good as cut off, so this only matters for what is promised to happen eventually.
+    /// One direction of a link between two nodes fails permanently. This only matters for liveness,
+    /// like `Drop`.
     Cut,
-    /// An administrator gives one of the orders that are planned.
+    /// One of the scenario's admin commands is issued.
     Order,
-    /// Time goes on by one unit, where a protocol trusts clocks.
+    /// Time advances by one unit, for protocols that rely on clocks.
     Tick,
-    /// A clock stands still for one unit while the others go on.
+    /// One clock stalls for a unit while the others advance.
     Skew,
-    /// A node stops, and its disk is lost.
+    /// A node crashes and loses its durable state.
     LoseDisk,
-    /// A node begins to lie: to half of the others it is another copy of itself.
+    /// A node becomes Byzantine: half of the other nodes talk to a twin of it.
     Lie,
 }
 
@@ -55,7 +53,7 @@ impl Cost {
         Cost::Lie,
     ];
 
-    /// The name of the budget, as it is given to the native command.
+    /// Returns the budget's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Cost::Drop => "drops",
@@ -79,12 +77,12 @@ impl Cost {
     }
 }
 
-/// An amount of each: what may be spent on one path, or what was.
+/// A count for each kind of budget: either the limits for a trace or the amounts spent.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 pub struct Budgets([u8; Cost::ALL.len()]);
 
 impl Budgets {
-    /// Messages are heard in any order, and nothing else happens.
+    /// Allows only message deliveries, in any order.
     pub const NONE: Budgets = Budgets([0; Cost::ALL.len()]);
 
     pub fn with(mut self, cost: Cost, most: u8) -> Budgets {
@@ -96,7 +94,8 @@ impl Budgets {
         self.0[cost as usize]
     }
 
-    /// What was spent, with one more of this; `None` when the budget does not allow it.
+    /// Returns these amounts with one more of the given kind spent, or `None` if that exceeds the
+    /// limit.
     pub fn spend(&self, cost: Cost, budget: &Budgets) -> Option<Budgets> {
         let more = self.of(cost).checked_add(1)?;
         (more <= budget.of(cost)).then(|| self.with(cost, more))
@@ -113,13 +112,13 @@ impl fmt::Display for Budgets {
     }
 }
 
-/// What was done to a cluster on the way to a state, as far as it matters for what comes next.
+/// The faults injected on the way to a state, as far as they constrain later transitions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct Done {
     pub spent: Budgets,
-    /// Directions of links that let nothing through, in order.
+    /// The failed links as `(from, to)`, sorted.
     pub cuts: Vec<(NodeId, NodeId)>,
-    /// Which of the planned orders were given: a bit each.
+    /// A bit for each admin command that has been issued.
     pub orders: u32,
 }
 
@@ -131,7 +130,6 @@ impl Done {
         self.cuts.binary_search(&(from, to)).is_ok()
     }
 
-    /// With one more direction cut.
     pub fn cutting(mut self, from: NodeId, to: NodeId) -> Done {
         if let Err(at) = self.cuts.binary_search(&(from, to)) {
             self.cuts.insert(at, (from, to));
@@ -149,8 +147,8 @@ mod tests {
         let budget = Budgets::NONE.with(Cost::Kill, 2);
         let once = Budgets::NONE
             .spend(Cost::Kill, &budget)
-            .expect("two are allowed");
-        let twice = once.spend(Cost::Kill, &budget).expect("two are allowed");
+            .expect("the limit is 2");
+        let twice = once.spend(Cost::Kill, &budget).expect("the limit is 2");
         assert_eq!(twice.spend(Cost::Kill, &budget), None);
         assert_eq!(once.spend(Cost::Drop, &budget), None);
         assert_eq!(Cost::named("kills"), Some(Cost::Kill));

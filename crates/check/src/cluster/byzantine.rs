@@ -1,5 +1,5 @@
-//! Nodes that lie, in two ways: as two copies of an honest node, which works for any protocol, or as one
-//! that has said all that there is to say.
+//! Two models of a Byzantine node: twins of an honest node, which works for any protocol, and a
+//! node that has sent every message from a given set.
 
 use quorate_core::ids::{NodeId, NodeSet, Peer, Peers};
 use quorate_protocols::{Body, Protocol};
@@ -9,12 +9,13 @@ use super::clients::Clientele;
 use super::local::{Local, NodeLocal};
 use super::{Cluster, add};
 
-/// In larger clusters only some of the ways to lie are tried.
+/// In larger clusters, only the first this many other nodes are considered for a twin's peers.
 const LIED_TO_MAX: usize = 9;
 
-/// One persona of a node, and whom each of its twins speaks with; an honest node has none.
+/// Determines which peers one twin of a node talks to.
 #[derive(Clone, Copy)]
 pub(super) struct Voice<'a> {
+    /// The peers of each additional twin; empty for an honest node.
     pub twins: &'a [Peers],
     pub persona: usize,
 }
@@ -25,7 +26,8 @@ impl Voice<'_> {
     }
 }
 
-/// Half of the others in every way, and every other client: whom a node may begin to lie to.
+/// Returns the peer sets that a new twin of `node` may talk to: each half of the other nodes,
+/// together with every second client.
 pub(super) fn halves(node: NodeId, nodes: u8, clients: u8) -> Vec<Peers> {
     let others: Vec<NodeId> = NodeSet::all(nodes).without(node).iter().collect();
     let clients = byzantine::half(node, 0, clients);
@@ -44,8 +46,11 @@ pub(super) fn halves(node: NodeId, nodes: u8, clients: u8) -> Vec<Peers> {
 }
 
 impl<P: Protocol, C: Clientele> Cluster<P, C> {
-    /// Begins with a node that has said all of this to everybody, and is silent from then on. Who hears what
-    /// of it, and when, is up to the search: so it stands for every liar that has no other words.
+    /// Starts with a Byzantine node that has sent each of the messages to every other node and then
+    /// stays silent.
+    ///
+    /// The search chooses which of them are delivered and when, so this covers every Byzantine
+    /// behavior that uses only these messages.
     pub fn with_liar(mut self, node: NodeId, says: &[P::Message]) -> Cluster<P, C> {
         let mut start = self.first();
         let envelopes = &self.effects.envelopes;

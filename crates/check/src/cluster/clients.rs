@@ -1,5 +1,5 @@
-//! Who asks. The page's clients are one such clientele; the models bring their own, since their
-//! counts depend on what clients do.
+//! The client side of a cluster model. Scenarios use the simulator's clients, while the reference
+//! models define their own because their state counts depend on client behavior.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -9,27 +9,29 @@ use quorate_core::op::{Command, RequestId, Response};
 
 use super::history_vars::HistoryEvent;
 
-/// All clients of a cluster: what they want, and how they go about it.
+/// The workload and behavior of all clients in a model.
 pub trait Clientele: Clone + Eq + Hash + Debug + 'static {
+    /// The state of one client.
     type Client: Clone + Eq + Hash + Debug;
 
     fn count(&self) -> u8;
 
     fn start(&self, me: ClientId, said: &mut Said) -> Self::Client;
 
-    /// A node answers.
+    /// Handles a response from a node.
     fn hear(&self, client: &mut Self::Client, from: NodeId, answer: Answer, said: &mut Said);
 
-    /// Whether it is free and has something to ask.
+    /// Returns whether the client is idle and has a request to issue.
     fn may_begin(&self, client: &Self::Client) -> bool;
 
+    /// Issues the client's next request.
     fn begin(&self, client: &mut Self::Client, said: &mut Said);
 
-    /// Whether it waits for an answer.
+    /// Returns whether the client has an outstanding request.
     fn waits(&self, client: &Self::Client) -> bool;
 
-    /// It has waited for too long, and may send this request again or had better not. Only called
-    /// when it waits.
+    /// Handles a timeout of the outstanding request. The predicate tells whether a command is safe
+    /// to resend.
     fn retry(
         &self,
         client: &mut Self::Client,
@@ -38,14 +40,14 @@ pub trait Clientele: Clone + Eq + Hash + Debug + 'static {
     );
 }
 
-/// What a node answers to a request.
+/// A node's response to a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Answer {
     pub id: RequestId,
     pub response: Response,
 }
 
-/// What a client does in one step.
+/// The requests and history events produced by one client step.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Said {
     pub asks: Vec<(NodeId, RequestId, Command)>,
@@ -53,18 +55,17 @@ pub struct Said {
 }
 
 impl Said {
-    /// A request goes out for the first time.
+    /// Sends a request for the first time and records its invocation.
     pub fn ask(&mut self, node: NodeId, id: RequestId, command: Command) {
         self.facts.push(HistoryEvent::Asked { id, command });
         self.ask_again(node, id, command);
     }
 
-    /// It goes out once more.
     pub fn ask_again(&mut self, node: NodeId, id: RequestId, command: Command) {
         self.asks.push((node, id, command));
     }
 
-    /// It is answered.
+    /// Records the outcome of a request.
     pub fn settle(&mut self, id: RequestId, response: Response) {
         self.facts.push(HistoryEvent::Settled { id, response });
     }

@@ -1,4 +1,4 @@
-//! Everything that can happen next in a state of a cluster.
+//! Successor generation and state encoding for the cluster model.
 
 use quorate_core::ids::NodeId;
 use quorate_protocols::Protocol;
@@ -22,13 +22,14 @@ impl Here {
     }
 }
 
-/// A successor, as its differences from the state it follows.
+/// A successor, represented as a delta from its parent so that it is only encoded if it is new.
 struct Next<'a> {
     here: &'a Here,
+    /// The changed actors, as `(actor index, state id)`.
     seats: &'a [(u8, u32)],
     record: u32,
     done: u32,
-    /// A message that is not under way any more, and those that are now.
+    /// The message that was delivered or dropped.
     heard: Option<u32>,
     sent: &'a [u32],
 }
@@ -45,7 +46,7 @@ impl Next<'_> {
             flights.binary_search_by_key(&number, |flight: &(u32, u32)| flight.0)
         };
         if let Some(heard) = self.heard {
-            let at = find(&flights, heard).expect("only what is under way is heard");
+            let at = find(&flights, heard).expect("the consumed message is in flight");
             flights[at].1 -= 1;
             if flights[at].1 == 0 {
                 flights.remove(at);
@@ -69,8 +70,8 @@ fn write_head(seats: &[u32], record: u32, done: u32, bytes: &mut Vec<u8>) {
     write_number(done, bytes);
 }
 
-/// Each message as its distance from the one before and, in the lowest bit, whether there is more
-/// than one of it.
+/// Encodes each message id as the delta from the previous one. The lowest bit is set if a count
+/// follows.
 fn write_flights(flights: &[(u32, u32)], bytes: &mut Vec<u8>) {
     let mut before = 0;
     for &(number, count) in flights {
@@ -83,6 +84,7 @@ fn write_flights(flights: &[(u32, u32)], bytes: &mut Vec<u8>) {
 }
 
 impl<P: Protocol, C: Clientele> Cluster<P, C> {
+    /// Emits every successor of the loaded state.
     pub(super) fn offer_all(&mut self, take: &mut impl Take<Choice>) {
         let anything_cut = !self.done.thing(self.here.done).cuts.is_empty();
         for at in 0..self.here.flights.len() {
@@ -119,7 +121,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         done.is_cut(envelope.from, envelope.to)
     }
 
-    /// What can happen to one node or client without a message.
+    /// Emits the successors for an actor's local events: timers, faults and client requests.
     fn offer_events(&mut self, actor: u8, take: &mut impl Take<Choice>) {
         let seat = self.here.seats[usize::from(actor)];
         let mut events: SmallVec<[(u32, Option<Cost>); 8]> = SmallVec::new();
@@ -181,7 +183,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
-    /// Each planned order once, whenever its node can hear it.
+    /// Emits a successor for each admin command that has not been issued and would have an effect.
     fn offer_orders(&mut self, take: &mut impl Take<Choice>) {
         for order in 0..self.effects.orders.len() {
             let mut done = self.done.thing(self.here.done).clone();
@@ -194,7 +196,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
             let event = ORDER + order as u32;
             let effect = self.effects.of(seat, event);
             if effect.idle {
-                continue; // it cannot be carried out now, and may be later
+                continue; // has no effect now, but may have one later
             }
             if let Some(done) = self.spend_on(Cost::Order, done) {
                 let choice = Choice::Event(node.0, event);
@@ -223,7 +225,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
-    /// Time goes by for everybody, or for everybody but one.
+    /// Emits the successors in which time advances on all clocks, or on all but one.
     fn offer_ticks(&mut self, take: &mut impl Take<Choice>) {
         if self.effects.unit.is_none() || self.budgets.of(Cost::Tick) == 0 {
             return;
@@ -260,9 +262,10 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
-    /// What will have been done then, by number; `None` when there is nothing left for it.
+    /// Returns the id of the fault state after spending one unit, or `None` if the budget is
+    /// exhausted.
     fn spend(&mut self, cost: Cost) -> Option<u32> {
-        // Asked for again and again, and most often in vain: nothing is cloned for that.
+        // Hot path: the budget is usually exhausted, so check before cloning.
         if self.done.thing(self.here.done).spent.of(cost) >= self.budgets.of(cost) {
             self.ran_out |= 1 << cost as u32;
             return None;
@@ -270,7 +273,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         self.spend_on(cost, self.done.thing(self.here.done).clone())
     }
 
-    /// The same with something else done besides.
+    /// Like [`Self::spend`], but starts from the given fault state.
     fn spend_on(&mut self, cost: Cost, done: Done) -> Option<u32> {
         match done.spent.spend(cost, &self.budgets) {
             Some(spent) => {
@@ -284,6 +287,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
+    /// Emits the successor in which `actor` takes a cached transition.
     fn offer(
         &mut self,
         choice: Choice,
@@ -315,7 +319,8 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         take.take(choice, print, |bytes| next.write(bytes));
     }
 
-    /// Nobody takes a step: a message is lost or doubled, or a link is cut.
+    /// Emits a successor in which no actor steps: a message is dropped or duplicated, or a link is
+    /// cut.
     fn offer_around(&mut self, choice: Choice, done: u32, take: &mut impl Take<Choice>) {
         let print = |number| self.effects.envelopes.print(number);
         let (heard, sent, print) = match choice {
@@ -336,7 +341,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         });
     }
 
-    /// What doing something adds to the fingerprint.
+    /// Returns the change to the fingerprint from switching to the given fault state.
     fn price(&self, done: u32) -> Fingerprint {
         match done == self.here.done {
             true => Fingerprint::default(),
@@ -344,6 +349,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
+    /// Applies an interned event list to interned history variables, with caching.
     pub(super) fn record_after(&mut self, record: u32, facts: u32) -> u32 {
         if let Some(known) = self.record_after.get(record, facts) {
             return known;

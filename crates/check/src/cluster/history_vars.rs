@@ -1,5 +1,7 @@
-//! What has to be remembered to tell whether promises hold: no node knows it, and it is part of a
-//! state, since two states with one future may have different pasts.
+//! History variables: auxiliary state that properties need but no node stores.
+//!
+//! They are part of the global state, because two executions can reach the same node states with
+//! different histories.
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Decree, RequestId, Response};
@@ -19,7 +21,7 @@ pub enum HistoryEvent {
         slot: Slot,
         decree: Decree,
     },
-    /// A write without a slot is done.
+    /// A write completed, in a protocol without log slots.
     Wrote,
     Leads {
         node: NodeId,
@@ -37,13 +39,13 @@ pub enum HistoryEvent {
 }
 
 impl HistoryEvent {
-    /// What a node's note means here.
+    /// Converts a protocol event, or returns `None` if no property depends on it.
     pub(super) fn noted(node: NodeId, note: Note) -> Option<HistoryEvent> {
         match note {
             Note::Decided { slot, decree } => Some(HistoryEvent::Decided { slot, decree }),
             Note::Wrote { .. } => Some(HistoryEvent::Wrote),
             Note::Leads { term } => Some(HistoryEvent::Leads { node, term }),
-            // The first voters are known anyway.
+            // The initial configuration is implied by the protocol's settings.
             Note::Voters {
                 below,
                 voters,
@@ -68,34 +70,33 @@ impl HistoryEvent {
     }
 }
 
-/// The past, as far as promises are about it.
+/// The part of an execution's history that properties refer to.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Record {
-    /// What was decided first in each slot, by slot.
+    /// The first value decided for each slot, sorted by slot.
     pub decided: Vec<(Slot, Decree)>,
-    /// Two values were decided for one slot.
+    /// Two different values were decided for one slot.
     pub disagreed: bool,
-    /// A write without a slot was done.
+    /// A write completed, in a protocol without log slots.
     pub wrote: bool,
-    /// Who led in each term, by term.
+    /// The first leader of each term, sorted by term.
     leaders: Vec<(u32, NodeId)>,
-    /// Two nodes led in one term.
+    /// Two nodes were leader in the same term.
     pub two_led: bool,
     pub membership: Option<Membership>,
-    /// Who led when something was decided last, if nobody has taken the lead since; where that
-    /// is remembered.
+    /// The leader at the time of the last decision, unless an election has happened since. Always
+    /// `None` if not tracked.
     pub working: Option<NodeId>,
     remembers_work: bool,
-    /// What each client asked, in order.
+    /// The operations of each client, in invocation order.
     pasts: Vec<Vec<Past>>,
 }
 
-/// A request of a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Past {
     command: Command,
-    /// How many of each client's requests had been answered when this was asked. Clients have one
-    /// request under way at a time, so this is all there is to know of the order.
+    /// The number of completed operations of each client at invocation. Clients have one
+    /// outstanding request at a time, so this fully determines the real-time order.
     before: Vec<u8>,
     answer: Option<Response>,
 }
@@ -143,28 +144,28 @@ impl Record {
             }
             HistoryEvent::Settled { id, response } => {
                 let last = self.pasts[id.client.index()].last_mut();
-                let last = last.expect("what is answered was asked");
-                debug_assert!(last.answer.is_none(), "a request is answered once");
+                let last = last.expect("a response follows its invocation");
+                debug_assert!(last.answer.is_none(), "a request completes only once");
                 last.answer = Some(response);
             }
         }
     }
 
-    /// Whether what clients saw has an order.
     pub fn is_linearizable(&self) -> bool {
         let (_, verdict) = quorate_linearizability::check(self.history(), u64::MAX);
         matches!(verdict, CheckResult::Linearizable { .. })
     }
 
-    /// The history with times made up for it. How many requests had been answered when something
-    /// was asked only ever grows, so that number serves as a time; and an answer comes right before
-    /// the first request that counts it.
+    /// Builds a history with synthetic timestamps.
+    ///
+    /// The total number of completed operations is monotonic, so it serves as the invocation time.
+    /// A response is placed just before the first invocation that counts it.
     fn history(&self) -> History {
         let asked_at = |past: &Past| 2 * past.before.iter().map(|&n| i64::from(n)).sum::<i64>();
         let all = || self.pasts.iter().flatten();
         let swaps = all().any(|past| matches!(past.command, Command::Swap { .. }));
         let appends = all().any(|past| matches!(past.command, Command::Append { .. }));
-        // A script that mixes the two is judged as strings, and its swaps say nothing.
+        // A workload that mixes both uses the string model, and its swaps are ignored.
         let mut history = History::new(match (appends, swaps) {
             (true, _) => Model::Kv,
             (false, true) => Model::Cas,
@@ -195,7 +196,7 @@ impl Record {
 }
 
 impl Past {
-    /// Whether its client knows that it took effect.
+    /// Returns whether the client knows that the operation took effect.
     fn is_answered(&self) -> bool {
         matches!(
             self.answer,
@@ -203,7 +204,8 @@ impl Past {
         )
     }
 
-    /// `None` for what had no effect and saw nothing.
+    /// Converts the operation for the linearizability checker. Returns `None` if it neither changed
+    /// nor observed anything.
     fn action(&self, history: &mut History) -> Option<Action> {
         let strings = history.model == Model::Kv;
         let mut spelt = |value: Option<u32>| match value {

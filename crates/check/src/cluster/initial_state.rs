@@ -1,5 +1,5 @@
-//! A search that begins in the middle: with the cluster as a scenario has it at some moment, what
-//! is under way then, and what has been decided and seen until then.
+//! Starts a search from the middle of a run by converting the simulator's state, in-flight messages
+//! and history into a model state.
 
 use std::rc::Rc;
 
@@ -20,7 +20,7 @@ use super::local::{Armed, Local, NodeLocal, Running};
 use super::scripted_clients::Planned;
 use super::{Cluster, Envelope, Here, add};
 
-/// What promises have to know of what happened until then.
+/// Collects the history events that precede the start of the search.
 #[derive(Default)]
 pub(super) struct Past(Vec<HistoryEvent>);
 
@@ -36,7 +36,7 @@ impl<P: Protocol> Sink<P> for Past {
     }
 }
 
-/// The world as a scenario has it at this moment, everything that is due then done.
+/// Simulates `scenario` up to and including the time `until`.
 pub(super) fn world_at<P: Protocol>(
     protocol: &P,
     scenario: &Scenario,
@@ -46,7 +46,7 @@ pub(super) fn world_at<P: Protocol>(
     let mut world = World::new(Rc::new(protocol.clone()), scenario, past);
     for planned in planned_until(scenario, until) {
         run_until(&mut world, planned.at, past);
-        // What cannot be done then is passed over, as it is in a run.
+        // Actions that are invalid at their time are skipped, as in a normal run.
         world.act(planned.action, past).unwrap_or_default();
     }
     run_until(&mut world, until, past);
@@ -63,7 +63,7 @@ pub(super) fn planned_until(
         .filter(move |planned| planned.at <= until)
 }
 
-/// Everything that is due until then.
+/// Processes all events due at or before `until` and advances the clock to that time.
 pub(super) fn run_until<P: Protocol>(world: &mut World<P>, until: Micros, to: &mut impl Sink<P>) {
     while world.next_at().is_some_and(|next| next <= until) {
         world.step(to);
@@ -72,7 +72,7 @@ pub(super) fn run_until<P: Protocol>(world: &mut World<P>, until: Micros, to: &m
 }
 
 impl<P: Protocol> Cluster<P, Planned> {
-    /// Begins at this moment of a scenario instead of at its beginning.
+    /// Uses the state of `scenario` at time `until` as the initial state.
     pub(super) fn beginning_at(mut self, scenario: &Scenario, until: Micros) -> Self {
         let mut past = Past::default();
         let world = world_at(self.protocol(), scenario, until, &mut past);
@@ -136,6 +136,7 @@ impl<P: Protocol> Cluster<P, Planned> {
         self
     }
 
+    /// Converts a simulated node to its model state.
     fn node_of(&mut self, slot: &NodeSlot<P>, clock: Micros, now: Micros) -> NodeLocal<P> {
         let unit = self.effects.unit;
         let units = |span: Micros| unit.map_or(0, |unit| (span.0 / unit.0) as u16);

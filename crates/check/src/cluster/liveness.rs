@@ -1,13 +1,11 @@
-//! What becomes of a state when nobody disturbs it any more.
+//! Liveness checking by simulating a fair continuation of a state.
 //!
-//! Where the budgets are spent the explorer has nothing left to do, but the cluster has: timers go
-//! on and clients ask again. And a search that only ever looks at what *can* happen finds for every
-//! consensus a schedule on which nothing is decided, since there always is one (Fischer, Lynch and
-//! Paterson, 1985). So what is promised eventually is held against a calm and fair future, in
-//! which time is back: every message arrives after one and the same short delay, every timer rings
-//! when its time has come, drawn by chance where the protocol asks for chance, and clients ask
-//! again. A cluster that gets nowhere then gets nowhere by itself, though everything that could
-//! happen happens: it is stuck, or it goes round in a loop.
+//! Every consensus protocol has an asynchronous schedule that never decides (Fischer, Lynch and
+//! Paterson, 1985), and exhausting the budgets stops the search even though timers and clients
+//! would go on. Liveness is therefore checked on one fault-free, timed execution from the state:
+//! every message takes the same short delay, timers fire on time (randomized if the protocol asks
+//! for it), and clients retry. A cluster that makes no progress under these conditions is
+//! deadlocked or livelocked.
 
 use std::collections::BTreeMap;
 
@@ -23,57 +21,54 @@ use crate::model_checker::abstraction;
 use crate::model_checker::fingerprint::Fingerprint;
 use crate::predicates::divergent_replicas;
 
-/// How far it looks ahead: several times as long as any timeout.
+/// The simulated duration, which is several times longer than any timeout.
 const LENGTH: Micros = Micros::from_millis(60_000);
 
-/// The most events, since some futures never end.
+/// Bounds the work for executions that never become quiescent.
 const EVENTS_MAX: u32 = 20_000;
 
-/// How long each message takes.
 const HOP: Micros = Micros::from_millis(10);
 
-/// How long a client waits before it asks again.
 const CLIENT_TIMEOUT: Micros = Micros::from_millis(1_500);
 
-/// From here on it looks for a loop.
+/// Livelock and convergence detection start after this time.
 const WATCHED_FROM: Micros = Micros::from_millis(5_000);
 
-/// How often the same state must have been there before, to call it a loop.
+/// The number of earlier occurrences of an abstract state that indicates a livelock.
 const LAPS: usize = 2;
 
-/// What was seen in a calm future.
+/// The outcome of a fair execution.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Prospect {
     /// Every request was answered.
     pub answered: bool,
-    /// All who run hold the same in the end.
+    /// All running replicas store the same values at the end.
     pub converged: bool,
-    /// When somebody was elected.
+    /// The times at which a leader was elected.
     pub elections: Vec<Micros>,
-    /// The length of the loop, if there is one: from some moment on the same state came back again
-    /// and again, but for numbers that grow.
+    /// The period of the livelock, if an abstract state kept recurring (see [`abstraction`]).
     pub lap: Option<Micros>,
 }
 
 impl Prospect {
-    /// Whether it had come to rest by half-time: leaders stayed.
+    /// Returns whether leadership was stable: fewer than three elections in the second half.
     pub fn is_steady(&self) -> bool {
         let late = |at: &&Micros| at.0 > LENGTH.0 / 2;
         self.elections.iter().filter(late).count() < 3
     }
 }
 
-/// What is waited for: a future is looked at for no longer than that.
+/// The condition that ends a fair execution early.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Until {
     Answered,
     Elected,
-    /// It has been calm for a while, and all hold the same.
+    /// All running replicas agree, and the warm-up period is over.
     Converged,
     End,
 }
 
-/// Something that is due.
+/// A scheduled event. The `u32` fields are the event's sequence number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Due<P: Protocol> {
     Arrival(Envelope<P>),
@@ -81,32 +76,34 @@ enum Due<P: Protocol> {
     ClientTimeout(ClientId, u32),
 }
 
-/// A future under way.
+/// A minimal discrete-event simulation of a fair execution.
 struct Future<'a, P: Protocol, C: Clientele> {
     protocol: &'a P,
     clients: &'a C,
     cut: Vec<(NodeId, NodeId)>,
     locals: Vec<Local<P, C>>,
     now: Micros,
+    /// Pending events, keyed by time and sequence number.
     due: BTreeMap<(Micros, u32), Due<P>>,
     tickets: u32,
-    /// The ticket of the timer that counts, for each node and each client.
+    /// Each node's active timers with their sequence numbers. Other queued timers are stale.
     running: Vec<Vec<(P::Timer, u32)>>,
+    /// The sequence number of each client's active timeout; 0 before the first is set.
     timeouts: Vec<u32>,
-    /// What a clock showed when the future began.
+    /// Each node's clock reading at the start.
     shown: Vec<Micros>,
     draws: u64,
     prospect: Prospect,
 }
 
 impl<P: Protocol, C: Clientele> Cluster<P, C> {
-    /// The calm future of the state that is looked at.
+    /// Simulates a fair execution from the loaded state.
     pub(super) fn prospect(&self, until: Until) -> Prospect {
         let n = usize::from(self.effects.protocol.size());
         let mut locals: Vec<Local<P, C>> = (0..self.effects.actors())
             .map(|actor| self.local(actor).clone())
             .collect();
-        // Liars fall silent: nobody can be expected to wait for them, or for what they said last.
+        // Progress must not depend on Byzantine nodes, so stop them and discard their messages.
         let mut liars = Vec::new();
         for (node, local) in (0..).map(NodeId).zip(&mut locals) {
             if let Local::Node(local) = local
@@ -145,29 +142,31 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         future.prospect
     }
 
-    /// Whether every request will be answered, or could not be expected to be.
+    /// Returns whether every request is eventually answered. Vacuously true without a connected
+    /// quorum.
     pub(super) fn is_answered_in_the_end(&self) -> bool {
         !self.effects.protocol.can_serve(self.in_touch()) || self.prospect(Until::Answered).answered
     }
 
-    /// Whether all who run will hold the same, or could not be expected to.
+    /// Returns whether all running replicas eventually agree. Vacuously true without a connected
+    /// quorum.
     pub(super) fn converges(&self) -> bool {
         !self.effects.protocol.can_serve(self.in_touch())
             || self.prospect(Until::Converged).converged
     }
 
-    /// Whether somebody waits for ever for an answer here, and everything comes back to the same
-    /// each time after so long: a loop, and not only a cluster that is stuck.
+    /// Returns the period of the livelock that leaves a request unanswered, or `None` if the
+    /// cluster makes progress or is deadlocked.
     pub fn lap(&self) -> Option<Micros> {
         self.prospect(Until::Answered).lap
     }
 
-    /// Whether leaders stay, once nobody disturbs them.
+    /// Returns whether leadership eventually stabilizes. Vacuously true without a connected quorum.
     pub(super) fn is_steady(&self) -> bool {
         !self.effects.protocol.can_serve(self.in_touch()) || self.prospect(Until::End).is_steady()
     }
 
-    /// Whether a leader that does its work, with enough others in touch, is left to do it.
+    /// Returns whether an active leader that is connected to a quorum stays in office.
     pub(super) fn is_undisturbed(&self) -> bool {
         let Some(leader) = self.records.thing(self.here.record).working else {
             return true;
@@ -178,7 +177,8 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
             || self.prospect(Until::Elected).elections.is_empty()
     }
 
-    /// Who is up, without those who cannot hear or be heard by others of them.
+    /// Returns a fully connected set of running, honest nodes, found by greedily removing the node
+    /// with the most cut links.
     fn in_touch(&self) -> NodeSet {
         let nodes = (0..self.effects.protocol.size()).map(NodeId);
         let up = |node: &NodeId| matches!(self.local(node.0), Local::Node(n) if n.running.is_some() && n.personas() == 1);
@@ -200,7 +200,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
 }
 
 impl<P: Protocol, C: Clientele> Future<'_, P, C> {
-    /// Whoever was paused goes on, and timers start anew. The dead stay dead.
+    /// Resumes paused nodes, restarts all timers and starts the clients. Crashed nodes stay down.
     fn begin(&mut self, unit: Option<Micros>) {
         for node in (0..self.protocol.size()).map(NodeId) {
             let Local::Node(local) = &mut self.locals[node.index()] else {
@@ -262,7 +262,7 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
         divergent_replicas(self.protocol, running).is_none()
     }
 
-    /// Everything there is, but for numbers that grow and for when it is.
+    /// Returns the fingerprint of the abstract state, which ignores counters and absolute time.
     fn shape(&self) -> Fingerprint {
         let due = self.due.iter().filter(|(key, due)| self.counts(due, key.1));
         let due = due.map(|((at, _), due)| {
@@ -283,7 +283,7 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
         })
     }
 
-    /// Whether it was not called off.
+    /// Returns whether the event has not been cancelled or superseded.
     fn counts(&self, due: &Due<P>, ticket: u32) -> bool {
         match due {
             Due::Arrival(_) => true,
@@ -292,6 +292,7 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
         }
     }
 
+    /// Processes an event. Returns `false` if it was stale.
     fn happen(&mut self, due: Due<P>, ticket: u32) -> bool {
         if !self.counts(&due, ticket) {
             return false;
@@ -300,14 +301,16 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
             Due::Arrival(envelope) => match (envelope.from, envelope.to) {
                 (Peer::Node(from), Peer::Client(to)) => {
                     let Body::Response { id, response } = envelope.body else {
-                        unreachable!("nodes send clients nothing but responses")
+                        unreachable!("nodes only send responses to clients")
                     };
                     self.step_client(to, Some((from, Answer { id, response })));
                 }
                 (from, Peer::Node(to)) => {
                     self.step_node(to, Input::heard(from, envelope.body));
                 }
-                (Peer::Client(_), Peer::Client(_)) => unreachable!("clients do not talk"),
+                (Peer::Client(_), Peer::Client(_)) => {
+                    unreachable!("clients do not message each other")
+                }
             },
             Due::Timer(node, timer, _) => {
                 self.running[node.index()].retain(|one| one.0 != timer);
@@ -354,7 +357,7 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
             ..
         }) = &mut self.locals[me.index()]
         else {
-            return; // nobody is there
+            return; // the node is down
         };
         let mut out = Outbox::default();
         let state = State {
@@ -366,7 +369,8 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
         out.apply(&mut Stepped { future: self, me });
     }
 
-    /// A client hears an answer, or has waited long enough; and if it is free, it asks the next thing.
+    /// Delivers a response to a client, or a timeout if there is none. An idle client then issues
+    /// its next request.
     fn step_client(&mut self, me: ClientId, heard: Option<(NodeId, Answer)>) {
         let place = usize::from(self.protocol.size()) + me.index();
         let Local::Client(client) = &mut self.locals[place] else {
@@ -399,7 +403,7 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
     }
 }
 
-/// A node after a step.
+/// Applies a node's outputs to the fair execution.
 struct Stepped<'a, 'b, P: Protocol, C: Clientele> {
     future: &'a mut Future<'b, P, C>,
     me: NodeId,

@@ -1,4 +1,4 @@
-//! What one node or one client holds.
+//! The local state of one actor (a node or a client) in the cluster model.
 
 use quorate_core::ids::{Peer, Peers};
 use quorate_protocols::{Protocol, Wait};
@@ -7,10 +7,11 @@ use smallvec::SmallVec;
 
 use super::clients::Clientele;
 
-/// What somebody holds, and who: two nodes that hold the same are still two.
+/// An actor's local state, tagged with its index so that equal states of different actors have
+/// different fingerprints.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Seat<P: Protocol, C: Clientele> {
-    /// Nodes come first, then clients.
+    /// The actor index: nodes first, then clients.
     pub actor: u8,
     pub local: Local<P, C>,
 }
@@ -24,18 +25,20 @@ pub(super) enum Local<P: Protocol, C: Clientele> {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct NodeLocal<P: Protocol> {
     pub durable: P::Durable,
-    /// `None` while it is down.
+    /// `None` while the node is down.
     pub running: Option<Running<P>>,
-    /// More copies of it, if it lies, and who speaks with each: see [`liar`].
+    /// The additional twins of a Byzantine node, each with the peers it talks to. See
+    /// [`byzantine`].
     pub twins: Vec<(Peers, NodeLocal<P>)>,
 }
 
 impl<P: Protocol> NodeLocal<P> {
-    /// Which of its copies speaks with somebody.
+    /// Returns the index of the twin that talks to the peer; 0 is the node itself.
     pub(super) fn persona_for(&self, to: Peer) -> usize {
         byzantine::persona_for(self.twins.iter().map(|twin| twin.0), to)
     }
 
+    /// Returns the number of twins, including the node itself.
     pub(super) fn personas(&self) -> usize {
         self.twins.len() + 1
     }
@@ -55,23 +58,23 @@ impl<P: Protocol> NodeLocal<P> {
     }
 }
 
+/// The state that a node loses when it crashes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Running<P: Protocol> {
     pub volatile: P::Volatile,
-    /// The timers that run, in order.
+    /// The active timers, sorted by timer.
     pub timers: SmallVec<[Armed<P::Timer>; 4]>,
     pub paused: bool,
-    /// How many units of time it has seen pass; 0 where time is left out.
+    /// Elapsed time in ticks; always 0 in an untimed model.
     pub clock: u16,
 }
 
-/// A timer that runs.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) struct Armed<T> {
     pub timer: T,
-    /// How long it was set for. Only the look into the future uses it.
+    /// The requested duration. Only liveness checking uses it.
     pub wait: Wait,
-    /// For how many units of time it cannot go off; where time is left out it may at any moment.
+    /// Ticks until the timer may fire; always 0 in an untimed model.
     pub units: u16,
 }
 

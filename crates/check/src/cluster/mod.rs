@@ -1,18 +1,17 @@
-//! A cluster of any protocol as a model.
+//! A model-checking model of a cluster that runs any protocol.
 //!
-//! A state is what all nodes and clients hold, which messages are under way (as often as they are:
-//! a multiset, in no order), what has to be remembered for the promises ([`record`]), and what was
-//! spent of the budgets. What happens next is that a message is heard, or something that costs.
+//! A state consists of the local state of every actor (node or client), the multiset of in-flight
+//! messages, the history variables that properties need ([`history_vars`]), and the faults injected
+//! so far ([`budgets`]). Message deliveries are unlimited; faults and timeouts draw on a budget.
 //!
-//! **Nothing is done twice.** A step depends on one node and one input, and the same few of both
-//! come up again and again. So each is kept once and has a number ([`crate::model_checker::interner`]), a step is
-//! remembered as numbers ([`effects`]), and a state is a short row of numbers. The protocol's code
-//! runs once for each input a node can have in each state of its own; going from a state of the
-//! cluster to the next is looking up and adding up.
+//! **Memoization.** A transition depends only on one actor's state and one input, and the same
+//! pairs recur constantly. Both are interned ([`crate::model_checker::interner`]) and the result is
+//! cached ([`transition_cache`]), so protocol code runs once per pair. A global state is a short
+//! list of ids, and computing a successor takes only lookups and fingerprint arithmetic.
 //!
-//! **What changes nothing is no step.** A message that would neither change its receiver nor make
-//! it say anything stays under way: it may matter later. One to a dead node stays too, for the
-//! same reason; that it is lost instead is the case that nothing hears it any more.
+//! **No stuttering steps.** A message that would neither change its receiver nor produce output
+//! stays in flight, because it may have an effect later. The same applies to messages for a crashed
+//! node. Executions that never deliver such a message cover its loss.
 
 pub mod budgets;
 pub mod byzantine;
@@ -68,48 +67,46 @@ fn is_supported(property: PropertyId) -> bool {
     }
 }
 
-/// What is tracked because some promise needs it: the less, the fewer states there are.
+/// The history variables that the checked properties need. Tracking fewer shrinks the state space.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Tracked {
-    /// What was decided.
     decisions: bool,
-    /// Who led each term.
+    /// The leader of each term.
     leaders: bool,
-    /// What clients saw.
+    /// The clients' invocations and responses.
     history: bool,
-    /// Who led when something was decided last.
+    /// The leader at the time of the last decision.
     work: bool,
 }
 
-/// One thing that happens.
+/// One step of a trace, in a form that is independent of the model's interned ids.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Step<P: Protocol> {
     Deliver(Envelope<P>),
     Drop(Envelope<P>),
     Duplicate(Envelope<P>),
-    /// The last is which of its copies, if the node lies.
+    /// A timer fires. The last field is the twin index, which is 0 for an honest node.
     Ring(NodeId, P::Timer, u8),
     Kill(NodeId),
     Restart(NodeId),
-    /// A node stops, and its disk is lost.
+    /// The node crashes and loses its durable state.
     LoseDisk(NodeId),
     Pause(NodeId),
     Resume(NodeId),
-    /// A client asks the next thing it has to ask.
+    /// The client issues its next request.
     Begin(ClientId),
-    /// A client asks elsewhere.
+    /// The client times out and retries at another node.
     Retry(ClientId),
-    /// Nothing gets through from one node to another any more.
+    /// The link from the first node to the second fails permanently.
     Cut(NodeId, NodeId),
-    /// An administrator tells a node something.
+    /// The node receives an admin command.
     Order(NodeId, Order),
-    /// One unit of time goes by, for everybody but perhaps one.
+    /// One unit of time passes on every clock except that of the given node.
     Tick(Option<NodeId>),
-    /// A node begins to lie: these speak with another copy of it.
+    /// The node becomes Byzantine: the given peers now talk to a twin of it.
     Lie(NodeId, Peers),
 }
 
-/// A message with its sender and receiver.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Envelope<P: Protocol> {
     pub from: Peer,
@@ -117,40 +114,41 @@ pub struct Envelope<P: Protocol> {
     pub body: Body<P>,
 }
 
-/// A step, by numbers.
+/// The compact form of a [`Step`], which refers to messages and events by id.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Choice {
     Deliver(u32),
     Drop(u32),
     Duplicate(u32),
-    /// What happens to one node or client, and its number among them.
+    /// A local event: the actor index and the event id.
     Event(u8, u32),
     Cut(u8, u8),
     Tick(Option<u8>),
 }
 
-/// A cluster of nodes of one protocol, and its clients.
+/// A [`Model`] of the nodes of one protocol and their clients.
 #[derive(Clone, Debug)]
 pub struct Cluster<P: Protocol, C: Clientele> {
     effects: Effects<P, C>,
     budgets: Budgets,
     promises: Vec<PropertyId>,
     records: Interner<Record>,
-    /// For each record whether its promises hold, as soon as it is known.
+    /// Cached property results, indexed by the id of the history variables.
     judged: Vec<Option<Judged>>,
-    /// The record after a record and facts.
+    /// Maps the ids of history variables and of an event list to the id of the updated variables.
     record_after: Memo,
     done: Interner<Done>,
+    /// The loaded state.
     here: Here,
-    /// Which budgets stopped something: a bit each.
+    /// A bit for each budget that has suppressed a transition.
     ran_out: u32,
-    /// Where it begins, if not where everybody starts.
+    /// A custom initial state. By default, all actors have just started.
     beginning: Option<Here>,
-    /// The future of every state is asked about.
+    /// Check liveness in every state, not only in terminal ones.
     looks_ahead: bool,
 }
 
-/// What can be said from a record alone.
+/// Results of the properties that depend only on the history variables.
 #[derive(Clone, Copy, Debug)]
 struct Judged {
     agreement: bool,
@@ -159,20 +157,20 @@ struct Judged {
     commits: bool,
 }
 
-/// A state, taken apart.
+/// A decoded global state. All components are interned ids.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Here {
     print: Fingerprint,
-    /// What each node and then each client holds.
+    /// The state of each actor: nodes first, then clients.
     seats: Vec<u32>,
     record: u32,
     done: u32,
-    /// Messages under way and how often each is there, by number.
+    /// In-flight messages as `(message id, count)`, sorted by id.
     flights: Vec<(u32, u32)>,
 }
 
 impl<P: Protocol, C: Clientele> Cluster<P, C> {
-    /// `promises` of which it knows nothing are left out.
+    /// Creates a model that checks the given properties. Unsupported ones are ignored.
     pub fn new(
         protocol: P,
         clients: C,
@@ -211,15 +209,18 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
-    /// With orders that an administrator may give, each once.
+    /// Sets the admin commands that the model may issue, each at most once. At most 32 are allowed.
     pub fn with_orders(mut self, orders: Vec<(NodeId, Order)>) -> Cluster<P, C> {
-        assert!(orders.len() <= 32, "a bit each");
+        assert!(
+            orders.len() <= 32,
+            "admin commands are tracked in a 32-bit mask"
+        );
         self.effects.orders = orders;
         self
     }
 
-    /// Asks about the calm future of every state, and not only of those in which the budgets are
-    /// spent: it takes longer, and finds what never comes to rest.
+    /// Checks liveness in every state, not only in terminal ones. This is slower, but finds
+    /// livelocks.
     pub fn looking_ahead(mut self) -> Cluster<P, C> {
         self.looks_ahead = true;
         self
@@ -237,14 +238,14 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         self.budgets
     }
 
-    /// The budgets that ran out somewhere while there was still something to spend them on.
+    /// Returns the budgets that have suppressed at least one transition.
     pub fn ran_out(&self) -> impl Iterator<Item = Cost> {
         let bits = self.ran_out;
         let costs = Cost::ALL.into_iter();
         costs.filter(move |cost| bits >> *cost as u32 & 1 == 1)
     }
 
-    /// What a choice means.
+    /// Resolves the ids in a transition.
     pub fn step(&self, choice: Choice) -> Step<P> {
         let envelope = |number| self.effects.envelopes.thing(number).clone();
         match choice {
@@ -257,6 +258,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         }
     }
 
+    /// Evaluates the properties of the given history variables, with caching.
     fn judged(&mut self, record: u32) -> Judged {
         let at = record as usize;
         if let Some(Some(judged)) = self.judged.get(at) {
@@ -302,13 +304,13 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
         })
     }
 
-    /// What somebody holds here.
+    /// Returns an actor's local state in the loaded state.
     fn local(&self, actor: u8) -> &Local<P, C> {
         let seat = self.here.seats[usize::from(actor)];
         &self.effects.seats.thing(seat).local
     }
 
-    /// Whether somebody is about to be told a value.
+    /// Returns whether a response that carries a value is in flight.
     fn is_seen(&self) -> bool {
         let mut flights = self.here.flights.iter();
         flights.any(|&(number, _)| self.effects.tells_value[number as usize])
@@ -438,7 +440,7 @@ impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
 }
 
 impl<P: Protocol, C: Clientele> Cluster<P, C> {
-    /// Everybody has just started.
+    /// Returns the state in which all actors have just started.
     fn first(&mut self) -> Here {
         let (seats, sends, facts) = self.effects.start();
         let mut record = Record::new(self.effects.clients.count(), self.effects.tracked.work);
@@ -470,7 +472,7 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
     }
 }
 
-/// One more of a message.
+/// Adds one copy of a message to a sorted multiset.
 fn add(flights: &mut Vec<(u32, u32)>, number: u32) {
     match flights.binary_search_by_key(&number, |flight| flight.0) {
         Ok(at) => flights[at].1 += 1,

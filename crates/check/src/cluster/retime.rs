@@ -1,10 +1,11 @@
-//! A plan that plays well. [`layout`](super::schedule) makes the network stand still and delivers each
-//! message by hand, which is sure and looks like nothing. Here the same steps happen at the same
-//! times with the network as the scenario has it: a message is delayed when it is sent, by just so
-//! much that it arrives by itself when its turn comes. It is delivered by hand only where it would
-//! come too late, and what is never heard travels until all is over.
+//! Rewrites a scheduled counterexample so that its messages visibly travel during playback.
 //!
-//! Whether that comes to the same is for the caller to find out by a run of it.
+//! [`schedule`](super::schedule) stalls the network and forces each delivery, which is reliable but
+//! shows no movement. This pass keeps the step times but uses the scenario's own network, delaying
+//! each message when it is sent so that it arrives on time. A delivery is only forced if the
+//! message would be late. Messages that the trace never delivers arrive after the last step.
+//!
+//! The caller must replay the result to confirm that it still violates the property.
 
 use std::collections::BTreeMap;
 
@@ -17,11 +18,13 @@ use quorate_sim::world::World;
 
 use super::initial_state::{run_until, world_at};
 
-/// What is never heard arrives this long after the last step.
+/// How long after the last step the undelivered messages arrive.
 const AFTER: Micros = Micros::from_millis(10);
 
-/// The same steps with messages that travel; `None` when something cannot be done like that. Of the
-/// plan the first `begun` are the scenario's own, done by the moment `from`; the others are a layout.
+/// Replaces forced deliveries by delays, or returns `None` if an action is rejected.
+///
+/// The first `begun` actions of the plan belong to the original scenario and are complete by the
+/// time `from`. The rest is the scheduled trace.
 pub fn let_travel<P: Protocol>(
     protocol: &P,
     laid_out: &Scenario,
@@ -33,7 +36,7 @@ pub fn let_travel<P: Protocol>(
         plan: before.to_vec(),
         ..laid_out.clone()
     };
-    // What slows the network down is left out.
+    // Omit the actions that stall the network.
     let steps = after
         .iter()
         .filter(|step| !matches!(step.action, Action::Trouble { .. } | Action::Delay { .. }));
@@ -69,7 +72,7 @@ pub fn let_travel<P: Protocol>(
     })
 }
 
-/// What becomes of a message in the layout.
+/// The time at which the schedule delivers or drops a message.
 #[derive(Clone, Copy)]
 enum Turn {
     Arrives(Micros),
@@ -79,8 +82,9 @@ enum Turn {
 struct Flow<P: Protocol> {
     world: World<P>,
     turns: BTreeMap<MessageKey, Turn>,
+    /// The arrival time of messages that the trace never delivers.
     over: Micros,
-    /// The messages that were sent off, and whether each arrives by itself when it should.
+    /// The messages handled so far, and whether each arrives on time without being forced.
     seen: BTreeMap<MessageKey, bool>,
     plan: Vec<Intervention>,
 }
@@ -93,7 +97,7 @@ impl<P: Protocol> Flow<P> {
         Some(())
     }
 
-    /// A network that loses messages by chance must not lose these.
+    /// Disables random loss on all links.
     fn lose_nothing(&mut self) -> Option<()> {
         let nodes = (0..self.world.protocol.size()).map(|node| Peer::Node(NodeId(node)));
         let clients = (0..self.world.clients.len() as u8).map(|c| Peer::Client(ClientId(c)));
@@ -115,7 +119,7 @@ impl<P: Protocol> Flow<P> {
         self.seen.get(&key).copied().unwrap_or_default()
     }
 
-    /// Lets time pass. Whatever is sent in the meantime is sent off.
+    /// Advances to the time `at`, retiming every message sent on the way.
     fn pass_until(&mut self, at: Micros) -> Option<()> {
         while let Some(next) = self.world.next_at().filter(|next| *next <= at) {
             run_until(&mut self.world, next, &mut Deaf);
@@ -125,7 +129,7 @@ impl<P: Protocol> Flow<P> {
         Some(())
     }
 
-    /// Each message that has just been sent gets as much time as it is to take.
+    /// Delays each newly sent message until its scheduled time.
     fn send_off(&mut self) -> Option<()> {
         let unseen = |key: &MessageKey| !self.seen.contains_key(key);
         let flights = self.world.in_flight();

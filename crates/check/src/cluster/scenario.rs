@@ -1,5 +1,7 @@
-//! From a scenario to a model: its protocol, its clients with what they are planned to ask, and
-//! the promises that its protocol makes. What else is planned is left out: the explorer chooses.
+//! Builds a cluster model from a scenario.
+//!
+//! The model takes the scenario's protocol, client requests and admin commands. Scheduled faults
+//! and all times are ignored, because the model checker chooses them.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Order};
@@ -12,10 +14,10 @@ use super::Cluster;
 use super::budgets::{Budgets, Cost};
 use super::scripted_clients::Planned;
 
-/// More planned orders than this are left out.
+/// Further admin commands in a scenario are ignored.
 const ORDERS_MAX: usize = 32;
 
-/// What the explorer may do if nobody says: enough for what goes wrong with one node.
+/// Returns budgets that suffice for failures of a single node.
 pub fn usual_budgets() -> Budgets {
     Budgets::NONE
         .with(Cost::Timeout, 2)
@@ -25,7 +27,7 @@ pub fn usual_budgets() -> Budgets {
         .with(Cost::Tick, 4)
 }
 
-/// Promises that no protocol makes in all circumstances, and that one may ask about all the same.
+/// Liveness properties that can be checked on request even if the protocol does not guarantee them.
 const ASKED_FOR: [PropertyId; 4] = [
     PropertyId::Answered,
     PropertyId::Converges,
@@ -33,14 +35,14 @@ const ASKED_FOR: [PropertyId; 4] = [
     PropertyId::Undisturbed,
 ];
 
-/// A cluster as a scenario has it, with the promises that its protocol makes.
+/// Returns a model that checks the properties that the protocol guarantees.
 pub fn model<P: Teach>(protocol: P, scenario: &Scenario, budgets: Budgets) -> Cluster<P, Planned> {
     let promises = promises(&protocol);
     model_with(protocol, scenario, budgets, &promises, None)
 }
 
-/// The same, where only these promises matter. What only others are about need not be remembered,
-/// which makes for fewer states.
+/// Returns a model that checks only the given properties. Omitting the history variables of the
+/// others shrinks the state space.
 pub fn model_about<P: Teach>(
     protocol: P,
     scenario: &Scenario,
@@ -51,8 +53,8 @@ pub fn model_about<P: Teach>(
     model_with(protocol, scenario, budgets, &promises, None)
 }
 
-/// The same from a moment on: with everything as it is then, and with what is planned for later
-/// whenever it may be. Without a word about promises, those that the protocol makes matter.
+/// Returns a model that starts from the scenario's state at time `from`. Later requests may be
+/// issued at any point. Without a list of properties, the protocol's guarantees are checked.
 pub fn model_from<P: Teach>(
     protocol: P,
     scenario: &Scenario,
@@ -73,7 +75,7 @@ fn promises_about(protocol: &impl Teach, about: &[PropertyId]) -> Vec<PropertyId
     promises
 }
 
-/// All that one may ask about.
+/// Returns all properties that can be checked for the protocol.
 pub fn askable(protocol: &impl Teach) -> Vec<PropertyId> {
     let mut promises = promises(protocol);
     for id in ASKED_FOR {
@@ -85,7 +87,7 @@ pub fn askable(protocol: &impl Teach) -> Vec<PropertyId> {
 }
 
 fn promises(protocol: &impl Teach) -> Vec<PropertyId> {
-    // Where replicas converge by luck, it would be the first finding of all searches.
+    // Exclude convergence: where it is only probabilistic, every search would report it first.
     let promises = protocol.spec().promises.into_iter();
     promises
         .filter(|promise| promise.guaranteed && promise.id != PropertyId::Converges)
@@ -100,7 +102,7 @@ fn model_with<P: Teach>(
     promises: &[PropertyId],
     from: Option<Micros>,
 ) -> Cluster<P, Planned> {
-    // What is planned until then has been done, and what names somebody who is not there is passed over.
+    // Skip actions that precede `from` or refer to a node or client that does not exist.
     let (nodes, count) = (protocol.size(), scenario.clients.count.into());
     let plan = scenario.plan.iter().filter(|planned| {
         from.is_none_or(|from| planned.at > from) && planned.action.is_among(nodes, count)
@@ -127,7 +129,6 @@ fn model_with<P: Teach>(
     }
 }
 
-/// What an administrator is planned to order.
 fn orders(scenario: &Scenario) -> Vec<(NodeId, Order)> {
     let orders = scenario
         .plan
@@ -139,7 +140,8 @@ fn orders(scenario: &Scenario) -> Vec<(NodeId, Order)> {
     orders.take(ORDERS_MAX).collect()
 }
 
-/// What each client asks. Where nothing is planned each writes one value.
+/// Returns each client's requests. If there are none and `something` is set, each client writes one
+/// value.
 fn scripts(scenario: &Scenario, something: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
     let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
     for planned in &scenario.plan {

@@ -1,9 +1,8 @@
-//! From a way of the explorer to a plan for the world: the same steps, with times.
+//! Converts a model checker trace into a timed scenario that the simulator can replay.
 //!
-//! The network of such a scenario is so slow that nothing arrives by itself, and each message is
-//! delivered by hand when its turn comes. The steps follow each other so quickly that no timer
-//! rings unless it is rung. Whether they do is found out by running the world beside the plan as it
-//! is made: messages are named by their number on their link, and only the world knows those.
+//! The scenario's network is so slow that messages only arrive when an action forces them, and the
+//! steps are so close together that timers only fire when forced. A simulation runs alongside the
+//! conversion to verify this and to supply the per-link sequence numbers that identify messages.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
 use quorate_protocols::Protocol;
@@ -19,8 +18,8 @@ use super::initial_state::{planned_until, run_until, world_at};
 use super::scripted_clients::Planned;
 use super::{Envelope, Step};
 
-/// The distance between steps: the largest of these at which no timer goes off by itself. At the largest a
-/// message gets through a network as it usually is.
+/// Candidate intervals between steps. The largest at which no timer fires early is used; the first
+/// covers a message on the default network.
 const APART: [Micros; 9] = [
     Micros(80_000),
     Micros(50_000),
@@ -33,18 +32,17 @@ const APART: [Micros; 9] = [
     Micros(10),
 ];
 
-/// How long clocks run at different speeds before anything happens.
+/// How long a skewed clock drifts before the first step.
 const DRIFT: Micros = Micros::from_millis(5_000);
 
-/// Links can be made this slow, in percent of what is usual.
+/// The largest delay factor of a link, in percent.
 const SLOWEST: u32 = 10_000;
 
-/// How clocks can run where it matters and no step says so: all alike, or one of them at half or
-/// at double the speed.
+/// Clock skews to try, in permille: half speed and double speed.
 const SPEEDS: [i16; 2] = [1_000, -500];
 
-/// The scenario in which these steps happen one after the other; `None` when there is none, since
-/// no action can stand for some step, or timers are too quick.
+/// Returns a scenario that replays the trace, or `None` if a step has no equivalent action or a
+/// timer always fires too early.
 pub fn lay_out<P: Protocol>(
     protocol: &P,
     clients: &Planned,
@@ -55,18 +53,19 @@ pub fn lay_out<P: Protocol>(
     laid_out.map(|(laid_out, ())| laid_out.scenario)
 }
 
-/// Steps with times.
+/// A trace converted to a scenario.
 pub struct LaidOut {
     pub scenario: Scenario,
-    /// What is done before the first step: clocks that run wrong, and clients that ask at once.
+    /// The actions before the first step: clock skew and initial client requests.
     pub begun: Vec<Intervention>,
-    /// When each step happens.
+    /// The time of each step of the trace.
     pub times: Vec<Micros>,
 }
 
-/// The same, of several ways to do it the first that is good for something: what rests on clocks may only
-/// come out as it should when one of them runs wrong. A way that begins at a moment of the scenario
-/// is laid out after what is planned until then.
+/// Returns the first schedule of the trace for which `good_for` returns a value.
+///
+/// Tries several step intervals and clock skews, since some violations only reproduce with a skewed
+/// clock. If `from` is set, the trace follows the scenario's actions up to that time.
 pub fn lay_out_so_that<P: Protocol, T>(
     protocol: &P,
     clients: &Planned,
@@ -140,23 +139,22 @@ pub fn lay_out_so_that<P: Protocol, T>(
     all.find_map(|(clock, apart)| laid_out(clock, apart))
 }
 
-/// A plan in the making.
 struct Layout<P: Protocol> {
     world: World<P>,
     apart: Micros,
-    /// Where promises depend on clocks, how long a tick is.
+    /// The duration of a tick, for protocols that rely on clocks.
     unit: Option<Micros>,
-    /// One of them runs wrong.
+    /// One node's clock is skewed.
     clocks_matter: bool,
     plan: Vec<Intervention>,
     begun: Vec<Intervention>,
     times: Vec<Micros>,
-    /// How many of its requests each client was given.
+    /// The number of requests scheduled so far for each client.
     asked: Vec<usize>,
 }
 
 impl<P: Protocol> Layout<P> {
-    /// Clocks that run apart have to do so for a while, if there is time for it.
+    /// Lets a skewed clock drift, unless an event is due in the meantime.
     fn let_clocks_drift(&mut self) {
         let at = self.world.now().plus(DRIFT);
         if self.unit.is_none() && self.world.next_at().is_none_or(|next| next > at) {
@@ -164,7 +162,7 @@ impl<P: Protocol> Layout<P> {
         }
     }
 
-    /// Whatever is in flight arrives when the plan says so, and so does what is sent from now on.
+    /// Stalls all in-flight and future messages so that they only arrive when forced.
     fn freeze(&mut self) -> Option<()> {
         let nodes = (0..self.world.protocol.size()).map(|node| Peer::Node(NodeId(node)));
         let clients = (0..self.world.clients.len() as u8).map(|c| Peer::Client(ClientId(c)));
@@ -196,7 +194,7 @@ impl<P: Protocol> Layout<P> {
 
     fn all(&mut self, clients: &Planned, way: &[Step<P>]) -> Option<()> {
         if !clients.choose_when {
-            // Everybody knows from the beginning what to ask.
+            // All requests are queued before the first step.
             for client in (0..clients.count()).map(ClientId) {
                 while let Some(request) = self.request(clients, client) {
                     self.begin(request)?;
@@ -224,7 +222,7 @@ impl<P: Protocol> Layout<P> {
         Some(())
     }
 
-    /// Does what has to come before the first step.
+    /// Schedules an action that precedes the first step.
     fn begin(&mut self, action: Action) -> Option<()> {
         self.act(action)?;
         let at = self.world.now();
@@ -232,7 +230,8 @@ impl<P: Protocol> Layout<P> {
         Some(())
     }
 
-    /// Does it at the next time, if nothing happens by itself before, and what follows at once.
+    /// Schedules an action one interval from now and processes its immediate effects. In an untimed
+    /// model, fails if another event is due first.
     fn act(&mut self, action: Action) -> Option<()> {
         let at = self.world.now().plus(self.apart);
         if self.unit.is_some() {
@@ -246,7 +245,7 @@ impl<P: Protocol> Layout<P> {
         Some(())
     }
 
-    /// Where time goes on, a timer may have rung before it is its turn to.
+    /// Returns whether the timer has already fired by itself, which can happen in a timed model.
     fn has_rung(&self, node: NodeId, timer: &P::Timer, persona: u8) -> bool {
         let mut running = self.world.nodes[node.index()]
             .persona(persona.into())
@@ -255,7 +254,7 @@ impl<P: Protocol> Layout<P> {
         self.unit.is_some() && running.all(|one| one.timer != *timer)
     }
 
-    /// What a client asks next.
+    /// Returns the client's next scripted request.
     fn request(&mut self, clients: &Planned, client: ClientId) -> Option<Action> {
         let place = &mut self.asked[client.index()];
         let (command, node) = *clients.scripts[client.index()].get(*place)?;
@@ -307,13 +306,15 @@ impl<P: Protocol> Layout<P> {
                 node: *node,
                 order: *order,
             },
-            // Nobody can make a client time out, and the others are no actions.
+            // A client timeout cannot be forced, and the caller handles the other two.
             Step::Begin(_) | Step::Retry(_) | Step::Tick(_) => return None,
         })
     }
 
-    /// The oldest of the messages under way that are this one. Where clocks run that stood still in
-    /// the search, what is read from them is in messages, and the oldest on the link has to do.
+    /// Returns the oldest in-flight message that equals `envelope`.
+    ///
+    /// With a skewed clock, timestamps in messages differ from those in the search, so this falls
+    /// back to the oldest message on the link.
     fn key(&self, envelope: &Envelope<P>) -> Option<MessageKey> {
         let flights = || {
             let ends = (envelope.from, envelope.to);

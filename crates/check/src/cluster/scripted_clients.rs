@@ -1,6 +1,8 @@
-//! The page's clients with what a scenario has them ask. Times are left out: everybody asks as
-//! soon as it can, since a request that nobody hears yet is as good as one not yet made. Where
-//! the order of calls and answers counts, when to ask is up to the explorer too.
+//! The simulator's clients, issuing the requests of a scenario inside the cluster model.
+//!
+//! Request times are ignored. A client normally sends as early as possible, because an undelivered
+//! request is equivalent to one not yet sent. For linearizability the order of invocations and
+//! responses matters, so invoking becomes a transition of its own.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::Command;
@@ -8,20 +10,21 @@ use quorate_sim::client::{Client, Wish};
 
 use super::clients::{Answer, Clientele, Said};
 
-/// What each client asks, one after the other, and whom if that is planned.
+/// Clients that each issue a fixed sequence of requests.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Planned {
     pub nodes: u8,
-    /// Whom each asks when it has no better idea.
+    /// The node that each client contacts by default.
     pub contacts: Vec<NodeId>,
-    /// How many nodes must give a client the same answer.
+    /// The number of matching responses that complete a request.
     pub answers_needed: u8,
-    /// Whether a refusal is for good, whatever was asked before.
+    /// A rejection proves that the request had no effect, even if it was sent more than once.
     pub refuses_for_all: bool,
-    /// Whether a request may come to a node twice.
+    /// The network may duplicate requests.
     pub may_double: bool,
+    /// Each client's commands, with an optional target node.
     pub scripts: Vec<Vec<(Command, Option<NodeId>)>>,
-    /// When to ask is a choice.
+    /// The model checker chooses when each request is invoked.
     pub choose_when: bool,
 }
 
@@ -29,7 +32,9 @@ impl Planned {
     fn grant(&self, client: &mut Client, wish: Wish, first: bool, said: &mut Said) {
         match wish {
             Wish::Ask => {
-                let asking = client.asking.expect("whoever asks has a request");
+                let asking = client
+                    .asking
+                    .expect("a sending client has a pending request");
                 match first {
                     true => said.ask(asking.node, asking.id, asking.command),
                     false => said.ask_again(asking.node, asking.id, asking.command),
@@ -90,7 +95,7 @@ impl Clientele for Planned {
     }
 
     fn retry(&self, client: &mut Client, may_repeat: impl Fn(Command) -> bool, said: &mut Said) {
-        let asking = client.asking.expect("only who waits is tired of it");
+        let asking = client.asking.expect("only a waiting client times out");
         let wish = match may_repeat(asking.command) {
             true => client.retry(NodeSet::all(self.nodes)),
             false => client.give_up(self.nodes),

@@ -1,28 +1,26 @@
-//! What a state looks like but for its numbers.
+//! State abstraction for livelock detection.
 //!
-//! Where nothing gets anywhere, ballots and terms still grow: no state ever comes back exactly. So
-//! two states have one shape when they differ in nothing but numbers of 32 bits, which is what all
-//! numbers that grow are. Who is meant, which kind of message it is, how many there are and what is
-//! set and what is not stays apart. Equal shapes are no proof that it goes on like that for ever;
-//! they are what is said of a future in which the same came back again and again.
+//! Ballots and terms keep growing during a livelock, so no concrete state repeats. All such
+//! counters are `u32`, and the abstraction ignores every `u32` while preserving node ids, enum
+//! variants, lengths and flags. A recurring abstract state is evidence of a livelock, not a proof.
 
 use std::hash::{Hash, Hasher};
 
 use super::fingerprint::{Fingerprint, Fingerprinter};
 
-/// The shape of a thing.
+/// Returns the fingerprint of a value with all `u32` fields ignored.
 pub fn of(thing: &impl Hash) -> Fingerprint {
     let mut words = Words(Vec::new());
     thing.hash(&mut words);
     Fingerprinter::new(0).of(&words.0)
 }
 
-/// Writes down what it is given but for the numbers that may grow.
+/// A hasher that records its input, replacing each `u32` by a constant.
 struct Words(Vec<u8>);
 
 impl Hasher for Words {
     fn finish(&self) -> u64 {
-        unreachable!("the words themselves are asked for")
+        unreachable!("only the recorded bytes are used")
     }
 
     fn write(&mut self, bytes: &[u8]) {

@@ -1,15 +1,15 @@
-//! Fingerprints: 128 bits that stand for a state. With a billion states the chance that any two
-//! share one is below 10⁻²⁰, so a state that was seen needs no more room than that.
+//! 128-bit state fingerprints. With a billion states, the probability of any collision is below
+//! 10⁻²⁰.
 //!
-//! A fingerprint is a sum of those of the state's parts, each mixed with its place. So the
-//! fingerprint of a successor is that of its parent with a little taken away and a little added,
-//! and a state that turns out to be known is never written down.
+//! A state's fingerprint is the wrapping sum of the fingerprints of its parts. A successor's
+//! fingerprint can thus be computed incrementally from its parent's, and an already visited
+//! successor never has to be encoded.
 
 use std::hash::{BuildHasher, Hash};
 
 use foldhash::quality::FixedState;
 
-/// The fingerprint of a state, or of a part of one.
+/// The fingerprint of a state or of one of its parts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Fingerprint(pub u128);
 
@@ -22,13 +22,13 @@ impl Fingerprint {
         Fingerprint(self.0.wrapping_sub(other.0))
     }
 
-    /// This many of the same part.
+    /// Returns the sum of `count` copies of this fingerprint.
     pub fn times(self, count: u32) -> Fingerprint {
         Fingerprint(self.0.wrapping_mul(count.into()))
     }
 }
 
-/// Makes fingerprints; the same seed makes the same ones.
+/// A seeded, deterministic 128-bit hash function.
 #[derive(Clone, Debug)]
 pub struct Fingerprinter {
     low: FixedState,
@@ -45,13 +45,13 @@ impl Fingerprinter {
 
     pub fn of(&self, part: &impl Hash) -> Fingerprint {
         let low = mixed(self.low.hash_one(part));
-        // The halves are mixed with each other, so that neither is the weak hash of the two.
+        // Mix the low half into the high half so that neither depends on a single weak hash.
         let high = mixed(self.high.hash_one(part) ^ low.rotate_left(29));
         Fingerprint(u128::from(high) << 64 | u128::from(low))
     }
 }
 
-/// Every bit of the result depends on every bit of the word.
+/// A 64-bit avalanche function: every output bit depends on every input bit.
 fn mixed(word: u64) -> u64 {
     let z = (word ^ (word >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
     let z = (z ^ (z >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
@@ -69,7 +69,11 @@ mod tests {
         assert_eq!(a.plus(b), b.plus(a));
         assert_eq!(a.plus(b).minus(a), b);
         assert_eq!(a.plus(a).plus(a), a.times(3));
-        assert_ne!(a, Fingerprinter::new(8).of(&1u8), "the seed counts");
+        assert_ne!(
+            a,
+            Fingerprinter::new(8).of(&1u8),
+            "fingerprints depend on the seed"
+        );
     }
 
     #[test]

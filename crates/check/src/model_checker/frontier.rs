@@ -1,18 +1,19 @@
-//! States that were found and not looked at yet. Only these are kept in full, as bytes: level by
-//! level in a queue, or in a stack when the search goes deep first.
+//! Storage for encoded states that await expansion: a queue for breadth-first search and a stack
+//! for depth-first search.
 
 use std::collections::VecDeque;
 
 use super::visited::Index;
 
-/// Bytes are kept in pieces of this size, and a piece is given back when it has been read.
+/// The queue allocates chunks of this many bytes and frees each once it is consumed.
 const PIECE: usize = 1 << 16;
 
-/// First in, first out. States are numbered as they come in, so a state's number need not be kept.
+/// A FIFO queue of length-prefixed states. States are indexed in insertion order, so indices need
+/// not be stored.
 #[derive(Debug, Default)]
 pub struct Queue {
     pieces: VecDeque<Vec<u8>>,
-    /// How much of the first piece was read.
+    /// The read offset in the first chunk.
     read: usize,
     waiting: usize,
     most_pieces: usize,
@@ -20,7 +21,7 @@ pub struct Queue {
 
 impl Queue {
     pub fn push(&mut self, state: &[u8]) {
-        let length = u16::try_from(state.len()).expect("states are short");
+        let length = u16::try_from(state.len()).expect("an encoded state is shorter than 64 KiB");
         let needed = state.len() + 2;
         let room = self
             .pieces
@@ -30,13 +31,13 @@ impl Queue {
             self.pieces.push_back(Vec::with_capacity(PIECE.max(needed)));
             self.most_pieces = self.most_pieces.max(self.pieces.len());
         }
-        let piece = self.pieces.back_mut().expect("there is one with room");
+        let piece = self.pieces.back_mut().expect("a chunk was just ensured");
         piece.extend_from_slice(&length.to_le_bytes());
         piece.extend_from_slice(state);
         self.waiting += 1;
     }
 
-    /// Takes the oldest state out and into `state`; false when there is none.
+    /// Moves the oldest state into `state`. Returns `false` if the queue is empty.
     pub fn pop(&mut self, state: &mut Vec<u8>) -> bool {
         if self.waiting == 0 {
             return false;
@@ -45,7 +46,7 @@ impl Queue {
             self.pieces.pop_front();
             self.read = 0;
         }
-        let piece = self.pieces.front().expect("a state is waiting");
+        let piece = self.pieces.front().expect("the queue is not empty");
         let length = u16::from_le_bytes([piece[self.read], piece[self.read + 1]]);
         let start = self.read + 2;
         state.clear();
@@ -59,17 +60,17 @@ impl Queue {
         self.waiting
     }
 
-    /// The most this ever took.
+    /// Returns the peak memory use.
     pub fn most_bytes(&self) -> usize {
         self.most_pieces * PIECE
     }
 }
 
-/// Last in, first out.
+/// A LIFO stack of states.
 #[derive(Debug, Default)]
 pub struct Stack {
     bytes: Vec<u8>,
-    /// The number of each state, how deep it lies, and where its bytes begin.
+    /// The index, depth and byte offset of each state.
     states: Vec<(Index, u32, usize)>,
 }
 
@@ -79,6 +80,7 @@ impl Stack {
         self.bytes.extend_from_slice(state);
     }
 
+    /// Moves the newest state into `state` and returns its index and depth.
     pub fn pop(&mut self, state: &mut Vec<u8>) -> Option<(Index, u32)> {
         let (index, depth, start) = self.states.pop()?;
         state.clear();
@@ -91,13 +93,13 @@ impl Stack {
         self.states.len()
     }
 
-    /// The most this ever took.
+    /// Returns the peak memory use.
     pub fn most_bytes(&self) -> usize {
         self.bytes.capacity() + self.states.capacity() * size_of::<(Index, u32, usize)>()
     }
 }
 
-/// Appends a number in as few bytes as it needs, seven bits each.
+/// Appends an unsigned LEB128 varint.
 pub fn write_number(mut number: u32, to: &mut Vec<u8>) {
     while number >= 0x80 {
         to.push(number as u8 | 0x80);
@@ -106,11 +108,11 @@ pub fn write_number(mut number: u32, to: &mut Vec<u8>) {
     to.push(number as u8);
 }
 
-/// Takes a number from the front.
+/// Consumes an unsigned LEB128 varint from the front of the slice.
 pub fn read_number(from: &mut &[u8]) -> u32 {
     let (mut number, mut shift) = (0, 0);
     loop {
-        let (&byte, rest) = from.split_first().expect("what was written is read");
+        let (&byte, rest) = from.split_first().expect("the varint is complete");
         *from = rest;
         number |= u32::from(byte & 0x7f) << shift;
         if byte < 0x80 {

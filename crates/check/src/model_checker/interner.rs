@@ -1,19 +1,20 @@
-//! Two tables that are asked and never gone through, so that no order of theirs can get into a
-//! result: things with a number each, and pairs of numbers with a number each.
+//! An interner and a map keyed by pairs of ids. Neither supports iteration, so hash order cannot
+//! affect results.
 
 use std::hash::Hash;
 
 use super::fingerprint::{Fingerprint, Fingerprinter};
 
-/// No number is ever this one.
+/// Marks an empty slot.
 const NOBODY: u32 = u32::MAX;
 
-/// Gives equal things the same number, counted from 0, and keeps one of each.
+/// Assigns consecutive ids to distinct values, starting at 0, and stores each value with its
+/// fingerprint.
 #[derive(Clone, Debug)]
 pub struct Interner<T> {
     things: Vec<T>,
     prints: Vec<Fingerprint>,
-    /// Open addressing, a power of two, at most half full.
+    /// An open-addressing table of ids. Its size is a power of two, and it is at most half full.
     slots: Vec<u32>,
 }
 
@@ -28,20 +29,23 @@ impl<T> Default for Interner<T> {
 }
 
 impl<T: Eq + Hash> Interner<T> {
-    /// The number of this thing; a new one if it has none yet.
+    /// Returns the id of the value, assigning a new one on first use.
     pub fn number(&mut self, thing: T, printer: &Fingerprinter) -> u32 {
         let print = printer.of(&thing);
         let mut at = self.home(print);
         while self.slots[at] != NOBODY {
             let known = self.slots[at];
-            // Equal prints are not taken for granted here: the things themselves are there.
+            // The values are available, so compare them instead of trusting the fingerprint.
             if self.prints[known as usize] == print && self.things[known as usize] == thing {
                 return known;
             }
             at = (at + 1) & (self.slots.len() - 1);
         }
-        let number = u32::try_from(self.things.len()).expect("memory ends before the numbers do");
-        assert!(number < NOBODY >> 1, "the upper half has other uses");
+        let number = u32::try_from(self.things.len()).expect("the id fits in 32 bits");
+        assert!(
+            number < NOBODY >> 1,
+            "ids from 2^31 are reserved for events"
+        );
         self.things.push(thing);
         self.prints.push(print);
         self.slots[at] = number;
@@ -75,10 +79,11 @@ impl<T: Eq + Hash> Interner<T> {
     }
 }
 
-/// Remembers a number for a pair of numbers.
+/// A map from a pair of ids to an id.
 #[derive(Clone, Debug)]
 pub struct Memo {
-    /// Open addressing, a power of two, at most half full; `NOBODY` marks a free one.
+    /// An open-addressing table of `(a, b, value)`. Its size is a power of two, and it is at most
+    /// half full.
     slots: Vec<(u32, u32, u32)>,
     count: usize,
 }
@@ -107,10 +112,10 @@ impl Memo {
         }
     }
 
-    /// Remembers a number for a pair that has none yet.
+    /// Inserts a value for a pair that is not in the map.
     pub fn put(&mut self, a: u32, b: u32, number: u32) {
-        debug_assert!(self.get(a, b).is_none(), "what is known stays");
-        assert!(number != NOBODY, "that one marks a free slot");
+        debug_assert!(self.get(a, b).is_none(), "the pair is already in the map");
+        assert!(number != NOBODY, "the value is reserved for empty slots");
         if (self.count + 1) * 2 > self.slots.len() {
             let old = std::mem::take(&mut self.slots);
             self.slots = vec![(0, 0, NOBODY); old.len() * 2];

@@ -1,29 +1,28 @@
-//! The explorer: everything that can happen, instead of one run of it.
+//! An explicit-state model checker.
 //!
-//! # What is explored
+//! # Models
 //!
-//! A [`Model`] has states and says what can happen next in each. [`cluster`] makes one of any
-//! protocol: it runs the very code that the page runs and chooses who is heard next, whose timer
-//! rings and who dies, within named budgets. Time is left out: a message may take for ever and a
-//! timer may ring at any moment, so what holds here holds for all delays. [`models`] has small
-//! systems whose numbers of states are known from elsewhere; an explorer that counts those right
-//! goes where it says it goes.
+//! A [`Model`] defines initial states, successors and properties. [`crate::cluster`] builds one
+//! from any protocol: it runs the same code as the simulator and branches on message order,
+//! timeouts and faults, within budgets. Time is abstracted away, so a safety result holds for all
+//! message delays. [`crate::models`] contains systems whose state counts are known from other
+//! checkers.
 //!
-//! # How
+//! # Search
 //!
-//! [`search`] goes level by level, so that the way to the first finding is a shortest one; or deep
-//! first; or at random, or with a beam, where a space is too large for either. States that differ
-//! in names alone can be one ([`symmetry`], which also says what is not left out, and why). Of a state that was dealt with
-//! nothing is kept but a fingerprint of 128 bits and where it came from ([`seen`]); states in full
-//! are only those found and not looked at yet ([`frontier`]), as a few bytes of numbers. A way is
-//! told by walking it again, and made shorter if the search was not one for shortest ways
-//! ([`shrink`]). It is done in slices of as many steps as one likes, on one thread: the
-//! page's worker, a command and a test drive it alike.
+//! [`search`] offers breadth-first search, which finds shortest counterexamples, and depth-first
+//! search, as well as random walks and beam search for spaces too large to exhaust. [`symmetry`]
+//! adds symmetry reduction.
 //!
-//! # What may be said
+//! A visited state is stored as a 128-bit fingerprint and a parent index ([`visited`]). Only the
+//! [`frontier`] holds full states, compactly encoded. A trace is reconstructed by re-executing it
+//! and then minimized ([`shrink`]). The search is single-threaded and resumable, so the web worker,
+//! the CLI and tests drive it the same way.
 //!
-//! A finding is a promise and a way to where it is broken. Without one the explorer says "none
-//! within these bounds" and names them, never "none".
+//! # Results
+//!
+//! A counterexample is a property and a trace to a state that violates it. The absence of one only
+//! holds within the budgets and limits of the search, which must be reported with the result.
 
 pub mod abstraction;
 pub mod fingerprint;
@@ -40,12 +39,12 @@ use std::fmt::Debug;
 use fingerprint::Fingerprint;
 use quorate_protocols::PropertyId;
 
-/// For each promise, in the order in which they are named, whether it holds: a bit each.
+/// A bit for each property, in the order of [`Model::promises`], that is set if it holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Holding(pub u32);
 
 impl Holding {
-    /// Adds the next one.
+    /// Sets the bit of the given property if `holds` is true.
     pub fn and(self, place: usize, holds: bool) -> Holding {
         Holding(self.0 | u32::from(holds) << place)
     }
@@ -55,47 +54,47 @@ impl Holding {
     }
 }
 
-/// A system with states. A state is a few bytes, the same for the same state, that mean something
-/// to the model alone.
+/// A transition system with properties. States are opaque byte strings, and equal states must have
+/// equal encodings.
 pub trait Model {
-    /// One of the things that can happen, as a small name that only means something together with
-    /// the state it happens in.
+    /// A compact transition label that is only meaningful together with its source state.
     type Choice: Copy + PartialEq + Debug;
 
-    /// At most 32.
+    /// Returns the properties to check; at most 32.
     fn promises(&self) -> Vec<PropertyId>;
 
-    /// The states to start from.
+    /// Returns the initial states with their fingerprints.
     fn start(&mut self) -> Vec<(Fingerprint, Vec<u8>)>;
 
-    /// What follows is about this state.
+    /// Decodes a state. The following methods refer to the state loaded last.
     fn look(&mut self, state: &[u8]);
 
-    /// Which promises hold here; for one that is kept `Eventually` this is not asked.
+    /// Evaluates the safety and reachability properties. The bits of liveness properties are
+    /// ignored.
     fn holding(&mut self) -> Holding;
 
-    /// Offers everything that can happen here and changes something.
+    /// Passes every successor of the loaded state to the sink.
     fn expand(&mut self, take: &mut impl Take<Self::Choice>);
 
-    /// Which promises will hold in the end if nobody disturbs what follows: of those that must be
-    /// kept `Eventually`. Asked where nothing more can be done within the budgets.
+    /// Evaluates the liveness properties, assuming a fair execution without further faults. Called
+    /// for terminal states.
     fn holding_in_the_end(&mut self) -> Holding;
 
-    /// Whether that is asked of every state, since what keeps a promise from being kept may be that
-    /// things never come to rest.
+    /// Returns whether liveness is checked in every state. This is needed to find livelocks, which
+    /// may have no terminal state.
     fn looks_ahead(&self) -> bool {
         false
     }
 
-    /// States of different strata are not to crowd each other out where only some can be kept: a
-    /// number that says how far a state has come.
+    /// Classifies a state by its progress. Beam search samples evenly from all strata so that none
+    /// crowds out the others.
     fn stratum(&self, _state: &[u8]) -> u32 {
         0
     }
 }
 
-/// Receives successors.
+/// Receives the successors of a state.
 pub trait Take<C> {
-    /// One successor. `state` writes it down, and is only called when it is wanted.
+    /// Adds a successor. `state` encodes it and is only called if the encoding is needed.
     fn take(&mut self, choice: C, print: Fingerprint, state: impl FnOnce(&mut Vec<u8>));
 }

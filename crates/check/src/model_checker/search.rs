@@ -1,4 +1,5 @@
-//! The search itself: level by level, deep first, or at random.
+//! The model checker's main loop: expands states, evaluates properties and reconstructs
+//! counterexample traces.
 
 use super::fingerprint::Fingerprint;
 use super::shrink::shrink;
@@ -7,28 +8,28 @@ use super::visited::Index;
 use super::{Model, Take};
 use quorate_protocols::{PropertyId, PropertyKind};
 
-/// In what order states are looked at.
+/// The order in which states are expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Order {
-    /// All states at one distance before any further away: ways are shortest.
+    /// Breadth-first search, which yields shortest counterexamples.
     Breadth,
-    /// The newest first: less waits to be looked at where there are many states at one distance.
+    /// Depth-first search, which keeps the frontier small in wide state spaces.
     Depth,
-    /// Random walks, each of a bounded length. Says nothing about the rest.
+    /// Random walks of bounded length. Not exhaustive.
     Walks { seed: u64, walks: u32, length: u32 },
-    /// Level by level, but expanding only `width` states of each: drawn at random, as
-    /// many from each stratum. Gets deep where a space is too large. Says nothing about the rest.
+    /// Beam search: expands `width` random states per level, sampled evenly from all strata.
+    /// Reaches deep states in large spaces. Not exhaustive.
     Beam { seed: u64, width: u32 },
 }
 
-/// Where the search stops though there is more.
+/// Bounds at which the search stops even if unexplored states remain.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Limits {
-    /// The most distinct states.
+    /// The maximum number of distinct states.
     pub states: u32,
-    /// States at this depth are not expanded; an initial state has depth 1.
+    /// States at this depth are not expanded. An initial state has depth 1.
     pub depth: u32,
-    /// Stops with the first broken promise.
+    /// Stop at the first violation.
     pub first: bool,
 }
 
@@ -40,52 +41,53 @@ impl Limits {
     };
 }
 
-/// What a search that is done has covered.
+/// How much of the state space a finished search has covered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Covered {
-    /// Everything that can happen within the budgets.
+    /// Every state reachable within the budgets.
     All,
-    /// It stopped at the first finding, as asked.
+    /// The search stopped at the first violation, as requested.
     ToFirst,
-    /// It reached the limit on states: there are more.
+    /// The state limit excluded some states.
     States,
-    /// It reached the limit on depth: there are states further away.
+    /// The depth limit excluded some states.
     Depth,
-    /// It was a random search.
+    /// The search was randomized and not exhaustive.
     Chance,
 }
 
-/// How far a search has come.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Stats {
+    /// The number of distinct states.
     pub unique: u32,
-    /// States generated, duplicates and initial states included.
+    /// The number of states generated, including duplicates and initial states.
     pub generated: u64,
     pub depth: u32,
     pub done: bool,
-    /// It is done, and no limit or chance left anything out.
+    /// The search has finished and was exhaustive.
     pub complete: bool,
 }
 
-/// A promise that is broken, and where.
+/// A violated property.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Finding {
     pub promise: PropertyId,
-    /// The state, whose way is [`Explorer::way_to`]; `None` for what was reached nowhere.
+    /// The violating state (see [`Explorer::way_to`]), or `None` for a reachability property that
+    /// holds in no state.
     pub state: Option<Index>,
 }
 
-/// A search under way.
+/// A resumable search of a model's state space.
 #[derive(Debug)]
 pub struct Explorer<M: Model> {
     model: M,
     promises: Vec<PropertyId>,
     findings: Vec<Finding>,
-    /// For each promise of the kind `Sometimes`, whether it was seen to hold.
+    /// For each reachability property, whether a state that satisfies it was found.
     reached: Vec<bool>,
     limits: Limits,
     space: StateSpace,
-    /// The state that is looked at.
+    /// The encoding of the state being expanded.
     here: Vec<u8>,
     done: bool,
 }
@@ -93,10 +95,10 @@ pub struct Explorer<M: Model> {
 impl<M: Model> Explorer<M> {
     pub fn new(mut model: M, order: Order, limits: Limits) -> Explorer<M> {
         let promises = model.promises();
-        assert!(promises.len() <= 32, "a bit each");
+        assert!(promises.len() <= 32, "at most 32 properties are supported");
         assert!(
             limits.states > 0 && limits.depth > 0,
-            "one state is looked at"
+            "the limits must admit at least one state"
         );
         let space = StateSpace::new(order, limits, model.start());
         Explorer {
@@ -111,7 +113,7 @@ impl<M: Model> Explorer<M> {
         }
     }
 
-    /// Expands up to this many more states.
+    /// Expands up to `states` more states.
     pub fn run(&mut self, states: u64) -> Stats {
         for _ in 0..states {
             if self.done || !self.look_at_next() {
@@ -132,7 +134,7 @@ impl<M: Model> Explorer<M> {
         }
     }
 
-    /// What has been covered, once it is done.
+    /// Returns the coverage, or `None` if the search has not finished.
     pub fn covered(&self) -> Option<Covered> {
         self.done.then_some(match self.space.cut {
             None => Covered::All,
@@ -140,7 +142,7 @@ impl<M: Model> Explorer<M> {
         })
     }
 
-    /// What was found so far, in the order it was found; once for each promise.
+    /// Returns the violations in order of discovery, at most one per property.
     pub fn findings(&self) -> &[Finding] {
         &self.findings
     }
@@ -149,23 +151,23 @@ impl<M: Model> Explorer<M> {
         &self.model
     }
 
-    /// The same for all searches that saw the same states.
+    /// Returns a fingerprint of the set of visited states, independent of the search order.
     pub fn digest(&self) -> Fingerprint {
         self.space.seen.digest()
     }
 
-    /// The most memory that states took, both visited ones and those in the frontier.
+    /// Returns the peak memory use of the visited set and the frontier.
     pub fn bytes(&self) -> usize {
         self.space.bytes()
     }
 
-    /// How many states are in the frontier; for random walks, how many are left to make.
+    /// Returns the size of the frontier, or the number of remaining random walks.
     pub fn waiting(&self) -> usize {
         self.space.waiting()
     }
 
-    /// What happens on the way to a state, found by walking it again. After that the model looks at
-    /// the state.
+    /// Reconstructs the trace to a state by re-executing it, and leaves that state loaded in the
+    /// model.
     pub fn way_to(&mut self, state: Index) -> Vec<M::Choice> {
         let way = self.space.seen.way_to(state);
         let mut choices = Vec::with_capacity(way.len() - 1);
@@ -175,32 +177,37 @@ impl<M: Model> Explorer<M> {
             if steps == 0 {
                 let starts = self.model.start();
                 let start = starts.into_iter().find(|start| start.0 == print);
-                here = start.expect("the way begins at a start").1;
+                here = start.expect("the path begins at an initial state").1;
                 continue;
             }
             let mut sought = Sought { print, found: None };
             self.model.look(&here);
             self.model.expand(&mut sought);
-            let (choice, state) = sought.found.expect("it was found on this way before");
+            let (choice, state) = sought.found.expect("expansion is deterministic");
             choices.push(choice);
             here = state;
         }
-        assert_eq!(choices.len() + 1, way.len(), "a choice between any two");
+        assert_eq!(
+            choices.len() + 1,
+            way.len(),
+            "one transition connects each pair of states"
+        );
         self.model.look(&here);
         choices
     }
 
-    /// The path to where a promise is broken, without needless steps.
+    /// Returns a minimized counterexample trace, or `None` if the violation has no state.
     pub fn way_of(&mut self, finding: Finding) -> Option<Vec<M::Choice>> {
         let way = self.way_to(finding.state?);
         if finding.promise.kind() == PropertyKind::Sometimes {
             return Some(way);
         }
         let place = self.promises.iter().position(|p| *p == finding.promise);
-        let place = place.expect("a finding is about a promise of the model");
+        let place = place.expect("the property belongs to the model");
         Some(shrink(&mut self.model, finding.promise.kind(), place, way))
     }
 
+    /// Checks and expands one state. Returns `false` if the search should stop.
     fn look_at_next(&mut self) -> bool {
         let model = &self.model;
         let next = self
@@ -258,7 +265,7 @@ impl<M: Model> Explorer<M> {
         }
     }
 
-    /// Only a search that saw everything may say that something is never reached.
+    /// Ends the search. Unreached reachability properties are only reported if it was exhaustive.
     fn finish(&mut self) {
         if self.done {
             return;
@@ -278,7 +285,7 @@ impl<M: Model> Explorer<M> {
         }
     }
 
-    /// The promises of the kind `Sometimes` that were not seen to hold anywhere yet.
+    /// Returns the reachability properties that no visited state satisfies.
     pub fn unreached(&self) -> Vec<PropertyId> {
         let promises = self.promises.iter().zip(&self.reached);
         promises
@@ -288,7 +295,7 @@ impl<M: Model> Explorer<M> {
     }
 }
 
-/// The first state that breaks a promise stands for all of them.
+/// Records a violation unless the property already has one.
 fn note(findings: &mut Vec<Finding>, promise: PropertyId, state: Index) {
     if findings.iter().all(|finding| finding.promise != promise) {
         findings.push(Finding {
@@ -298,7 +305,7 @@ fn note(findings: &mut Vec<Finding>, promise: PropertyId, state: Index) {
     }
 }
 
-/// Looks for the one successor with a fingerprint.
+/// A sink that captures the first successor with a given fingerprint.
 struct Sought<C> {
     print: Fingerprint,
     found: Option<(C, Vec<u8>)>,

@@ -1,12 +1,12 @@
-//! A way made shorter: steps are left out for as long as the promise is still broken at the end.
-//! What a search finds level by level is as short as can be; a deep or a random one wanders.
+//! Counterexample minimization. Breadth-first traces are already shortest, but depth-first and
+//! random ones contain irrelevant steps.
 
 use super::fingerprint::Fingerprint;
 use super::{Model, Take};
 use quorate_protocols::PropertyKind;
 
-/// The way with every step left out that can be. It still leads to a state that breaks the promise
-/// of that number: one that must always hold, or one that must be kept in the calm that follows.
+/// Removes steps from a trace as long as it still violates the safety or liveness property with the
+/// given index.
 pub(super) fn shrink<M: Model>(
     model: &mut M,
     kind: PropertyKind,
@@ -17,14 +17,17 @@ pub(super) fn shrink<M: Model>(
         Some(walked) => walked,
         None => return way,
     };
-    // A step that could not be left out before may be when others are gone: until nothing gives.
+    // Removing a step can make earlier ones removable, so restart after each removal.
     let mut at = 0;
     while at < shortest.len() {
         let mut shorter = shortest.clone();
         shorter.remove(at);
         match walk(model, kind, promise, &shorter) {
             Some(walked) => {
-                debug_assert!(walked.len() < shortest.len(), "it ends sometime");
+                debug_assert!(
+                    walked.len() < shortest.len(),
+                    "the trace shrinks with every removal"
+                );
                 (shortest, at) = (walked, 0);
             }
             None => at += 1,
@@ -33,8 +36,8 @@ pub(super) fn shrink<M: Model>(
     shortest
 }
 
-/// Walks a way, passing over what cannot be done, until the promise is broken: what was done then,
-/// or `None` if it holds to the end.
+/// Replays a trace, skipping disabled transitions. Returns the transitions taken up to the first
+/// violation, or `None` if there is none.
 fn walk<M: Model>(
     model: &mut M,
     kind: PropertyKind,
@@ -68,7 +71,7 @@ fn walk<M: Model>(
     }
 }
 
-/// Looks for where one choice leads.
+/// A sink that captures the successor reached by a given transition.
 struct Wanted<C> {
     choice: C,
     state: Option<Vec<u8>>,

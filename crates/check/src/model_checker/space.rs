@@ -1,4 +1,4 @@
-//! The part of the state space that a search has found: the states visited, and the frontier.
+//! The explored part of the state space: the visited set and the frontier.
 
 use std::collections::BTreeMap;
 
@@ -11,32 +11,35 @@ use super::frontier::{Queue, Stack};
 use super::search::{Covered, Limits, Order};
 use super::visited::{Index, NO_PARENT, Seen};
 
-/// The states found so far. The model adds to them while it is asked for successors.
+/// The states discovered so far. It is the sink to which the model passes successors.
 #[derive(Debug)]
 pub(super) struct StateSpace {
     pub seen: Seen,
-    waiting: Frontier,
+    frontier: Frontier,
     pub generated: u64,
     pub depth: u32,
+    /// The maximum number of distinct states.
     states: u32,
-    /// Nothing more is let in, and why.
+    /// If set, the limit that keeps successors of the current state from being added.
     pub closed: Option<Covered>,
-    /// Something was left out because of a limit, and which was met first.
+    /// The first reason for which a state was left unexplored.
     pub cut: Option<Covered>,
-    /// The state whose successors are taken, its depth, and how many it has.
+    /// The state being expanded.
     pub from: Index,
     pub from_depth: u32,
+    /// The number of successors of that state so far.
     pub successors: u32,
     buffer: Vec<u8>,
 }
 
-/// States that were found and not expanded yet, in the order of the search.
+/// The states that await expansion, organized for the search strategy.
 #[derive(Debug)]
 enum Frontier {
-    /// The number of the next state, and the first number of the next level.
     Breadth {
         queue: Queue,
+        /// The index of the next state to expand.
         next: Index,
+        /// The index of the first state of the next level.
         level_end: Index,
     },
     Depth(Stack),
@@ -48,13 +51,14 @@ enum Frontier {
 struct Beam {
     chance: Xoshiro256PlusPlus,
     width: usize,
-    /// What is looked at on this level, the next one last; and what was found for the next.
+    /// The remaining states of the current level, expanded from the back.
     level: Vec<(Index, Vec<u8>)>,
+    /// The candidates for the next level.
     found: Vec<(Index, Vec<u8>)>,
 }
 
 impl Beam {
-    /// Draws the states to expand next, one from each stratum in turn.
+    /// Samples the next level, taking one state from each stratum in turn.
     fn choose(&mut self, stratum: impl Fn(&[u8]) -> u32) {
         let mut strata: BTreeMap<u32, Vec<(Index, Vec<u8>)>> = BTreeMap::new();
         for (index, state) in self.found.drain(..) {
@@ -78,7 +82,7 @@ struct Walks {
     left: u32,
     length: u32,
     starts: Vec<(Fingerprint, Vec<u8>)>,
-    /// Where each successor leads, of the state that is looked at.
+    /// The successors of the current state.
     ahead: Vec<(Fingerprint, Vec<u8>)>,
 }
 
@@ -113,12 +117,12 @@ impl Frontier {
 }
 
 impl StateSpace {
-    /// Nothing but the states to start from, found and not looked at.
+    /// Creates a space that contains only the initial states.
     pub fn new(order: Order, limits: Limits, starts: Vec<(Fingerprint, Vec<u8>)>) -> StateSpace {
-        assert!(!starts.is_empty(), "it starts somewhere");
+        assert!(!starts.is_empty(), "a model needs an initial state");
         let mut space = StateSpace {
             seen: Seen::default(),
-            waiting: Frontier::new(order, limits),
+            frontier: Frontier::new(order, limits),
             generated: 0,
             depth: 0,
             states: limits.states,
@@ -129,7 +133,7 @@ impl StateSpace {
             successors: 0,
             buffer: Vec::new(),
         };
-        if let Frontier::Walks(walks) = &mut space.waiting {
+        if let Frontier::Walks(walks) = &mut space.frontier {
             walks.starts = starts;
         } else {
             for (print, state) in starts {
@@ -139,14 +143,13 @@ impl StateSpace {
         space
     }
 
-    /// Whether chance decides what is seen.
     pub fn is_by_chance(&self) -> bool {
-        matches!(self.waiting, Frontier::Walks(_) | Frontier::Beam(_))
+        matches!(self.frontier, Frontier::Walks(_) | Frontier::Beam(_))
     }
 
-    /// How many states are in the frontier; for random walks, how many are left to make.
+    /// Returns the size of the frontier, or the number of remaining random walks.
     pub fn waiting(&self) -> usize {
-        match &self.waiting {
+        match &self.frontier {
             Frontier::Breadth { queue, .. } => queue.waiting(),
             Frontier::Depth(stack) => stack.waiting(),
             Frontier::Walks(walks) => walks.left as usize,
@@ -154,9 +157,9 @@ impl StateSpace {
         }
     }
 
-    /// The most memory that states took.
+    /// Returns the peak memory use of the visited set and the frontier.
     pub fn bytes(&self) -> usize {
-        let waiting = match &self.waiting {
+        let waiting = match &self.frontier {
             Frontier::Breadth { queue, .. } => queue.most_bytes(),
             Frontier::Depth(stack) => stack.most_bytes(),
             Frontier::Walks(_) => 0,
@@ -168,13 +171,13 @@ impl StateSpace {
         self.seen.bytes() + waiting
     }
 
-    /// Takes the next state to look at, and says its number and its depth.
+    /// Moves the next state to expand into the buffer and returns its index and depth.
     pub fn next(
         &mut self,
         here: &mut Vec<u8>,
         stratum: impl Fn(&[u8]) -> u32,
     ) -> Option<(Index, u32)> {
-        match &mut self.waiting {
+        match &mut self.frontier {
             Frontier::Breadth {
                 queue,
                 next,
@@ -184,7 +187,7 @@ impl StateSpace {
                     return None;
                 }
                 if next == level_end {
-                    // The level before is done: what it led to is the next one.
+                    // The previous level is finished, and its successors form the next one.
                     *level_end = self.seen.len() as Index;
                     self.from_depth = self.depth + 1;
                 }
@@ -241,7 +244,7 @@ impl Walks {
 
 impl<C> Take<C> for StateSpace {
     fn take(&mut self, _: C, print: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
-        if let Frontier::Walks(walks) = &mut self.waiting {
+        if let Frontier::Walks(walks) = &mut self.frontier {
             self.generated += 1;
             self.successors += 1;
             let mut bytes = Vec::new();
@@ -262,11 +265,11 @@ impl<C> Take<C> for StateSpace {
         };
         self.buffer.clear();
         state(&mut self.buffer);
-        match &mut self.waiting {
+        match &mut self.frontier {
             Frontier::Breadth { queue, .. } => queue.push(&self.buffer),
             Frontier::Depth(stack) => stack.push(index, self.from_depth + 1, &self.buffer),
             Frontier::Beam(beam) => beam.found.push((index, self.buffer.clone())),
-            Frontier::Walks(_) => unreachable!("walks were dealt with above"),
+            Frontier::Walks(_) => unreachable!("random walks return early"),
         }
     }
 }

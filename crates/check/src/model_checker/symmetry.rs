@@ -1,39 +1,35 @@
-//! States that are the same but for names, as one.
+//! Symmetry reduction.
 //!
-//! Where a model does not care which of its parts is which, every renaming of them turns what can
-//! happen into what can happen. Then one state of each such family, an orbit, stands for all of it:
-//! the same promises are broken, after as many steps, and there are up to n! times fewer states.
-//! The way to a finding goes from orbit to orbit: its names hold for one step each.
+//! If a model's components are interchangeable, one representative can stand for each orbit of
+//! states under permutation. This preserves violations and their depth, and shrinks the state space
+//! by up to a factor of n!. A trace then leads from orbit to orbit, so its component indices are
+//! only valid for one step.
 //!
-//! **Where this is not done.** The nodes of our protocols are told apart: ballots of one round are
-//! ordered by node, somebody is the first primary, rings have neighbours, and timers are spread by
-//! number. Clients are, too, by whom they ask first. A renaming that swaps two of them turns a run
-//! into none, and folding such states would call different things the same. So it is for models
-//! that say that they have it, and a test holds the folded search against the full one.
+//! **Cluster models are not symmetric.** Ballots are ordered by node id, the first primary is
+//! fixed, rings have neighbors, timers are staggered by id, and clients have different default
+//! nodes. The reduction is therefore opt-in, and a test compares it with the full search.
 //!
-//! **Why nothing is left out for being independent of something else**, which is what partial-order
-//! reduction does: that needs a set of steps which nothing outside of it, now or later, has to do
-//! with. Here everything that happens to a node depends on everything else that may ever reach it,
-//! every message may reach it at any time, and a step of one node may send to each. The smallest
-//! such set is most often everything, so nothing would be won. Smaller ones would do if promises
-//! did not look; but what has been decided, who led and the order of calls and answers are part of
-//! a state, and steps that add to them do not commute.
+//! **Why there is no partial-order reduction.** It needs a set of transitions that is independent
+//! of all others, now and later. Any message may reach a node at any time and any step may send to
+//! every node, so the smallest such set usually contains all transitions. In addition, decisions,
+//! leaders and the client history are part of the state, and transitions that update them do not
+//! commute.
 
 use super::fingerprint::Fingerprint;
 use super::{Holding, Model, Take};
 use quorate_protocols::PropertyId;
 
-/// A model some of whose parts may be renamed.
+/// A model whose components can be permuted without changing its behavior.
 pub trait Symmetric: Model {
-    /// Writes down the one state that stands for all that are like this one but for names.
+    /// Encodes the canonical representative of the state's orbit and returns its fingerprint.
     fn representative(&mut self, state: &[u8], to: &mut Vec<u8>) -> Fingerprint;
 }
 
-/// The same model with orbits for states.
+/// Wraps a model so that each state is replaced by its representative.
 #[derive(Clone, Debug)]
 pub struct Folded<M>(pub M);
 
-/// Successors as they come.
+/// A sink that stores all successors.
 struct Collected<C>(Vec<(C, Vec<u8>)>);
 
 impl<C> Take<C> for Collected<C> {

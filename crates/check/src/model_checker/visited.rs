@@ -1,31 +1,31 @@
-//! Every state that was seen: its fingerprint, and the state it was first reached from. Some 40
-//! bytes each, whatever the states themselves look like.
+//! The visited set. It stores a fingerprint and a parent index per state, about 40 bytes regardless
+//! of the state's size.
 
 use super::fingerprint::Fingerprint;
 
-/// How many entries are allocated at a time. What is allocated never moves, so that growing takes
-/// no more memory than what it grows to.
+/// Entries per allocation. Chunks never move, so growing needs no temporary copy.
 const CHUNK: usize = 1 << 14;
 
-/// A state that was seen, by its number: they are numbered from 0 in the order they were found.
+/// The index of a visited state, in order of discovery.
 pub type Index = u32;
 
-/// The parent of a state that the search started from.
+/// The parent of an initial state.
 pub const NO_PARENT: Index = Index::MAX;
 
-/// All of them.
+/// A hash set of state fingerprints with parent links for trace reconstruction.
 #[derive(Debug)]
 pub struct Seen {
     states: Vec<Vec<Entry>>,
-    /// Open addressing, a power of two, at most three quarters full. The upper half of a slot is a
-    /// part of the fingerprint, which spares most looks at the entry; the lower is its index + 1.
+    /// An open-addressing table whose size is a power of two, at most three quarters full. A slot's
+    /// upper half is a tag from the fingerprint, which avoids most entry lookups. Its lower half is
+    /// the index plus one.
     slots: Vec<u64>,
     count: usize,
 }
 
-/// The two halves are apart so that an entry takes 20 bytes and not 32.
 #[derive(Clone, Copy, Debug)]
 struct Entry {
+    /// Split into words so that alignment does not pad the entry from 20 to 32 bytes.
     print: [u32; 4],
     parent: Index,
 }
@@ -49,7 +49,7 @@ impl Seen {
         self.count == 0
     }
 
-    /// The index of a state that is new, or `None` when it was seen before.
+    /// Inserts a state and returns its index, or `None` if it was already visited.
     pub fn insert(&mut self, print: Fingerprint, parent: Index) -> Option<Index> {
         let mask = self.slots.len() - 1;
         let (mut at, tag) = home(print, mask);
@@ -60,16 +60,16 @@ impl Seen {
             }
             at = (at + 1) & mask;
         }
-        let index = Index::try_from(self.count).expect("memory ends before the numbers do");
+        let index = Index::try_from(self.count).expect("the index fits in 32 bits");
         assert!(
             index < NO_PARENT - 1,
-            "the last two numbers have other uses"
+            "the two highest indices are reserved"
         );
         self.slots[at] = tag | u64::from(index + 1);
         if self.count.is_multiple_of(CHUNK) {
             self.states.push(Vec::with_capacity(CHUNK));
         }
-        let chunk = self.states.last_mut().expect("there is one with room");
+        let chunk = self.states.last_mut().expect("a chunk was just ensured");
         chunk.push(Entry {
             print: words(print),
             parent,
@@ -85,7 +85,6 @@ impl Seen {
         unwords(self.entry(index).print)
     }
 
-    /// The number of a state that was seen.
     pub fn find(&self, print: Fingerprint) -> Option<Index> {
         let mask = self.slots.len() - 1;
         let (mut at, tag) = home(print, mask);
@@ -99,12 +98,12 @@ impl Seen {
         None
     }
 
-    /// The states on the way to this one, from the one the search started from.
+    /// Returns the states on the path from an initial state to this one, inclusive.
     pub fn way_to(&self, index: Index) -> Vec<Index> {
         let mut way = vec![index];
         let mut parent = self.entry(index).parent;
         while parent != NO_PARENT {
-            assert!(way.len() < self.count, "a way has no state twice");
+            assert!(way.len() < self.count, "parent links contain a cycle");
             way.push(parent);
             parent = self.entry(parent).parent;
         }
@@ -112,13 +111,13 @@ impl Seen {
         way
     }
 
-    /// The same for equal sets of states, in whatever order they were found.
+    /// Returns a fingerprint of the whole set, independent of insertion order.
     pub fn digest(&self) -> Fingerprint {
         let prints = (0..self.count as Index).map(|index| self.print(index));
         prints.fold(Fingerprint::default(), Fingerprint::plus)
     }
 
-    /// What this takes, exactly.
+    /// Returns the allocated memory.
     pub fn bytes(&self) -> usize {
         self.slots.len() * size_of::<u64>() + self.states.len() * CHUNK * size_of::<Entry>()
     }
@@ -128,7 +127,7 @@ impl Seen {
     }
 
     fn grow(&mut self) {
-        // The old table goes first: everything in it can be made again from the entries.
+        // Free the old table first to lower peak memory. The new one is rebuilt from the entries.
         let size = self.slots.len() * 2;
         self.slots = Vec::new();
         self.slots = vec![0; size];
@@ -144,7 +143,7 @@ impl Seen {
 
 const TAG: u64 = 0xffff_ffff_0000_0000;
 
-/// Where a fingerprint belongs, and what stands for it there: different parts of it.
+/// Returns the first slot to probe and the tag, taken from different halves of the fingerprint.
 fn home(print: Fingerprint, mask: usize) -> (usize, u64) {
     (
         (print.0 as u64) as usize & mask,

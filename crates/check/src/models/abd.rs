@@ -1,9 +1,11 @@
-//! A register shared by servers of which a majority is enough (Attiya, Bar-Noy and Dolev, "Sharing
-//! memory robustly in message-passing systems", 1995), with several writers: each operation first
-//! asks a majority for the latest value and its sequence number, and then has a majority record
-//! what was put, under a later number, or what was got, under its own.
+//! The multi-writer ABD register (Attiya, Bar-Noy and Dolev, "Sharing memory robustly in
+//! message-passing systems", 1995).
 //!
-//! A server deals with one operation at a time and does not hear of others meanwhile.
+//! An operation first queries a majority for the latest value and its sequence number. It then
+//! stores a value on a majority: a put stores its own under a higher number, and a get writes back
+//! the one it read.
+//!
+//! A server coordinates one operation at a time and ignores other requests meanwhile.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +21,7 @@ pub struct Abd {
     pub servers: u8,
 }
 
-/// A sequence number and who made it up: no two writes have the same.
+/// A counter and the id of the writer, which makes it unique.
 type Seq = (u32, NodeId);
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -28,16 +30,16 @@ pub struct Copy {
     value: Option<u32>,
 }
 
-/// What a server is doing for a client.
+/// The phase of the operation that a server is coordinating.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
-    /// It asks what there is.
+    /// Querying a majority for the latest value.
     Asking {
         id: RequestId,
         put: Option<u32>,
         heard: BTreeMap<NodeId, (Seq, Option<u32>)>,
     },
-    /// It has it recorded. `got` is what a get will be answered.
+    /// Storing a value on a majority. `got` is the result of a get, and `None` for a put.
     Recording {
         id: RequestId,
         got: Option<Option<u32>>,
@@ -45,7 +47,7 @@ pub enum Phase {
     },
 }
 
-/// Operations are told apart by the number of the request alone.
+/// The first field is the request number, which alone identifies the operation.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Message {
     Query(u32),
@@ -153,13 +155,13 @@ impl Abd {
             return;
         }
         let latest = heard.values().max_by_key(|(seq, _)| *seq);
-        let (latest, there) = *latest.expect("a majority is somebody");
+        let (latest, there) = *latest.expect("a majority is not empty");
         let (seq, value, got) = match *put {
             Some(value) => ((latest.0 + 1, me), Some(value), None),
             None => (latest, there, Some(there)),
         };
         out.broadcast(me, self.servers, &Message::Record(number, seq, value));
-        // It records and confirms to itself at once.
+        // The coordinator stores and acknowledges locally, without a message.
         copy.record(seq, value);
         *phase = Some(Phase::Recording {
             id: *id,

@@ -1,5 +1,5 @@
-//! Reliable broadcast with one node that says anything to anybody: each of two values as often and in
-//! whatever order it likes. With four nodes no promise breaks, and with three it does.
+//! Bracha's reliable broadcast with one Byzantine node, which may send either of two values to any
+//! node in any order. All properties hold with four nodes, but not with three.
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Decree, Key, RequestId};
@@ -10,7 +10,8 @@ use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
 use crate::cluster::scripted_clients::Planned;
 
-/// Four nodes, or three where that rule is broken. The first is the sender.
+/// Returns the model with four nodes, or three if the rule on cluster size is disabled. Node 0 is
+/// the sender.
 pub fn model(broken: Broken, liar: NodeId) -> Cluster<Broadcast, Planned> {
     let (f, lies) = (1, false);
     let protocol = Broadcast { f, broken, lies };

@@ -1,6 +1,6 @@
-//! Small systems whose numbers of states are known from elsewhere. They are no protocols of the
-//! page: they are here to hold the explorer against others, and to measure it. But for one, which is
-//! small enough to be gone through as a whole with a liar in it.
+//! Small reference models. Their state counts are known from other model checkers, so they validate
+//! and benchmark this one. The exception is [`broadcast`], an application protocol that is small
+//! enough to check exhaustively with a Byzantine node.
 
 pub mod abd;
 pub mod broadcast;

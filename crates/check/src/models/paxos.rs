@@ -1,9 +1,10 @@
-//! Single-decree Paxos behind a register (Lamport, "Paxos made simple", 2001). The server that is
-//! asked to put a value prepares a ballot of its own; with promises from a majority it has that
-//! majority accept the value of the latest ballot any of them has accepted, or else its own; with
-//! that accepted by a majority the value is decided, and whoever knows answers gets.
+//! A write-once register built on single-decree Paxos (Lamport, "Paxos Made Simple", 2001).
 //!
-//! Each server proposes once. Who has not heard of a decision does not answer gets.
+//! A server that receives a put prepares a new ballot. With promises from a majority, it proposes
+//! the accepted value with the highest ballot, or its own if there is none. The value is decided
+//! once a majority accepts it.
+//!
+//! Each server proposes at most once, and only answers gets after it has learned the decision.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +22,7 @@ pub struct Paxos {
 
 type Ballot = (u32, NodeId);
 
-/// A value and the request that put it. The order of the fields is that in which two are compared.
+/// A value and the request that proposed it. The field order defines the derived ordering.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Proposal {
     number: u32,
@@ -31,7 +32,7 @@ pub struct Proposal {
 
 type Accepted = Option<(Ballot, Proposal)>;
 
-/// What an acceptor must not forget.
+/// A server's durable state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Acceptor {
     ballot: Ballot,
@@ -39,7 +40,7 @@ pub struct Acceptor {
     decided: bool,
 }
 
-/// What a proposer has heard.
+/// A server's volatile state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Proposer {
     proposal: Option<Proposal>,
@@ -56,7 +57,7 @@ pub enum Message {
     Decided(Ballot, Proposal),
 }
 
-/// A step under way.
+/// The context for handling one input.
 struct Turn<'a> {
     me: NodeId,
     servers: u8,
@@ -100,7 +101,7 @@ impl Protocol for Paxos {
                 Some(value) => turn.on_put(id, value),
                 None => turn.on_get(id),
             },
-            // Who knows the decision does not take part any more.
+            // A server that has learned the decision ignores further messages.
             Input::Message { .. } if turn.acceptor.decided => {}
             Input::Message { from, message } => match message {
                 Message::Prepare(ballot) => turn.on_prepare(from, ballot),
@@ -139,7 +140,7 @@ impl Turn<'_> {
             client: id.client,
             value,
         });
-        // It prepares and promises to itself at once.
+        // The server promises to itself without a message.
         let ballot = (self.acceptor.ballot.0 + 1, self.me);
         self.acceptor.ballot = ballot;
         let accepted = self.acceptor.accepted;
@@ -168,9 +169,9 @@ impl Turn<'_> {
         let proposal = latest
             .map(|(_, proposal)| proposal)
             .or(self.proposer.proposal);
-        let proposal = proposal.expect("who prepares has something to propose");
+        let proposal = proposal.expect("a preparing server has a proposal");
         self.proposer.proposal = Some(proposal);
-        // It accepts and confirms to itself at once.
+        // The server accepts its own proposal without a message.
         self.acceptor.accepted = Some((ballot, proposal));
         self.proposer.accepts.insert(self.me);
         self.tell_all(Message::Accept(ballot, proposal));
@@ -194,7 +195,7 @@ impl Turn<'_> {
         }
         self.acceptor.decided = true;
         let proposal = self.proposer.proposal;
-        let proposal = proposal.expect("who is accepted has proposed");
+        let proposal = proposal.expect("an accepted ballot has a proposal");
         self.tell_all(Message::Decided(ballot, proposal));
         let id = RequestId {
             client: proposal.client,

@@ -1,5 +1,4 @@
-//! What the register models share: clients that each put one value and then get, and what is
-//! judged of them.
+//! The clients and properties shared by the register models.
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
@@ -9,24 +8,27 @@ use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
 use crate::cluster::clients::{Answer, Clientele, Said};
 
-/// Client i puts its value at server i mod S and, when that is done, gets from the one after it.
+/// Clients that each put one value at a server and then get from the next server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PutThenGet {
     pub servers: u8,
     pub clients: u8,
 }
 
-/// How far a client has come: 1 while it puts, 2 while it gets, 3 after that.
+/// The state of one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Asker {
     me: ClientId,
+    /// 1 during the put, 2 during the get, and 3 afterwards.
     request: u32,
 }
 
 impl PutThenGet {
-    /// Clients are counted after the servers, and a request has its client's number times its own:
-    /// so one client's second request may have the number of another's first. A server that knows
-    /// requests by these numbers may take one for the other, and the counts depend on it.
+    /// Sends the client's current request.
+    ///
+    /// The request number is the step times the client's actor index, so requests of different
+    /// clients can share a number and a server may confuse them. The reference state counts depend
+    /// on this.
     fn ask(&self, asker: Asker, said: &mut Said) {
         let client = u32::from(self.servers) + u32::from(asker.me.0);
         let id = RequestId {
@@ -79,21 +81,21 @@ impl Clientele for PutThenGet {
     }
 
     fn begin(&self, _: &mut Asker, _: &mut Said) {
-        unreachable!("it asks as soon as it may");
+        unreachable!("these clients invoke requests immediately");
     }
 
     fn waits(&self, asker: &Asker) -> bool {
         asker.request <= 2
     }
 
-    /// It asks the same server again.
+    /// Resends the request to the same server, without recording another invocation.
     fn retry(&self, asker: &mut Asker, _: impl Fn(Command) -> bool, said: &mut Said) {
         self.ask(*asker, said);
         said.facts.clear();
     }
 }
 
-/// Servers of a protocol with such clients, and whether what they see has an order.
+/// Returns a model that checks the servers for linearizability under these clients.
 pub fn model<P: Protocol>(servers: P, clients: u8, budgets: Budgets) -> Cluster<P, PutThenGet> {
     let clientele = PutThenGet {
         servers: servers.size(),
@@ -103,7 +105,7 @@ pub fn model<P: Protocol>(servers: P, clients: u8, budgets: Budgets) -> Cluster<
     Cluster::new(servers, clientele, budgets, &promises)
 }
 
-/// What is put, or `None` for a get.
+/// Returns the value of a put, or `None` for a get.
 pub fn put(command: Command) -> Option<u32> {
     match command {
         Command::Write { value, .. } => Some(value),

@@ -1,5 +1,5 @@
-//! A register of which every server has a copy of its own and tells nobody: linearizable with one
-//! server, and not with two.
+//! An unreplicated register in which each server keeps its own copy. It is linearizable with one
+//! server, but not with two.
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Response;
@@ -13,7 +13,7 @@ pub struct SingleCopy {
 }
 
 impl Protocol for SingleCopy {
-    /// What was put last.
+    /// The last value written.
     type Durable = Option<u32>;
     type Volatile = ();
     type Message = ();

@@ -1,17 +1,17 @@
-//! Two-phase commit, as Gray and Lamport specify it ("Consensus on Transaction Commit", 2006):
-//! resource managers prepare or abort on their own, and the transaction manager commits when all
-//! have prepared, or aborts at any time. Messages are facts that stay: a set that only grows, so
-//! that each can be heard any number of times, even by those who have heard it.
+//! Two-phase commit as specified by Gray and Lamport ("Consensus on Transaction Commit", 2006).
+//!
+//! Resource managers (RMs) prepare or abort on their own. The transaction manager (TM) commits once
+//! all have prepared, and may abort at any time before. Sent messages form a set that only grows,
+//! so each can be received any number of times.
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::symmetry::Symmetric;
 use crate::model_checker::{Holding, Model, Take};
 use quorate_protocols::PropertyId;
 
-/// The most resource managers: their bits fit a word.
+/// The maximum number of resource managers, so that a set of them fits in a `u32`.
 pub const RMS_MAX: u8 = 30;
 
-/// The system.
 #[derive(Clone, Debug)]
 pub struct TwoPhase {
     rms: u8,
@@ -19,7 +19,6 @@ pub struct TwoPhase {
     here: State,
 }
 
-/// What a resource manager does.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 enum Manager {
     #[default]
@@ -29,7 +28,6 @@ enum Manager {
     Aborted,
 }
 
-/// What the transaction manager has decided.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 enum Decision {
     #[default]
@@ -38,20 +36,20 @@ enum Decision {
     Abort,
 }
 
-/// Commit and abort are said when they are decided and never taken back, so the decision stands
-/// for these two messages as well.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct State {
     managers: [Manager; RMS_MAX as usize],
+    /// Also represents the Commit and Abort messages, which are sent exactly when the TM decides.
     decision: Decision,
-    /// Who has said that it is prepared, and of whom the transaction manager has heard it.
+    /// A bit for each RM that has sent Prepared.
     said: u32,
+    /// A bit for each RM whose Prepared message the TM has received.
     heard: u32,
 }
 
-/// What happens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Choice {
+    /// The actions of the specification. The argument is the RM's index.
     Commit,
     Abort,
     HearPrepared(u8),
@@ -97,7 +95,7 @@ impl TwoPhase {
     }
 }
 
-/// Nobody asks which resource manager is which.
+/// Resource managers are interchangeable, so sorting them yields a canonical state.
 impl Symmetric for TwoPhase {
     fn representative(&mut self, state: &[u8], to: &mut Vec<u8>) -> Fingerprint {
         self.look(state);
@@ -142,7 +140,9 @@ impl Model for TwoPhase {
 
     fn look(&mut self, state: &[u8]) {
         let word = |from: usize| {
-            let bytes: [u8; 4] = state[from..from + 4].try_into().expect("four bytes");
+            let bytes: [u8; 4] = state[from..from + 4]
+                .try_into()
+                .expect("the slice has four bytes");
             u32::from_le_bytes(bytes)
         };
         let mut here = State {

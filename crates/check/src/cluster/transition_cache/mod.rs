@@ -1,4 +1,4 @@
-//! Steps of single nodes and clients, each taken once and then remembered as numbers.
+//! Memoizes the transitions of individual actors, keyed by state id and event id.
 
 pub mod node;
 
@@ -14,42 +14,43 @@ use super::{Envelope, Step, Tracked};
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::interner::{Interner, Memo};
 
-/// What happens to somebody, as a number: hearing the message with that number, or one of these.
+// An event id below `KILL` is the id of a message to deliver. The other events follow.
 pub(super) const KILL: u32 = 1 << 31;
 pub(super) const RESTART: u32 = KILL + 1;
 pub(super) const PAUSE: u32 = KILL + 2;
 pub(super) const RESUME: u32 = KILL + 3;
 pub(super) const BEGIN: u32 = KILL + 4;
 pub(super) const RETRY: u32 = KILL + 5;
-/// One unit of time goes by.
+/// One unit of time passes.
 pub(super) const TICK: u32 = KILL + 6;
 pub(super) const LOSE_DISK: u32 = KILL + 7;
-/// Timers by number come from here on.
+/// The base id of timer events; see [`ring`].
 pub(super) const RING: u32 = KILL + 16;
-/// In the number of a timer, the persona of a liar that it belongs to.
+/// The bit offset of the twin index within a timer event.
 const PERSONA: u32 = 24;
-/// Whom a node begins to lie to, by number.
+/// The base id of the events that make a node Byzantine, one for each peer set.
 pub(super) const LIE: u32 = KILL + (1 << 29);
-/// Planned orders by number come from here on.
+/// The base id of admin commands.
 pub(super) const ORDER: u32 = KILL + (1 << 30);
 
-/// What follows from something happening to somebody.
+/// The result of applying one event to one actor state.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Effect {
-    /// What it holds then.
+    /// The id of the resulting actor state.
     pub seat: u32,
-    /// What it says: a part of [`Effects::sends`].
+    /// The start of the range of sent messages in `Effects::sends`.
     sends_from: u32,
     sends_to: u32,
-    /// What promises have to know of, by number; `None` when there is nothing.
+    /// The id of the list of history events, if there are any.
     pub facts: Option<u32>,
-    /// What it adds to the fingerprint, the heard message taken away.
+    /// The change to the global fingerprint from the actor's state and the consumed and sent
+    /// messages.
     pub change: Fingerprint,
-    /// It changes nothing and is no step.
+    /// The event changes nothing and produces no successor.
     pub idle: bool,
 }
 
-/// All that is known so far.
+/// The interned actor states and messages, and the transitions computed so far.
 #[derive(Clone, Debug)]
 pub(super) struct Effects<P: Protocol, C: Clientele> {
     pub protocol: P,
@@ -57,39 +58,41 @@ pub(super) struct Effects<P: Protocol, C: Clientele> {
     pub printer: Fingerprinter,
     pub seats: Interner<Seat<P, C>>,
     pub envelopes: Interner<Envelope<P>>,
-    /// For each message whom it goes to, and whether it tells a client a value.
+    /// The receiving actor of each message, by message id.
     pub receivers: Vec<u8>,
+    /// Whether each message is a response that carries a value, by message id.
     pub tells_value: Vec<bool>,
     pub timers: Interner<P::Timer>,
     pub facts: Interner<Vec<HistoryEvent>>,
-    /// What an administrator may order, and whom.
+    /// The admin commands that may be issued, with their target nodes.
     pub orders: Vec<(NodeId, Order)>,
-    /// For each node whom it may lie to: half of the others, in every way.
+    /// For each node, the peer sets that a twin of it may talk to.
     pub halves: Vec<Vec<Peers>>,
-    /// What liars run.
+    /// The protocol variant that Byzantine nodes run.
     lying: P,
-    /// The unit in which time goes on, where a protocol trusts clocks.
+    /// The duration of a tick, for protocols that rely on clocks.
     pub unit: Option<Micros>,
     pub tracked: Tracked,
     effects: Vec<Effect>,
     sends: Vec<u32>,
+    /// Maps a state id and an event id to an index into `effects`.
     known: Memo,
 }
 
-/// What a step makes somebody say and what it lets promises know.
+/// The message ids and history events produced by a step.
 #[derive(Default)]
 struct Outcome {
     sends: Vec<u32>,
     facts: Vec<HistoryEvent>,
 }
 
-/// The number of a timer, and the persona that has it, from the number of an event.
+/// Decodes a timer event into its timer id and twin index.
 fn timer_and_persona(event: u32) -> (u32, u8) {
     let timer = event - RING;
     (timer & ((1 << PERSONA) - 1), (timer >> PERSONA) as u8)
 }
 
-/// The event that a timer of this persona goes off.
+/// Encodes a timer id and twin index as an event id.
 pub(super) fn ring(timer: u32, persona: usize) -> u32 {
     RING + timer + ((persona as u32) << PERSONA)
 }
@@ -98,7 +101,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
     pub fn new(protocol: P, clients: C, tracked: Tracked, printer: Fingerprinter) -> Effects<P, C> {
         assert!(
             usize::from(protocol.size()) + usize::from(clients.count()) <= 128,
-            "nodes and clients have seven bits together"
+            "at most 128 actors are supported"
         );
         Effects {
             orders: Vec::new(),
@@ -123,12 +126,13 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         }
     }
 
-    /// How many nodes and clients there are.
+    /// Returns the number of nodes plus clients.
     pub fn actors(&self) -> u8 {
         self.protocol.size() + self.clients.count()
     }
 
-    /// Everybody starts: what they hold, what they say, and what promises have to know of.
+    /// Starts all actors. Returns their state ids, the ids of the messages sent, and the history
+    /// events.
     pub fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
         let (mut seats, mut outcome) = (Vec::new(), Outcome::default());
         for node in (0..self.protocol.size()).map(NodeId) {
@@ -148,7 +152,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         (seats, outcome.sends, outcome.facts)
     }
 
-    /// What follows when this happens to somebody who holds that.
+    /// Returns the transition for an actor state and an event, computing it on first use.
     pub fn of(&mut self, seat: u32, event: u32) -> Effect {
         if let Some(number) = self.known.get(seat, event) {
             return self.effects[number as usize];
@@ -164,7 +168,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         &self.sends[effect.sends_from as usize..effect.sends_to as usize]
     }
 
-    /// What an event is, in words of types.
+    /// Decodes an event id.
     pub fn step(&self, actor: u8, event: u32) -> Step<P> {
         let node = NodeId(actor);
         let client = || ClientId(actor - self.protocol.size());
@@ -262,7 +266,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
                 let (Peer::Node(from), Body::Response { id, response }) =
                     (envelope.from, &envelope.body)
                 else {
-                    unreachable!("nodes send clients nothing but responses")
+                    unreachable!("nodes only send responses to clients")
                 };
                 let (id, response) = (*id, *response);
                 self.clients

@@ -1,4 +1,4 @@
-//! What a node does when something happens to it.
+//! Computes the transition of a node for one event.
 
 use quorate_core::ids::{Micros, NodeId, Peer, Peers};
 use quorate_protocols::host::Host;
@@ -39,7 +39,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
                         persona,
                     };
                     let one = node.persona_mut(persona);
-                    debug_assert!(one.running.is_none(), "only the dead are restarted");
+                    debug_assert!(one.running.is_none(), "only a crashed node restarts");
                     let durable = one.durable.clone();
                     let again = self.start_node(me, durable, Some(voice), outcome);
                     (one.durable, one.running) = (again.durable, again.running);
@@ -49,7 +49,9 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
             PAUSE | RESUME => {
                 return all.for_each(|persona| {
                     let running = node.persona_mut(persona).running.as_mut();
-                    running.expect("only who is up stands still").paused = event == PAUSE;
+                    running
+                        .expect("only a running node is paused or resumed")
+                        .paused = event == PAUSE;
                 });
             }
             TICK => {
@@ -78,7 +80,9 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
                 let persona = usize::from(persona);
                 let timer = *self.timers.thing(timer);
                 let running = node.persona_mut(persona).running.as_mut();
-                running.expect("the dead have no timers").cancel(timer);
+                running
+                    .expect("a node with timers is running")
+                    .cancel(timer);
                 (persona..persona + 1, Input::Timeout(timer))
             }
             message => {
@@ -92,7 +96,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         };
         for persona in personas {
             let one = node.persona_mut(persona);
-            // A node that is down or paused hears nothing now, and may later.
+            // A crashed or paused node ignores the event, so a message stays in flight.
             let Some(running) = one.running.as_mut().filter(|running| !running.paused) else {
                 return;
             };
@@ -100,7 +104,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
             let state = State {
                 durable: &mut one.durable,
                 volatile: &mut running.volatile,
-                // Where time is left out, clocks stand still.
+                // Clocks stay at zero in an untimed model.
                 clock: self.unit.map_or(Micros::ZERO, |unit| {
                     Micros(unit.0 * u64::from(running.clock))
                 }),
@@ -123,7 +127,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         }
     }
 
-    /// A node starts, for the first time if it has no voice yet.
+    /// Starts a node. `again` is `None` for the initial start and set for a restart.
     pub(super) fn start_node(
         &mut self,
         me: NodeId,
@@ -147,7 +151,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         };
         self.apply_outputs(me, again.unwrap_or(first), &mut running, out, outcome);
         if again.is_none() {
-            // The cluster has been up for a while when it is first looked at.
+            // Assume that the cluster has been up for a while, so initial timers may fire at once.
             running.timers.iter_mut().for_each(|armed| armed.units = 0);
         }
         NodeLocal {
@@ -177,7 +181,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         }
     }
 
-    /// The units of time for which a timer is sure not to go off.
+    /// Returns the minimum number of ticks before a timer can fire.
     fn units(&self, wait: Wait) -> u16 {
         let least = match wait {
             Wait::Exactly(least) | Wait::Between(least, _) => least,
@@ -187,7 +191,7 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
     }
 }
 
-/// A node, or one persona of a liar, after a step.
+/// Collects the outputs of one step of a node or twin.
 struct Stepped<'a, P: Protocol, C: Clientele> {
     effects: &'a mut Effects<P, C>,
     me: NodeId,
