@@ -21,7 +21,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     for path in paths {
         let id = path.file_stem().unwrap_or_default().to_string_lossy();
         let text = fs::read_to_string(&path)?;
-        writeln!(entries, "Entry {{ id: {id:?}, text: {text:?} }},")?;
+        writeln!(entries, "embed({id:?}, {text:?}),")?;
     }
     let out = Path::new(&env::var("OUT_DIR")?).join("scenarios.rs");
     Ok(fs::write(out, format!("&[{entries}]"))?)

@@ -148,7 +148,7 @@ impl Moment {
             ..Story::default()
         };
         // The card text becomes the title, which has a lower length limit.
-        let opens = story.clone().about(beat.run.clone()).is_ok();
+        let opens = story.clone().into_file(beat.run.clone()).is_ok();
         opens.then_some(story)
     }
 

@@ -1,5 +1,6 @@
-//! What a person can do to a running cluster. An action with a time is an intervention; a run is
-//! its scenario and its interventions, nothing more.
+//! Actions that a user or a scenario applies to a running cluster: faults, repairs and requests.
+//!
+//! Permalinks and run hashes depend on the order of the variants and fields, so never reorder them.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
 use quorate_core::op::{Command, Order};
@@ -21,7 +22,7 @@ pub struct MessageKey {
     pub to: Peer,
     #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
     pub number: u32,
-    /// The original is 0; copies, made by the network or a person, count from 1.
+    /// 0 for the original message. Duplicates are numbered from 1.
     #[serde(default)]
     pub copy: u8,
 }
@@ -30,92 +31,83 @@ pub struct MessageKey {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LinkTrouble {
-    /// Delays are multiplied by this many percent.
+    /// Scales message delays: 100 is normal, and 200 takes twice as long.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 10_000)))]
     pub slow_percent: Option<u32>,
-    /// How many messages in a thousand are lost.
+    /// The probability that a message is lost, in thousandths.
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub loss_permille: Option<u16>,
 }
 
-/// Something done to the cluster by a person or a scenario.
+/// A fault, repair or request that is applied to the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Action {
-    /// A node stops at once and loses what is not on its disk.
+    /// Crashes a node. It loses all state that is not on its disk.
     Kill(NodeId),
-    /// A dead node starts again with its disk.
+    /// Restarts a crashed node from its disk.
     Restart(NodeId),
-    /// A node is paused: it keeps its state, and what arrives waits.
+    /// Pauses a node. It keeps its state, and its messages and timers wait until it resumes.
     Pause(NodeId),
+    /// Resumes a paused node.
     Resume(NodeId),
-    /// A node's timers run this much slower (+) or faster (−), in thousandths.
+    /// Makes a node's clock and timers slower (positive) or faster (negative), in thousandths.
     Skew {
         node: NodeId,
         #[cfg_attr(feature = "schema", schemars(range(min = SKEW_MIN, max = SKEW_MAX)))]
         permille: i16,
     },
-    /// No message gets through from one peer to another, or both ways.
-    Cut {
-        from: Peer,
-        to: Peer,
-        both: bool,
-    },
-    Mend {
-        from: Peer,
-        to: Peer,
-        both: bool,
-    },
-    /// Cuts every link between these nodes and the other nodes.
+    /// Cuts the link from one peer to another, or in both directions. Messages in flight on it are
+    /// lost.
+    Cut { from: Peer, to: Peer, both: bool },
+    /// Restores a link that was cut, in one or both directions.
+    Mend { from: Peer, to: Peer, both: bool },
+    /// Partitions the network between these nodes and all other nodes.
     Split(NodeSet),
-    /// Cuts every link of one node to the other nodes.
+    /// Cuts all links between this node and the other nodes.
     Isolate(NodeId),
     /// Restores every link and removes all per-link overrides.
     HealAll,
-    /// One link is slow or lossy, both ways.
+    /// Makes the link between two peers slow or lossy, in both directions.
     Trouble {
         a: Peer,
         b: Peer,
         trouble: LinkTrouble,
     },
+    /// Drops a message that is in flight.
     Drop(MessageKey),
+    /// Duplicates a message that is in flight.
     Duplicate(MessageKey),
-    /// A message arrives this much later.
+    /// Postpones the arrival of a message that is in flight.
     Delay {
         message: MessageKey,
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         by: Micros,
     },
+    /// Delivers an in-flight message immediately.
     DeliverNow(MessageKey),
-    /// A client asks for something, at a node of its own choice unless one is named.
+    /// Makes a client send a request. Without `node`, the client chooses the node.
     Request {
         client: ClientId,
         node: Option<NodeId>,
         command: Command,
     },
-    /// One of a node's running timers goes off now: its index among them, ordered by name.
-    Ring {
-        node: NodeId,
-        timer: u8,
-    },
+    /// Fires one of a node's active timers immediately. `timer` is its index among them, in the
+    /// protocol's timer order.
+    Ring { node: NodeId, timer: u8 },
     /// Sends an administrative command to a node.
-    Order {
-        node: NodeId,
-        order: Order,
-    },
-    /// A node's disk is lost for good, and the node stops if it runs. A restart brings nothing back.
+    Order { node: NodeId, order: Order },
+    /// Crashes a node and erases its disk. It restarts with empty state.
     LoseDisk(NodeId),
     /// The node becomes Byzantine: from now on these peers talk to a separate copy of it.
-    Lie {
-        node: NodeId,
-        to: Peers,
-    },
+    Lie { node: NodeId, to: Peers },
 }
 
 impl Action {
-    /// Whether there is everything that it names, among so many nodes and clients.
+    /// Returns whether every node and client that the action refers to exists in a cluster of this
+    /// size, and no link connects a peer to itself.
     pub fn is_among(&self, nodes: u8, clients: usize) -> bool {
         let is = |peer: Peer| match peer {
             Peer::Node(node) => node.0 < nodes,

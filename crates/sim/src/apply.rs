@@ -1,5 +1,4 @@
-//! What people do to the world. Everything here is either carried out whole or refused with a
-//! sentence and no change.
+//! Validates actions and applies them to the world. A rejected action changes nothing.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
 use quorate_core::localized::Say;
@@ -13,12 +12,13 @@ use crate::observer::{Fate, Happening, Loss, Sink};
 use crate::queue::Due;
 use crate::world::World;
 
-/// How far a node's timers can be skewed, in thousandths: from half to double.
+/// The largest clock skew in permille, which doubles timer durations.
 pub const SKEW_MAX: i16 = 1_000;
+/// The smallest clock skew in permille, which halves timer durations.
 pub const SKEW_MIN: i16 = -500;
 
 impl<P: Protocol> World<P> {
-    /// Whether an action makes sense now, and if not, why.
+    /// Checks that the action is applicable in the current state.
     pub fn may(&self, action: &Action) -> Result<(), Say> {
         let condition = |node: NodeId| self.nodes[node.index()].condition;
         self.exists(action)?;
@@ -83,8 +83,8 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Whether an action that cuts or mends several links finds any to cut or mend, and if not, a
-    /// sentence. A plan may hold one that finds none, which is done as any other.
+    /// Returns an error if a partition, isolation or heal-all action would change no link. Such an
+    /// action is still valid in a scenario.
     pub fn finds_links(&self, action: &Action) -> Result<(), Say> {
         let group = match *action {
             Action::HealAll if self.network.is_healthy() => return Err(say!("refused.healthy")),
@@ -101,7 +101,6 @@ impl<P: Protocol> World<P> {
         Ok(())
     }
 
-    /// Whether everything an action names is there at all.
     fn exists(&self, action: &Action) -> Result<(), Say> {
         match action.is_among(self.protocol.size(), self.clients.len()) {
             true => Ok(()),
@@ -109,16 +108,16 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Moves the clock on, to act at a time at which nothing is due.
+    /// Advances the clock to `at`. No event may be due before that time.
     pub fn wait_until(&mut self, at: Micros) {
         debug_assert!(
             self.next_at().is_none_or(|next| next >= at),
-            "nothing is jumped over"
+            "advancing the clock must not skip an event"
         );
         self.now = self.now.max(at);
     }
 
-    /// Does something now.
+    /// Applies an action at the current time, as one event.
     pub fn act(&mut self, action: Action, sink: &mut impl Sink<P>) -> Result<(), Say> {
         self.may(&action)?;
         self.begin_event(Happening::Acted(action), self.steps, sink);
@@ -149,7 +148,7 @@ impl<P: Protocol> World<P> {
             Action::HealAll => self.network.heal(),
             Action::Trouble { a, b, trouble } => self.trouble(a, b, trouble),
             Action::Drop(key) => {
-                let place = self.place_of(key).expect("may() found it");
+                let place = self.place_of(key).expect("the action was validated");
                 self.lose(place, Loss::Dropped, sink);
             }
             Action::Duplicate(key) => self.duplicate(key, sink),
@@ -201,7 +200,7 @@ impl<P: Protocol> World<P> {
     fn restart(&mut self, node: NodeId, sink: &mut impl Sink<P>) {
         let slot = &mut self.nodes[node.index()];
         slot.condition = Condition::Up;
-        slot.disk_lost = false; // it has a new one
+        slot.disk_lost = false; // it restarts with an empty disk
         for persona in 0..slot.personas() {
             let slot = self.nodes[node.index()].persona_mut(persona);
             let mut out = Outbox::default();
@@ -212,7 +211,8 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Which persona of a node has this one of its running timers, and its index there.
+    /// Maps an index into the timers of all of a node's twins to a twin index and an index within
+    /// that twin.
     fn persona_of_timer(&self, node: NodeId, timer: u8) -> Option<(usize, usize)> {
         let slot = &self.nodes[node.index()];
         let mut place = usize::from(timer);
@@ -227,14 +227,16 @@ impl<P: Protocol> World<P> {
     }
 
     fn ring(&mut self, node: NodeId, timer: u8, sink: &mut impl Sink<P>) {
-        let (persona, place) = self.persona_of_timer(node, timer).expect("may() found it");
+        let (persona, place) = self
+            .persona_of_timer(node, timer)
+            .expect("the action was validated");
         let timers = &mut self.nodes[node.index()].persona_mut(persona).timers;
         timers.sort_by_key(|running| running.timer);
         let running = timers.remove(place);
         self.step_node(node, persona, Input::Timeout(running.timer), sink);
     }
 
-    /// What arrived during the pause is delivered at once, in order.
+    /// Resumes a node and requeues its deferred events for the current time, in order.
     fn resume(&mut self, node: NodeId) {
         let slot = &mut self.nodes[node.index()];
         slot.condition = Condition::Up;
@@ -243,7 +245,7 @@ impl<P: Protocol> World<P> {
             match entry.due {
                 Due::Arrival { place } => {
                     let flight = self.flights[place as usize].as_mut();
-                    let flight = flight.expect("what waits at a door is still in the table");
+                    let flight = flight.expect("a deferred message is still in flight");
                     flight.at_the_door = false;
                     flight.due = self.now;
                 }
@@ -256,7 +258,7 @@ impl<P: Protocol> World<P> {
                     }
                 }
                 Due::ClientTimeout { .. } | Due::NextRequest { .. } => {
-                    unreachable!("clients have no door at a node")
+                    unreachable!("client events are never deferred")
                 }
             }
         }
@@ -287,7 +289,7 @@ impl<P: Protocol> World<P> {
         self.network.set_trouble(b, a, trouble);
     }
 
-    /// Where a message is in the table, while it is under way.
+    /// Returns the index of a message in the in-flight table.
     fn place_of(&self, key: MessageKey) -> Option<u32> {
         let found = self
             .flights
@@ -299,7 +301,7 @@ impl<P: Protocol> World<P> {
     fn lose(&mut self, place: u32, why: Loss, sink: &mut impl Sink<P>) {
         let flight = self.flights[place as usize]
             .take()
-            .expect("only what is there is lost");
+            .expect("the message is in flight");
         self.free.push(place);
         if let Peer::Node(node) = flight.key.to {
             self.nodes[node.index()]
@@ -310,10 +312,12 @@ impl<P: Protocol> World<P> {
     }
 
     fn duplicate(&mut self, key: MessageKey, sink: &mut impl Sink<P>) {
-        let place = self.place_of(key).expect("may() found it");
-        let flight = self.flights[place as usize].as_ref().expect("it is there");
+        let place = self.place_of(key).expect("the action was validated");
+        let flight = self.flights[place as usize]
+            .as_ref()
+            .expect("the message is in flight");
         let body = flight.body.clone();
-        // The copy follows a little later than the original.
+        // The duplicate arrives shortly after the original.
         let rest = flight.due.minus(self.now);
         let due = flight.due.max(self.now).plus(Micros(rest.0 / 4 + 1));
         let same = |f: &&crate::world::InFlight<P>| {
@@ -338,10 +342,12 @@ impl<P: Protocol> World<P> {
     }
 
     fn move_due(&mut self, key: MessageKey, by: Micros, sink: &mut impl Sink<P>) {
-        let place = self.place_of(key).expect("may() found it");
-        let flight = self.flights[place as usize].as_mut().expect("it is there");
+        let place = self.place_of(key).expect("the action was validated");
+        let flight = self.flights[place as usize]
+            .as_mut()
+            .expect("the message is in flight");
         if flight.at_the_door {
-            return; // it has arrived; only its receiver is late
+            return; // already arrived at a paused node
         }
         flight.due = flight.due.plus(Micros(by.0.max(1)));
         let (no, due) = (flight.no, flight.due);
@@ -350,8 +356,10 @@ impl<P: Protocol> World<P> {
     }
 
     fn hasten(&mut self, key: MessageKey, sink: &mut impl Sink<P>) {
-        let place = self.place_of(key).expect("may() found it");
-        let flight = self.flights[place as usize].as_mut().expect("it is there");
+        let place = self.place_of(key).expect("the action was validated");
+        let flight = self.flights[place as usize]
+            .as_mut()
+            .expect("the message is in flight");
         if flight.at_the_door {
             return;
         }

@@ -1,7 +1,9 @@
-//! Nodes that lie. `sim` knows no message and could not falsify one, and need not: a liar is several copies
-//! of the honest node under one name, its *personas*, each of which speaks with some of the others ("Twins",
-//! Bano and others, 2021). So it tells two halves two things, votes twice, is silent to some and forgets what it
-//! promised, in any protocol. What no honest node could say at all is up to [`Protocol::lying`].
+//! Byzantine nodes, modeled as twins (Bano et al., "Twins: BFT Systems Made Robust", 2021).
+//!
+//! The simulator cannot forge protocol messages. Instead, a Byzantine node consists of several
+//! copies of an honest node that share one identity and each talk to a subset of the peers. This
+//! yields equivocation, double voting, selective silence and amnesia for any protocol. Messages
+//! that no honest node could send come from [`Protocol::lying`].
 
 use quorate_core::ids::{NodeId, NodeSet, Peer, Peers};
 use quorate_protocols::{Input, Protocol};
@@ -10,18 +12,20 @@ use crate::observer::Sink;
 use crate::queue::Due;
 use crate::world::{NodeSlot, World};
 
-/// The most personas of one node.
+/// The maximum number of twins of a node, including the node itself.
 pub const PERSONAS_MAX: usize = 8;
 
-/// One more copy of a node, and who speaks with it. Its own condition and clock mean nothing: they are the
-/// node's.
+/// An additional copy of a Byzantine node.
 #[derive(Clone, Debug)]
 pub struct Twin<P: Protocol> {
+    /// The peers that talk to this copy.
     pub to: Peers,
+    /// The copy's state. Its status and clock are unused; those of the original node apply.
     pub slot: NodeSlot<P>,
 }
 
-/// Which persona speaks with somebody: 0 is the node itself, the others are its twins in order.
+/// Returns the index of the twin that talks to a peer: the last one that lists it, counting from 1,
+/// or 0 for the node itself.
 pub fn persona_for(
     twins: impl DoubleEndedIterator<Item = Peers> + ExactSizeIterator,
     to: Peer,
@@ -32,7 +36,7 @@ pub fn persona_for(
         .map_or(0, |at| at + 1)
 }
 
-/// Whom a node lies to by default: every second one of the others, and of the clients.
+/// Returns the default peers of a new twin: every second other node and every second client.
 pub fn half(node: NodeId, nodes: u8, clients: u8) -> Peers {
     let others = NodeSet::all(nodes).without(node).iter().skip(1).step_by(2);
     let clients = (1..clients).step_by(2).map(quorate_core::ids::ClientId);
@@ -47,16 +51,17 @@ impl<P: Protocol> NodeSlot<P> {
         !self.twins.is_empty()
     }
 
-    /// How many personas it has: one if it is honest.
+    /// Returns the number of twins, including the node itself.
     pub fn personas(&self) -> usize {
         self.twins.len() + 1
     }
 
-    /// Which of them speaks with somebody.
+    /// Returns the index of the twin that talks to a peer.
     pub fn persona_for(&self, to: Peer) -> usize {
         persona_for(self.twins.iter().map(|twin| twin.to), to)
     }
 
+    /// Returns the twin with this index; 0 is the node itself.
     pub fn persona(&self, persona: usize) -> &NodeSlot<P> {
         match persona.checked_sub(1) {
             None => self,
@@ -73,7 +78,6 @@ impl<P: Protocol> NodeSlot<P> {
 }
 
 impl<P: Protocol> World<P> {
-    /// The nodes that lie.
     pub fn liars(&self) -> NodeSet {
         let nodes = (0u8..).map(NodeId).zip(&self.nodes);
         nodes
@@ -82,7 +86,7 @@ impl<P: Protocol> World<P> {
             .collect()
     }
 
-    /// One more copy of a node, as the first is now, for these to speak with.
+    /// Adds a twin that starts from the node's current state and talks to the given peers.
     pub(crate) fn lie(&mut self, node: NodeId, to: Peers) {
         let slot = &self.nodes[node.index()];
         let persona = slot.personas() as u8;
@@ -97,7 +101,6 @@ impl<P: Protocol> World<P> {
         self.nodes[node.index()].twins.push(Twin { to, slot: twin });
     }
 
-    /// Each persona of a node gets the same input.
     pub(crate) fn step_all_personas(
         &mut self,
         node: NodeId,

@@ -1,57 +1,60 @@
-//! A client: asks one thing at a time, asks again elsewhere when nobody answers, and follows
-//! those who name somebody better. Like a node it only says what it wants done.
+//! The client state machine. A client has one outstanding request at a time, retries at other nodes
+//! after a timeout, and follows redirects. Like a node, it performs no I/O and only returns what
+//! should be done.
 
 use std::collections::VecDeque;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 
-/// A client follows this many redirects in a row, then waits for its timeout.
+/// After this many consecutive redirects, a client waits for its timeout.
 const HINTS_MAX: u8 = 3;
 
-/// The state of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
     pub id: ClientId,
     pub asking: Option<Asking>,
-    /// What it will ask when it is done with that.
+    /// Commands that have not been sent yet, each with an optional target node.
     pub queued: VecDeque<(Command, Option<NodeId>)>,
-    /// How many nodes must give it the same answer, and the answers so far if that is more than one.
+    /// The number of matching responses that complete a request.
     answers_needed: u8,
+    /// The responses to the pending request, if more than one is needed.
     answers: Vec<(NodeId, Response)>,
-    /// Who answered last, or was named.
+    /// The default target: the last node that served a request or was named in a redirect.
     favourite: NodeId,
     next_number: u32,
-    /// What it last learnt of each key, to ask for swaps that can work.
+    /// The last value read from or written to each key, used as the expected value of generated
+    /// swaps.
     seen: [Option<u32>; Key::COUNT as usize],
 }
 
-/// The request that a client waits for.
+/// A client's outstanding request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Asking {
     pub id: RequestId,
     pub command: Command,
     pub node: NodeId,
-    /// Counts from 1.
+    /// The number of attempts, including the current one.
     pub tries: u32,
-    /// Whose turn it was at the last timeout. Redirects do not move it: two nodes that name
-    /// each other must not keep the client from asking everybody else.
+    /// The position in the round-robin of retries. Redirects do not change it, so two nodes that
+    /// redirect to each other cannot trap the client.
     turn: NodeId,
+    /// The number of redirects followed since the last timeout.
     hints: u8,
-    /// Nodes may hear it more than once: it was sent again, or the network has doubled it.
+    /// The request was resent or duplicated, so nodes may receive it more than once.
     repeated: bool,
 }
 
-/// What a client wants done.
+/// What the caller must do after a client step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wish {
-    /// Send the current request to its node and set the timer anew.
+    /// Send the pending request and restart the timeout.
     Ask,
-    /// The node is there but cannot help yet: ask again a little sooner than otherwise.
+    /// The node is busy: retry after a shortened timeout.
     Soon,
-    /// The request is settled: stop the timer, and record what was answered.
+    /// The request has finished: cancel the timeout and record the response.
     Settled(RequestId, Response),
-    /// Nothing to do but wait for the timer.
+    /// Do nothing.
     Wait,
 }
 
@@ -69,18 +72,17 @@ impl Client {
         }
     }
 
-    /// The same client, but it needs this many equal answers.
+    /// Sets the number of matching responses that complete a request.
     pub fn needing(mut self, answers: u8) -> Client {
         self.answers_needed = answers;
         self
     }
 
-    /// Somebody wants this asked. It waits its turn.
     pub fn want(&mut self, command: Command, node: Option<NodeId>) {
         self.queued.push_back((command, node));
     }
 
-    /// Takes the next thing to ask, when it is free.
+    /// Starts the next queued request if the client is idle.
     pub fn begin(&mut self) -> Wish {
         if self.asking.is_some() {
             return Wish::Wait;
@@ -107,7 +109,7 @@ impl Client {
         Wish::Ask
     }
 
-    /// Nobody answered in time: the next of these nodes is asked.
+    /// Handles a timeout by retrying at the next of `nodes`, in round-robin order.
     pub fn retry(&mut self, nodes: NodeSet) -> Wish {
         let Some(asking) = &mut self.asking else {
             return Wish::Wait;
@@ -121,19 +123,19 @@ impl Client {
         Wish::Ask
     }
 
-    /// The network has doubled its request, so that one node may have taken it and another refuse it.
+    /// Records that the network duplicated the request, so one copy may succeed while another is
+    /// rejected.
     pub fn doubled(&mut self, id: RequestId) {
         if let Some(asking) = self.asking.as_mut().filter(|asking| asking.id == id) {
             asking.repeated = true;
         }
     }
 
-    /// Nobody answered in time, and asking again might do twice what is wanted once: it stays
-    /// unknown what became of the request.
+    /// Handles a timeout of a request that is unsafe to resend. Its outcome stays unknown.
     pub fn give_up(&mut self, nodes: u8) -> Wish {
         match self.asking.take() {
             Some(asking) => {
-                // Whoever was asked may be dead: the next request goes elsewhere.
+                // The node may be down, so send the next request elsewhere.
                 self.favourite = NodeId((asking.node.0 + 1) % nodes);
                 Wish::Settled(asking.id, Response::Unsure)
             }
@@ -141,13 +143,13 @@ impl Client {
         }
     }
 
-    /// What this client last read from a key or wrote to it; `None` for nothing.
+    /// Returns the last value that this client read from or wrote to the key.
     pub fn last_seen(&self, key: Key) -> Option<u32> {
         self.seen[usize::from(key.0) % self.seen.len()]
     }
 
-    /// What to make of an answer where a node that refuses a request speaks for itself: where the request
-    /// was heard before, nobody knows what became of that.
+    /// Turns a rejection into an unknown outcome if another copy of the request may have succeeded.
+    /// For protocols in which a rejection only speaks for one node.
     pub fn doubt(&self, response: Response) -> Response {
         match self.asking {
             Some(asking) if asking.repeated && response == Response::Failed => Response::Unsure,
@@ -155,10 +157,9 @@ impl Client {
         }
     }
 
-    /// A node said something.
     pub fn hear(&mut self, from: NodeId, id: RequestId, response: Response) -> Wish {
         let Some(asking) = self.asking.as_mut().filter(|asking| asking.id == id) else {
-            return Wish::Wait; // late news about something already settled
+            return Wish::Wait; // stale response to a finished request
         };
         let settles = !matches!(response, Response::Redirect(_) | Response::Busy);
         if settles && self.answers_needed > 1 {
@@ -183,7 +184,7 @@ impl Client {
                 self.asking = None;
                 Wish::Settled(id, response)
             }
-            // Only the node asked last may send it elsewhere: an old hint is worth nothing.
+            // Ignore stale redirects from nodes other than the current target.
             Response::Redirect(to) if from == asking.node && asking.hints < HINTS_MAX => {
                 asking.hints += 1;
                 asking.node = to;
@@ -220,7 +221,7 @@ mod tests {
     };
 
     fn asking(client: &Client) -> (u8, u32) {
-        let asking = client.asking.expect("the client waits for an answer");
+        let asking = client.asking.expect("a request is pending");
         (asking.node.0, asking.tries)
     }
 
@@ -230,10 +231,14 @@ mod tests {
         client.want(WRITE, None);
         client.want(WRITE, None);
         assert_eq!(client.begin(), Wish::Ask);
-        assert_eq!(client.begin(), Wish::Wait, "one thing at a time");
+        assert_eq!(
+            client.begin(),
+            Wish::Wait,
+            "only one request may be pending"
+        );
         assert_eq!(client.retry(NodeSet::all(5)), Wish::Ask);
         assert_eq!(asking(&client), (1, 2));
-        let id = client.asking.expect("it asks").id;
+        let id = client.asking.expect("a request is pending").id;
         assert_eq!(
             client.hear(NodeId(1), id, Response::Redirect(NodeId(4))),
             Wish::Ask
@@ -245,9 +250,17 @@ mod tests {
         );
         let done = Response::Done { value: None };
         assert_eq!(client.hear(NodeId(4), id, done), Wish::Settled(id, done));
-        assert_eq!(client.hear(NodeId(4), id, done), Wish::Wait, "told twice");
+        assert_eq!(
+            client.hear(NodeId(4), id, done),
+            Wish::Wait,
+            "a duplicate response is ignored"
+        );
         assert_eq!(client.begin(), Wish::Ask);
-        assert_eq!(asking(&client), (4, 1), "it goes back to who answered");
+        assert_eq!(
+            asking(&client),
+            (4, 1),
+            "the next request goes to the node that answered"
+        );
     }
 
     #[test]
@@ -263,7 +276,7 @@ mod tests {
         let mut client = Client::new(ClientId(0), NodeId(0));
         client.want(WRITE, None);
         client.begin();
-        client.doubled(client.asking.expect("it asks").id);
+        client.doubled(client.asking.expect("a request is pending").id);
         assert_eq!(client.doubt(Response::Failed), Response::Unsure);
     }
 
@@ -272,10 +285,10 @@ mod tests {
         let mut client = Client::new(ClientId(0), NodeId(0));
         client.want(WRITE, None);
         client.begin();
-        let id = client.asking.expect("it asks").id;
+        let id = client.asking.expect("a request is pending").id;
         let mut sent = 0;
         for i in 0..20 {
-            let from = client.asking.expect("it asks").node;
+            let from = client.asking.expect("a request is pending").node;
             let to = NodeId(1 - i % 2);
             sent += u32::from(client.hear(from, id, Response::Redirect(to)) == Wish::Ask);
         }
@@ -287,13 +300,13 @@ mod tests {
         let mut client = Client::new(ClientId(0), NodeId(0));
         client.want(WRITE, None);
         client.begin();
-        let id = client.asking.expect("it asks").id;
+        let id = client.asking.expect("a request is pending").id;
         let mut asked = vec![0];
         for _ in 0..4 {
             client.retry(NodeSet::all(5));
-            let node = client.asking.expect("it asks").node;
+            let node = client.asking.expect("a request is pending").node;
             asked.push(node.0);
-            // Whoever is asked names node 1, which is cut off and says nothing.
+            // Every node redirects to node 0, which never responds.
             client.hear(node, id, Response::Redirect(NodeId(0)));
         }
         assert_eq!(asked, [0, 1, 2, 3, 4]);

@@ -1,4 +1,4 @@
-//! How long a message takes: four distributions, in whole microseconds.
+//! Message delay distributions, sampled in whole microseconds.
 
 use quorate_core::ids::Micros;
 use serde::{Deserialize, Serialize};
@@ -11,21 +11,24 @@ use crate::rng::Draw;
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Delay {
+    /// Every message takes the same time.
     Fixed(#[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))] Micros),
+    /// Uniformly distributed between `min` and `max`.
     Uniform {
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         min: Micros,
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         max: Micros,
     },
-    /// `min` plus an exponential wait of this mean.
+    /// `min` plus an exponentially distributed delay with this mean.
     Exponential {
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         min: Micros,
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         mean: Micros,
     },
-    /// The logarithm is normal; `spread_permille` is its standard deviation in thousandths.
+    /// Log-normally distributed. `spread_permille` is the standard deviation of the logarithm, in
+    /// thousandths.
     LogNormal {
         #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
         median: Micros,
@@ -43,11 +46,12 @@ impl Default for Delay {
     }
 }
 
-/// No message takes longer than this, whatever the shape says: a run has to get on.
+/// The cap on every delay, so that a long tail cannot stall a run.
 pub const DELAY_MAX: Micros = Micros::from_millis(60_000);
 
 impl Delay {
-    /// Draws one delay: at least a microsecond, so that nothing arrives when it is sent.
+    /// Samples a delay. It is at least one microsecond, so a message never arrives at its send
+    /// time.
     pub fn draw(self, draw: &mut Draw) -> Micros {
         let micros = match self {
             Delay::Fixed(micros) => micros.0,

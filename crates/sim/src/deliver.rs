@@ -1,5 +1,4 @@
-//! Messages are delivered, nodes and clients take their steps, and what they ask for is
-//! done.
+//! Delivers messages, steps nodes and clients, and applies their outputs.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
 use quorate_protocols::host::Host;
@@ -15,12 +14,10 @@ use crate::scenario::ASKS_ALL_FIRST;
 use crate::world::{InFlight, Running, World};
 
 impl<P: Protocol> World<P> {
-    /// A message comes to its receiver.
+    /// Delivers a message, or defers it if the receiver is paused.
     pub(crate) fn arrive(&mut self, entry: Entry, place: u32, sink: &mut impl Sink<P>) {
         let seat = &mut self.flights[place as usize];
-        let flight = seat
-            .as_mut()
-            .expect("an entry called off is dropped when it comes up");
+        let flight = seat.as_mut().expect("stale queue entries were discarded");
         if let Peer::Node(node) = flight.key.to
             && self.nodes[node.index()].condition == Condition::Paused
         {
@@ -29,7 +26,7 @@ impl<P: Protocol> World<P> {
             self.nodes[node.index()].door.push(entry);
             return;
         }
-        let flight = seat.take().expect("it was there a moment ago");
+        let flight = seat.take().expect("the message is in flight");
         self.free.push(place);
         self.begin_event(Happening::Arrived(flight.no), flight.sent_by, sink);
         match (flight.key.to, flight.key.from) {
@@ -44,7 +41,7 @@ impl<P: Protocol> World<P> {
             (Peer::Client(client), Peer::Node(from)) => {
                 sink.fate(flight.no, Fate::Delivered(self.now));
                 let Body::Response { id, response } = flight.body else {
-                    unreachable!("nodes send clients nothing but responses")
+                    unreachable!("nodes only send responses to clients")
                 };
                 let asker = &mut self.clients[client.index()].client;
                 let response = match self.protocol.capabilities().rejection_is_final {
@@ -54,11 +51,11 @@ impl<P: Protocol> World<P> {
                 let wish = asker.hear(from, id, response);
                 self.grant(client, wish, sink);
             }
-            (Peer::Client(_), Peer::Client(_)) => unreachable!("clients do not talk to each other"),
+            (Peer::Client(_), Peer::Client(_)) => unreachable!("clients do not message each other"),
         }
     }
 
-    /// Gives a node, or one persona of a liar, one input, and does all it asks for.
+    /// Feeds one input to a node or twin and applies its outputs.
     pub(crate) fn step_node(
         &mut self,
         node: NodeId,
@@ -83,7 +80,7 @@ impl<P: Protocol> World<P> {
         self.apply_outputs(node, persona, sink);
     }
 
-    /// Does what a node asked for in its last step.
+    /// Applies and clears the outputs in `self.outbox`.
     pub(crate) fn apply_outputs(&mut self, node: NodeId, persona: usize, sink: &mut impl Sink<P>) {
         let mut outbox = std::mem::take(&mut self.outbox);
         outbox.apply(&mut Stepped {
@@ -116,8 +113,9 @@ impl<P: Protocol> World<P> {
             .find(|running| running.timer == timer)
         {
             (running.due, running.set_by) = (due, set_by);
-            // Most timers are reset again and again. The entry that is in the queue already
-            // comes up too early and is put back then; that beats a new entry for each time.
+            // Timers are reset far more often than they fire. When one is postponed, keep its queue
+            // entry and let `drop_stale` requeue it, which is cheaper than adding an entry per
+            // reset.
             if running.queued > due {
                 running.queued = due;
                 running.ticket = self.queue.put(due, timer_of(node, persona));
@@ -134,7 +132,7 @@ impl<P: Protocol> World<P> {
         });
     }
 
-    /// Sends a message over a link.
+    /// Sends a message through the network, which may delay, drop or duplicate it.
     pub(crate) fn send(&mut self, from: Peer, to: Peer, body: Body<P>, sink: &mut impl Sink<P>) {
         let passage = self.network.pass(from, to, self.now);
         let key = MessageKey {
@@ -148,7 +146,7 @@ impl<P: Protocol> World<P> {
             Body::Request { id, command } => self.digest.add(&(6u8, to, id, command)),
             Body::Response { id, response } => self.digest.add(&(7u8, from, id, response)),
         }
-        // A lost message gets halfway, so that one can see where it was going.
+        // A lost message travels halfway, so that the animation shows where it was going.
         let half = Micros(self.now.0 + (passage.due.0 - self.now.0) / 2);
         let lost = match (self.network.is_cut(from, to), passage.lost) {
             (true, _) => Some((half, Loss::Cut)),
@@ -161,7 +159,7 @@ impl<P: Protocol> World<P> {
         self.launch(key, body, passage.due, lost, sink);
     }
 
-    /// Puts a message on its way.
+    /// Reports a message to the observer and schedules its arrival, unless it is lost.
     pub(crate) fn launch(
         &mut self,
         key: MessageKey,
@@ -207,7 +205,7 @@ impl<P: Protocol> World<P> {
         self.queue.put(due, Due::Arrival { place });
     }
 
-    /// Lets a client ask the next thing it wants, if it is free.
+    /// Starts the client's next queued request if it is idle.
     pub(crate) fn ask_next(&mut self, client: ClientId, sink: &mut impl Sink<P>) {
         let wish = self.clients[client.index()].client.begin();
         if let (Wish::Ask, Some(asking)) = (wish, self.clients[client.index()].client.asking) {
@@ -216,17 +214,19 @@ impl<P: Protocol> World<P> {
         self.grant(client, wish, sink);
     }
 
-    /// Does what a client asked for.
     pub(crate) fn grant(&mut self, client: ClientId, wish: Wish, sink: &mut impl Sink<P>) {
         let slot = &mut self.clients[client.index()];
         match wish {
             Wish::Wait => {}
             Wish::Ask => {
-                let asking = slot.client.asking.expect("who asks has something to ask");
+                let asking = slot
+                    .client
+                    .asking
+                    .expect("a sending client has a pending request");
                 slot.draws += 1;
-                // The timeout doubles each time that everybody has been asked, up to fourfold, so that a
-                // cluster with many clients is not buried under their retries, and whoever asked
-                // the dead soon comes to the living; a little chance keeps clients from moving in step.
+                // Exponential backoff: the timeout doubles, up to a factor of four, after each full
+                // round over the nodes. This avoids retry storms while still moving past crashed
+                // nodes quickly. Jitter keeps clients from synchronizing.
                 let tries = asking.tries - 1;
                 let rounds = match self.version < ASKS_ALL_FIRST {
                     true => tries,
@@ -264,7 +264,7 @@ impl<P: Protocol> World<P> {
     }
 }
 
-/// A node, or one persona of a liar, after a step.
+/// Applies the outputs of one step of a node or twin to the world.
 struct Stepped<'a, P: Protocol, S> {
     world: &'a mut World<P>,
     node: NodeId,

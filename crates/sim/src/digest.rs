@@ -1,9 +1,11 @@
-//! A running hash of everything that happens. It is the same on every machine: numbers are taken
-//! at a fixed width, while the standard library's hashing of enums follows the pointer's width.
+//! A platform-independent running hash of a run's events.
+//!
+//! Derived `Hash` implementations write lengths and enum discriminants at pointer width, so this
+//! hasher widens integers to 64 bits to give the same result on wasm32 and native targets.
 
 use std::hash::{Hash, Hasher};
 
-/// Folds what happens into 64 bits.
+/// A 64-bit running hash. Recorded runs depend on its exact output.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Digest(u64);
 
@@ -14,7 +16,6 @@ impl Default for Digest {
 }
 
 impl Digest {
-    /// Takes one more thing in.
     pub fn add(&mut self, thing: &impl Hash) {
         thing.hash(self);
     }

@@ -1,5 +1,12 @@
-//! The world that protocols run in: time, chance, the network, faults. It knows no protocol: it
-//! carries out what a protocol's steps ask for, one event after the other.
+//! A deterministic discrete-event simulator for quorum protocols.
+//!
+//! A [`world::World`] holds the nodes, the clients, the network and the event queue. It is generic
+//! over the protocol: it feeds inputs to the nodes and carries out their outputs, one event at a
+//! time. An [`action::Action`] injects a fault or a request, and an [`observer::Sink`] receives
+//! everything that happens.
+//!
+//! A run is fully determined by its [`scenario::Scenario`], on every platform. The [`scenario`]
+//! module also defines the JSON file format and the permalink encoding.
 
 pub mod action;
 pub mod apply;

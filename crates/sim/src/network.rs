@@ -1,4 +1,5 @@
-//! Links: which are cut, slow or lossy, and when a message sent over one arrives.
+//! The network model: link cuts and partitions, per-link overrides, and the sampling of delay, loss
+//! and duplication.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
 
@@ -7,41 +8,41 @@ use crate::delay::DELAY_MAX;
 use crate::rng::{Draw, For};
 use crate::scenario::NetworkSettings;
 
-/// A loss of all messages, in thousandths.
+/// The loss rate at which every message is lost.
 const ALL_PERMILLE: u16 = 1_000;
 
-/// The state of all links between n nodes and some clients.
+/// The state of all directed links between nodes and clients.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Network {
     settings: NetworkSettings,
     seed: u64,
     nodes: u8,
     peers: u8,
-    /// Row: from; bit: to. Set when no message gets through.
+    /// A bit matrix: bit `to` of row `from` is set if that link is cut.
     cut: Vec<u128>,
-    /// Links that are not as the settings say, by (from, to), sorted; one entry a direction.
+    /// Per-link overrides as `(from, to, override)`, sorted by link.
     trouble: Vec<(u8, u8, LinkTrouble)>,
-    /// Messages sent so far over each link: draws are keyed by it.
+    /// The number of messages sent on each link, which keys their random samples.
     sent: Vec<u32>,
-    /// The latest arrival over each link, for networks that keep the order; else empty.
+    /// The latest arrival time on each link if links are FIFO; otherwise empty.
     latest: Vec<Micros>,
 }
 
-/// What the network does with one message.
+/// The sampled outcome of sending one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Passage {
-    /// Its number on its link.
+    /// The message's sequence number on its link.
     pub number: u32,
     pub due: Micros,
     pub lost: bool,
-    /// When a second copy arrives, if the network makes one.
+    /// The arrival time of the duplicate, if the network creates one.
     pub copy_due: Option<Micros>,
 }
 
 impl Network {
     pub fn new(settings: NetworkSettings, seed: u64, nodes: u8, clients: u8) -> Network {
         let peers = nodes + clients;
-        assert!(peers < 128, "all peers fit into one row of bits");
+        assert!(peers < 128, "peers must fit in a 128-bit mask");
         let links = usize::from(peers) * usize::from(peers);
         Network {
             settings,
@@ -59,17 +60,17 @@ impl Network {
         }
     }
 
-    /// One more client, whose links are as the settings say.
+    /// Adds a client whose links have the default settings.
     pub fn add_client(&mut self) {
         let peers = usize::from(self.peers);
         self.sent = with_one_more(&self.sent, peers);
         self.latest = with_one_more(&self.latest, peers);
         self.cut.push(0);
         self.peers += 1;
-        assert!(self.peers < 128, "all peers fit into one row of bits");
+        assert!(self.peers < 128, "peers must fit in a 128-bit mask");
     }
 
-    /// Nodes first, then clients.
+    /// Returns the index of a peer: nodes first, then clients.
     fn flat(&self, peer: Peer) -> u8 {
         match peer {
             Peer::Node(node) => node.0,
@@ -89,8 +90,8 @@ impl Network {
         usize::from(self.flat(from)) * usize::from(self.peers) + usize::from(self.flat(to))
     }
 
-    /// Sends one message: numbers it and draws what becomes of it. A cut link takes a number too,
-    /// so that cutting and mending does not change the delays of later messages.
+    /// Numbers a message and samples its delay, loss and duplication. Messages on a cut link are
+    /// numbered too, so that a cut does not change the delays of later messages.
     pub fn pass(&mut self, from: Peer, to: Peer, now: Micros) -> Passage {
         let link = self.link(from, to);
         let number = self.sent[link];
@@ -107,7 +108,7 @@ impl Network {
         let due = match self.latest.get_mut(link) {
             None => due,
             Some(latest) => {
-                // In order: none overtakes another.
+                // FIFO link: arrive after the previous message.
                 *latest = due.max(latest.plus(Micros(1)));
                 *latest
             }
@@ -167,7 +168,7 @@ impl Network {
         }
     }
 
-    /// Every link is as the settings say again.
+    /// Restores all links and removes all overrides.
     pub fn heal(&mut self) {
         self.cut.fill(0);
         self.trouble.clear();
@@ -177,7 +178,8 @@ impl Network {
         self.trouble.is_empty() && self.cut.iter().all(|&row| row == 0)
     }
 
-    /// Every direction that is cut or in trouble, in order.
+    /// Returns `(from, to, is_cut, override)` for every link that is cut or has an override, in
+    /// link order.
     pub fn faults(&self) -> Vec<(Peer, Peer, bool, LinkTrouble)> {
         let mut faults = Vec::new();
         if self.is_healthy() {
@@ -195,24 +197,25 @@ impl Network {
         faults
     }
 
-    /// Whether a message can get through: no message does where all are lost.
+    /// Returns whether the link is neither cut nor losing every message.
     pub fn carries(&self, from: Peer, to: Peer) -> bool {
         let loss = self.trouble_of(from, to).loss_permille;
         let loss = loss.unwrap_or(self.settings.loss_permille);
         !self.is_cut(from, to) && loss < ALL_PERMILLE
     }
 
-    /// Whether messages can get through everywhere, without a look at each link.
+    /// Returns `true` if no link has a fault and the loss rate is below 100%. Faster than testing
+    /// each link.
     pub fn carries_all(&self) -> bool {
         self.is_healthy() && self.settings.loss_permille < ALL_PERMILLE
     }
 
-    /// Whether messages can get through both ways.
+    /// Returns whether messages can pass in both directions.
     pub fn links(&self, a: Peer, b: Peer) -> bool {
         self.carries(a, b) && self.carries(b, a)
     }
 
-    /// For each node those that its messages can get through to, itself included.
+    /// Returns, for each node, the nodes it can send to directly, including itself.
     pub fn reach(&self) -> Vec<NodeSet> {
         let all = NodeSet::all(self.nodes);
         if self.carries_all() {
@@ -223,8 +226,8 @@ impl Network {
         all.iter().map(of).collect()
     }
 
-    /// Groups of nodes that can still talk both ways, directly or through others, the largest
-    /// first (then by their first member).
+    /// Returns the connected components over links that are uncut in both directions, ordered by
+    /// decreasing size and then by members.
     pub fn islands(&self) -> Vec<NodeSet> {
         let mut rest = NodeSet::all(self.nodes);
         let mut islands = Vec::new();
@@ -248,7 +251,7 @@ impl Network {
     }
 }
 
-/// A table of all links with a row and a column more. An empty one stays empty.
+/// Extends a square matrix by one row and one column. An empty matrix stays empty.
 fn with_one_more<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
     let mut wider = Vec::new();
     for row in links.chunks(peers) {
@@ -261,7 +264,8 @@ fn with_one_more<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
     wider
 }
 
-/// The same for a link in clusters of any size, so that adding a node changes no other delay.
+/// Returns an RNG key that is independent of the cluster size, so that adding a node changes no
+/// other delay.
 fn link_key(from: Peer, to: Peer) -> u64 {
     let one = |peer| match peer {
         Peer::Node(node) => u64::from(node.0),
@@ -323,7 +327,7 @@ mod tests {
             .collect();
         assert!(
             !dues.is_sorted(),
-            "without the rule some message overtakes another"
+            "a reordering network lets messages overtake"
         );
     }
 
@@ -403,6 +407,6 @@ mod tests {
         );
         let lossy = |net: &mut Network| net.pass(node(0), node(1), Micros::ZERO).lost;
         let lost = (0..1_000).filter(|_| lossy(&mut net)).count();
-        assert!((860..940).contains(&lost), "{lost} of a lossy link");
+        assert!((860..940).contains(&lost), "lost {lost} of 1,000 messages");
     }
 }

@@ -1,4 +1,4 @@
-//! Who listens to a world. A recorder keeps everything, a replay or a search nothing.
+//! The observer interface through which the simulator reports events.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
@@ -6,45 +6,42 @@ use quorate_protocols::{Body, Input, Note, Protocol};
 
 use crate::action::{Action, MessageKey};
 
-/// Why a message never arrives.
+/// The reason a message was lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum Loss {
-    /// The network lost it, by its loss rate.
+    /// Random loss, according to the link's loss rate.
     Chance,
-    /// Its link was cut.
     Cut,
-    /// The receiver was down.
     ReceiverDown,
-    /// A person dropped it.
+    /// An action dropped the message.
     Dropped,
 }
 
-/// What became of a message.
+/// The delivery status of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Fate {
     UnderWay,
-    /// Waits until its receiver is resumed.
+    /// The message has reached a paused node and waits for it to resume.
     AtTheDoor,
     Delivered(Micros),
     Lost(Micros, Loss),
 }
 
-/// One event of a run.
+/// One step of a run.
 #[derive(PartialEq, Debug)]
 pub enum Happening<P: Protocol> {
-    /// All nodes started. Always the first event.
+    /// All nodes started. This is always the first event.
     Started,
-    /// The message with this number came to its receiver; its fate says whether it was taken in.
+    /// The message with this id reached its receiver. Its delivery status tells whether it was
+    /// processed.
     Arrived(u32),
-    /// A node's timer went off.
     Rang(NodeId, P::Timer),
-    /// A client asked again, or asked for the first time.
+    /// A client timed out or generated a new request.
     Asked(ClientId),
-    /// Somebody did something to the cluster.
     Acted(Action),
 }
 
-// Derived, these would ask for a protocol that can be copied, which none needs to be.
+// Implemented by hand because deriving would require `P: Copy`.
 impl<P: Protocol> Clone for Happening<P> {
     fn clone(&self) -> Self {
         *self
@@ -53,28 +50,28 @@ impl<P: Protocol> Clone for Happening<P> {
 
 impl<P: Protocol> Copy for Happening<P> {}
 
-/// A message as it is sent.
+/// A message at the moment it is sent.
 #[derive(Debug)]
 pub struct Sent<'a, P: Protocol> {
-    /// Counts all messages of the run.
+    /// The message's sequence number within the run.
     pub no: u32,
     pub key: MessageKey,
     pub body: &'a Body<P>,
     pub at: Micros,
     pub due: Micros,
-    /// If it is already known to get lost: when that shows, and why.
+    /// The time and reason of the loss, if it is already determined.
     pub lost: Option<(Micros, Loss)>,
 }
 
-/// Hears of everything that happens, in order: first the event, then what follows from it.
+/// Receives each event of a run, followed by its effects. All methods default to doing nothing.
 pub trait Sink<P: Protocol> {
-    /// `cause` is the number of the event that made this one happen.
+    /// Begins an event. The last argument is the step number of the event that caused it.
     fn event(&mut self, _at: Micros, _what: Happening<P>, _cause: u64) {}
     fn sent(&mut self, _message: Sent<'_, P>) {}
     fn fate(&mut self, _no: u32, _fate: Fate) {}
-    /// A message will arrive at another time than was said.
+    /// Reports that the arrival time of a message has changed.
     fn moved(&mut self, _no: u32, _now: Micros, _due: Micros) {}
-    /// A node, as it is now, is about to take this in.
+    /// Reports an input to a node, with the node's state before it handles the input.
     fn hears(
         &mut self,
         _protocol: &P,
@@ -84,15 +81,17 @@ pub trait Sink<P: Protocol> {
     ) {
     }
     fn note(&mut self, _node: NodeId, _note: Note) {}
-    /// A node's disk is as it is now because the node started, not because of a step.
+    /// Reports that a node restarted, which may have changed its durable state.
     fn started(&mut self, _node: NodeId) {}
-    /// A node's disk is blank, whatever was on it.
+    /// Reports that a node's durable state was erased.
     fn disk_lost(&mut self, _node: NodeId) {}
+    /// Reports the first transmission of a client request.
     fn asked(&mut self, _id: RequestId, _command: Command) {}
+    /// Reports the outcome of a client request.
     fn settled(&mut self, _id: RequestId, _response: Response) {}
 }
 
-/// Hears nothing.
+/// An observer that ignores everything.
 pub struct Deaf;
 
 impl<P: Protocol> Sink<P> for Deaf {}

@@ -1,5 +1,5 @@
-//! What is done to a copy of a world to ask it something: clients that are busy by themselves fall
-//! silent, another one is added, and a client is told whom to turn to. A run knows none of this.
+//! Changes that availability probes make to a cloned world: stopping the workload, adding a client
+//! and steering its requests. They are never applied to a recorded run.
 
 use quorate_core::ids::{ClientId, Micros, NodeSet};
 use quorate_core::op::{Command, Key};
@@ -9,13 +9,14 @@ use crate::client::Client;
 use crate::observer::Sink;
 use crate::world::{ClientSlot, World};
 
-/// The longest timeout of a client that may ask again, and the shortest of one that may not.
+/// The longest client timeout in a probe, if writes can be retried.
 const SOON: Micros = Micros::from_millis(500);
+/// The shortest client timeout in a probe, if writes cannot be retried.
 const LONG: Micros = Micros::from_millis(5_000);
 
 impl<P: Protocol> World<P> {
-    /// Clients think of nothing to ask any more, and soon ask again when nobody answers, or wait for long
-    /// where they cannot: it matters what the cluster can do, not how long they wait.
+    /// Stops the generated workload and adjusts the client timeout, so that a probe measures the
+    /// cluster and not the clients' settings.
     pub fn hurry_clients(&mut self) {
         self.habits.busy_every = None;
         let write = Command::Write {
@@ -29,7 +30,7 @@ impl<P: Protocol> World<P> {
         self.drop_stale();
     }
 
-    /// One more client, whose links are whole.
+    /// Adds a client with healthy links.
     pub fn add_client(&mut self) -> ClientId {
         let id = ClientId(self.clients.len() as u8);
         self.network.add_client();
@@ -44,8 +45,8 @@ impl<P: Protocol> World<P> {
         id
     }
 
-    /// From now on a client turns to these nodes only. If it waits, it asks the next of them at once,
-    /// where it may ask again at all.
+    /// Restricts a client's retries to `nodes`. A pending request is retried at once if that is
+    /// safe.
     pub fn let_client_ask(&mut self, id: ClientId, nodes: NodeSet, sink: &mut impl Sink<P>) {
         let slot = &mut self.clients[id.index()];
         slot.asks = nodes;

@@ -1,37 +1,36 @@
-//! What is due, ordered by time and then by the order in which it was put there.
+//! The event queue, ordered by time and then by insertion order.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::BinaryHeap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 
-/// Something that will happen unless it is called off. Calling off is lazy: an entry whose number
-/// no longer matches what it points at is skipped.
+/// A scheduled event. Cancellation is lazy: an entry that no longer matches the state it refers to
+/// is skipped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Due {
-    /// The message in this place of the table arrives.
+    /// The message at this index of the in-flight table arrives.
     Arrival {
         place: u32,
     },
     Timer {
         node: NodeId,
-        /// Which of its personas: 0 unless it lies.
+        /// 0 unless the node is Byzantine.
         persona: u8,
     },
     ClientTimeout {
         client: ClientId,
     },
-    /// A busy client makes its next request.
+    /// A client generates its next workload request.
     NextRequest {
         client: ClientId,
     },
 }
 
-/// One entry.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Entry {
     pub at: Micros,
-    /// Given in order; also the ticket by which timers know their own entry.
+    /// The insertion sequence number. It breaks ties and lets a timer identify its entry.
     pub ticket: u64,
     pub due: Due,
 }
@@ -48,7 +47,6 @@ impl PartialOrd for Entry {
     }
 }
 
-/// The event queue.
 #[derive(Clone, Debug, Default)]
 pub struct Queue {
     heap: BinaryHeap<Reverse<Entry>>,
@@ -56,7 +54,7 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// Puts something in; the ticket tells this entry from all others.
+    /// Schedules an event and returns its unique sequence number.
     pub fn put(&mut self, at: Micros, due: Due) -> u64 {
         self.tickets += 1;
         self.heap.push(Reverse(Entry {

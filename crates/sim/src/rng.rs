@@ -1,13 +1,16 @@
-//! Seeded chance. Every draw has a key made of what is drawn for, and its own small generator;
-//! there is no common stream. So killing one node changes no delay of an unrelated message, and
-//! two branches of a run stay comparable.
+//! Keyed, deterministic random number generation.
+//!
+//! There is no shared stream: each random decision seeds its own generator from the run's seed, a
+//! purpose, a subject and a counter. Crashing one node therefore changes no unrelated delay, and
+//! branches of a run stay comparable.
 
 use quorate_core::ids::Micros;
 use quorate_protocols::Wait;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-/// What is drawn. The numbers are part of every recorded run: never change one.
+/// What a random number is used for. Recorded runs depend on the discriminants, so never change
+/// them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
 pub enum For {
@@ -20,11 +23,12 @@ pub enum For {
     Up = 7,
 }
 
-/// A generator for one draw, or for the few that belong together.
+/// A generator for one random decision.
 pub struct Draw(Xoshiro256PlusPlus);
 
 impl Draw {
-    /// `what` says what is drawn, `who` for whom, and `which` counts the draws.
+    /// Creates the generator for one decision. `who` identifies the link, node or client, and
+    /// `which` counts its decisions.
     pub fn new(seed: u64, what: For, who: u64, which: u64) -> Draw {
         let mut key = mix(seed ^ 0x51ab_3c55_9e37_79b9);
         key = mix(key ^ what as u64);
@@ -33,35 +37,37 @@ impl Draw {
         Draw(Xoshiro256PlusPlus::seed_from_u64(key))
     }
 
-    /// A whole number from `min` to `max`, both included.
+    /// Samples an integer uniformly from `min..=max`.
     pub fn between(&mut self, min: u64, max: u64) -> u64 {
-        debug_assert!(min <= max, "an empty range cannot be drawn from");
+        debug_assert!(min <= max, "the range must not be empty");
         self.0.random_range(min..=max)
     }
 
-    /// True this many times in a thousand.
+    /// Returns `true` with probability `permille / 1000`.
     pub fn permille(&mut self, permille: u16) -> bool {
         permille > 0 && self.between(0, 999) < u64::from(permille)
     }
 
-    /// Evenly from (0, 1], made from whole numbers so that it is the same everywhere.
+    /// Samples uniformly from (0, 1]. The value is derived from an integer, so it is the same on
+    /// all platforms.
     pub fn unit(&mut self) -> f64 {
         (self.between(1, 1 << 53)) as f64 / (1u64 << 53) as f64
     }
 
-    /// An exponential wait with this mean.
+    /// Samples an exponential distribution.
     pub fn exponential(&mut self, mean: u64) -> u64 {
         (-libm::log(self.unit()) * mean as f64) as u64
     }
 
-    /// A standard normal by Box and Muller, with portable functions only.
+    /// Samples the standard normal distribution with the Box-Muller transform, using `libm` for
+    /// portability.
     pub fn normal(&mut self) -> f64 {
         let radius = libm::sqrt(-2.0 * libm::log(self.unit()));
         radius * libm::cos(std::f64::consts::TAU * self.unit())
     }
 }
 
-/// How long a wait is, drawn where the protocol leaves it to chance.
+/// Returns the duration of a timer. The generator is only created if the duration is random.
 pub fn length_of(wait: Wait, draw: impl FnOnce() -> Draw) -> Micros {
     match wait {
         Wait::Exactly(wait) => wait,
@@ -70,7 +76,7 @@ pub fn length_of(wait: Wait, draw: impl FnOnce() -> Draw) -> Micros {
     }
 }
 
-/// Stirs all bits (the finisher of SplitMix64).
+/// The SplitMix64 output function.
 fn mix(mut z: u64) -> u64 {
     z = z.wrapping_add(0x9e37_79b9_7f4a_7c15);
     z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -82,7 +88,7 @@ fn mix(mut z: u64) -> u64 {
 mod tests {
     use super::*;
 
-    /// Links that were shared replay only while these stay as they are.
+    /// Existing permalinks only replay correctly while these values stay the same.
     #[test]
     fn draws_never_change() {
         let mut draw = Draw::new(7, For::Delay, 3, 11);
@@ -106,7 +112,7 @@ mod tests {
             .count();
         assert!(
             (24_000..26_000).contains(&hits),
-            "{hits} of 100,000 at a quarter"
+            "{hits} hits in 100,000 trials with probability 0.25"
         );
     }
 

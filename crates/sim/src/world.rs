@@ -1,5 +1,4 @@
-//! The world: nodes with their disks, clients, the network, and what is due. It moves on by one
-//! event at a time and is a plain value: a clone of it is a snapshot.
+//! The complete state of a simulation and its event loop. Cloning a [`World`] takes a snapshot.
 
 use std::rc::Rc;
 
@@ -19,29 +18,28 @@ use crate::queue::{Due, Entry, Queue};
 use crate::rng::{Draw, For};
 use crate::scenario::{Clients, Scenario};
 
-/// A node with everything around it.
+/// A node's protocol state together with its status, clock and timers.
 #[derive(Clone, Debug)]
 pub struct NodeSlot<P: Protocol> {
     pub condition: Condition,
     pub durable: P::Durable,
-    /// It was lost and is blank, until the node restarts with a new one.
+    /// The disk was erased and the node has not restarted since.
     pub disk_lost: bool,
     pub volatile: P::Volatile,
     pub skew_permille: i16,
-    /// What its clock showed when its skew was last set, and when that was.
+    /// The node's clock reading and the simulation time when the skew last changed.
     clock_set: (Micros, Micros),
-    /// Timers that run: name, when due, the ticket of the queue's entry, the event that set it.
     pub timers: SmallVec<[Running<P::Timer>; 4]>,
-    /// What came while the node was paused, in order.
+    /// The events that came due while the node was paused, in order.
     pub(crate) door: Vec<Entry>,
-    /// Durations drawn so far.
+    /// The number of random timer durations sampled, which keys the next one.
     pub(crate) draws: u32,
-    /// More copies of it under the same name, if it lies.
+    /// The additional copies of a Byzantine node.
     pub twins: Vec<Twin<P>>,
 }
 
 impl<P: Protocol> NodeSlot<P> {
-    /// What the node's own clock shows: a slow clock shows less than has passed.
+    /// Returns the node's local clock reading at simulation time `now`.
     pub fn clock(&self, now: Micros) -> Micros {
         let (shown, since) = self.clock_set;
         let passed = u128::from(now.minus(since).0);
@@ -49,73 +47,82 @@ impl<P: Protocol> NodeSlot<P> {
         shown.plus(Micros((passed * 1_000 / rate) as u64))
     }
 
-    /// From now on timers and clock run at another speed.
+    /// Changes the rate of the clock and of timers set from now on. The clock does not jump.
     pub(crate) fn skew(&mut self, permille: i16, now: Micros) {
         self.clock_set = (self.clock(now), now);
         self.skew_permille = permille;
     }
 }
 
-/// A timer that runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Running<T> {
     pub timer: T,
     pub due: Micros,
-    /// When its entry in the queue comes up: not later than `due`.
+    /// The time of the timer's queue entry, which is never later than `due`.
     pub(crate) queued: Micros,
+    /// The sequence number of that entry.
     pub(crate) ticket: u64,
+    /// The step that last set the timer.
     pub(crate) set_by: u64,
 }
 
-/// A message under way.
+/// A message in flight.
 #[derive(Clone, Debug)]
 pub struct InFlight<P: Protocol> {
+    /// The message's sequence number within the run.
     pub no: u32,
     pub key: MessageKey,
     pub body: Body<P>,
     pub due: Micros,
+    /// The message has reached a paused node and waits for it to resume.
     pub at_the_door: bool,
+    /// The step that sent the message.
     pub(crate) sent_by: u64,
 }
 
-/// A client and its timers.
+/// A client together with its simulator state.
 #[derive(Clone, Debug)]
 pub struct ClientSlot {
     pub client: Client,
-    /// Whom it turns to by itself.
+    /// The nodes at which the client retries.
     pub(crate) asks: NodeSet,
+    /// The sequence number of the active timeout's queue entry, or 0 if there is none.
     pub(crate) timeout: u64,
+    /// The number of timeouts sampled, which keys the next one.
     pub(crate) draws: u32,
+    /// The number of workload requests generated.
     pub(crate) requests: u32,
 }
 
-/// All there is.
+/// The state of a simulation: nodes, clients, network and pending events.
 #[derive(Clone, Debug)]
 pub struct World<P: Protocol> {
     pub protocol: Rc<P>,
-    /// What liars run.
+    /// The protocol variant that Byzantine nodes run.
     pub(crate) lying: Rc<P>,
     pub network: Network,
     pub nodes: Vec<NodeSlot<P>>,
     pub clients: Vec<ClientSlot>,
+    /// A slab of in-flight messages.
     pub(crate) flights: Vec<Option<InFlight<P>>>,
+    /// The vacant indices of that slab.
     pub(crate) free: Vec<u32>,
     pub(crate) queue: Queue,
     pub(crate) now: Micros,
-    /// Events so far.
+    /// The number of events processed.
     pub(crate) steps: u64,
     pub(crate) messages: u32,
     pub(crate) digest: Digest,
     pub(crate) seed: u64,
     pub(crate) habits: Clients,
-    /// The scenario's version: clients of older ones retry in a simpler way.
+    /// The scenario's format version, which selects the clients' backoff rule.
     pub(crate) version: u16,
-    /// Reused by every step, so that none allocates.
+    /// Reused across steps to avoid allocation.
     pub(crate) outbox: Outbox<P>,
 }
 
 impl<P: Protocol> World<P> {
-    /// A world at time 0 in which every node has just started.
+    /// Creates a world at time 0 and starts all nodes.
     pub fn new(protocol: Rc<P>, scenario: &Scenario, sink: &mut impl Sink<P>) -> World<P> {
         let (n, seed, habits) = (protocol.size(), scenario.seed, scenario.clients);
         let mut world = World {
@@ -184,34 +191,35 @@ impl<P: Protocol> World<P> {
         self.steps
     }
 
-    /// The same for equal histories on any machine: who sent when to whom, whose timers rang, what
-    /// clients asked and were answered. What nodes tell each other is left out, so that a protocol can
-    /// be written anew without changing the hash of any run.
+    /// Returns a platform-independent hash of the run so far.
+    ///
+    /// It covers event times, message endpoints, actions, and client requests and responses. The
+    /// contents of messages between nodes are excluded, so that refactoring a protocol does not
+    /// change it.
     pub fn hash(&self) -> u64 {
         self.digest.value()
     }
 
-    /// Messages sent so far.
     pub fn messages_sent(&self) -> u32 {
         self.messages
     }
 
-    /// When the next event is due; an action may come before it.
+    /// Returns the time of the next pending event.
     pub fn next_at(&self) -> Option<Micros> {
         self.queue.peek().map(|entry| entry.at)
     }
 
-    /// The messages under way that nothing is known to stop.
+    /// Returns the messages in flight, except those that were lost when sent.
     pub fn in_flight(&self) -> impl Iterator<Item = &InFlight<P>> {
         self.flights.iter().flatten()
     }
 
-    /// Moves on by one event; false when nothing is due.
+    /// Processes the next event. Returns `false` if there is none.
     pub fn step(&mut self, sink: &mut impl Sink<P>) -> bool {
         let Some(entry) = self.queue.pop() else {
             return false;
         };
-        debug_assert!(entry.at >= self.now, "time runs forward");
+        debug_assert!(entry.at >= self.now, "events are processed in time order");
         self.now = entry.at;
         match entry.due {
             Due::Arrival { place } => self.arrive(entry, place, sink),
@@ -222,7 +230,7 @@ impl<P: Protocol> World<P> {
                     .timers
                     .iter()
                     .find(|running| running.ticket == entry.ticket);
-                let running = *running.expect("an entry called off is dropped when it comes up");
+                let running = *running.expect("stale queue entries were discarded");
                 if slot.condition == Condition::Paused {
                     self.nodes[node.index()].door.push(entry);
                 } else {
@@ -259,12 +267,12 @@ impl<P: Protocol> World<P> {
         true
     }
 
-    /// What a busy client asks for next, by the scenario's mix.
+    /// Generates a client's next command according to the workload mix.
     fn next_command(&mut self, client: ClientId) -> Command {
         let habits = self.habits;
         let slot = &mut self.clients[client.index()];
         slot.requests += 1;
-        // Every value is written once in a run, so that a read tells which write it saw.
+        // Written values are unique within a run, so a read identifies the write it observed.
         let each = u32::from(habits.count);
         let value = (slot.requests - 1).wrapping_mul(each) + u32::from(client.0) + 1;
         let mut draw = Draw::new(
@@ -297,7 +305,8 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Takes entries that were called off from the head of the queue, so that its head is true.
+    /// Discards cancelled entries from the head of the queue, so that the head is always a real
+    /// event.
     pub(crate) fn drop_stale(&mut self) {
         while let Some(&entry) = self.queue.peek() {
             let live = match entry.due {
@@ -311,7 +320,7 @@ impl<P: Protocol> World<P> {
                         .find(|running| running.ticket == entry.ticket)
                     {
                         Some(running) if running.due > entry.at => {
-                            // It was put off in the meantime.
+                            // The timer was postponed after this entry was queued.
                             running.queued = running.due;
                             running.ticket = self.queue.put(running.due, entry.due);
                             false
@@ -331,7 +340,7 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Opens the record of an event and counts it.
+    /// Hashes an event, reports it to the observer and counts it as a step.
     pub(crate) fn begin_event(&mut self, what: Happening<P>, cause: u64, sink: &mut impl Sink<P>) {
         match &what {
             Happening::Started => self.digest.add(&0u8),

@@ -133,7 +133,7 @@ pub(crate) fn open_link(
     let base = tree.scenario(0);
     let (question, opened) = match &address.story {
         Some(story) => {
-            let file = permalink::decode_story(story)?.about(base.clone())?;
+            let file = permalink::decode_story(story)?.into_file(base.clone())?;
             let lesson = lesson::of_question(&file).map(lesson::open).transpose()?;
             (lesson.map(Learning::start), Some(Opened::unchecked(file)))
         }

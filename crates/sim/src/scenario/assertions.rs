@@ -1,5 +1,5 @@
-//! What is the case at a moment of a run, for files that say what is to come of it. Facts are kinds and
-//! values, never words: a sentence may be put better without a file becoming wrong.
+//! Assertions about the state of a run, used by scenario files and lessons. They refer to enums and
+//! values, never to UI text, so rewording a message cannot invalidate a file.
 
 use std::collections::BTreeMap;
 
@@ -15,9 +15,9 @@ use super::parse::shown;
 use super::schema;
 use super::validate::{field, span};
 
-/// The status of a promise, in the words of `run::describe::Standing`.
+/// The names of the property statuses in files.
 pub const STANDINGS: [&str; 6] = ["holds", "pending", "waits", "reached", "broken", "not_made"];
-/// More facts than anybody wants to state about one run.
+/// The maximum number of assertion sets for one run.
 pub(super) const FACTS_MAX: usize = 100;
 
 /// What must be true at a moment. Anything left out is not checked.
@@ -29,6 +29,7 @@ pub struct Facts {
     /// The moment to check; by default the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Micros>,
+    /// The overall status of the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verdict: Option<VerdictKind>,
     /// How many requests of each client have been answered.
@@ -47,6 +48,7 @@ pub struct Facts {
     /// Events that have not occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub never: Vec<Event>,
+    /// Values that nodes must store.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stored: Vec<Stored>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -134,12 +136,13 @@ pub enum Event {
 pub enum Outcome {
     Done,
     Failed,
-    /// It may have taken effect, or may later, or never.
+    /// The request may have taken effect, may do so later, or may never.
     Unknown,
 }
 
 impl Facts {
-    /// Refuses what can never be the case, by its place.
+    /// Validates the assertions for a run that ends at `until`. Errors are reported under the JSON
+    /// Pointer `place`.
     pub fn check(&self, place: &str, until: Micros) -> Result<(), Say> {
         if let Some(at) = self.at {
             span(&format!("{place}/at"), at, Micros::ZERO, until)?;
@@ -158,7 +161,7 @@ pub(super) fn check_standings(place: &str, promises: &BTreeMap<String, String>) 
     Ok(())
 }
 
-/// Several moments of a run that ends at a time.
+/// Validates a list of assertion sets for a run that ends at `until`.
 pub fn check_all(place: &str, moments: &[Facts], until: Micros) -> Result<(), Say> {
     field(place, moments.len() <= FACTS_MAX, || {
         say!("error.too_many", most = FACTS_MAX as u32)

@@ -1,4 +1,5 @@
-//! The scenarios that come with the page.
+//! The built-in scenarios: defaults for each protocol and the files embedded from
+//! `static/scenarios`.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros};
@@ -11,7 +12,7 @@ use super::parse::built_in;
 use super::{Clients, NetworkSettings, Scenario, VERSION};
 use crate::action::{Action, Intervention};
 
-/// What the page shows when it is opened: five nodes, one client, one value to commit.
+/// Returns the scenario shown at startup: five nodes, one client and one write.
 pub fn opening() -> Scenario {
     Scenario {
         plan: vec![write_at(60, 7)],
@@ -19,7 +20,7 @@ pub fn opening() -> Scenario {
     }
 }
 
-/// A majority vote among this many nodes, with no request yet.
+/// Returns a majority vote scenario without requests.
 pub fn vote(mode: &str, nodes: u32) -> Scenario {
     let params = [
         ("mode".to_owned(), ParamValue::Word(mode.to_owned())),
@@ -37,7 +38,7 @@ pub fn vote(mode: &str, nodes: u32) -> Scenario {
     }
 }
 
-/// A protocol as it is by default, with one write.
+/// Returns a fault-free scenario with the protocol's default parameters and one write.
 pub fn plain(protocol: &str) -> Scenario {
     if protocol == "own" {
         return first_program();
@@ -49,7 +50,8 @@ pub fn plain(protocol: &str) -> Scenario {
     }
 }
 
-/// To a program that somebody writes there are two clients: one sees what the other has done.
+/// Returns the default scenario for a user's program, in which a second client reads the first
+/// one's write.
 fn first_program() -> Scenario {
     let read = Action::Request {
         client: ClientId(1),
@@ -72,8 +74,8 @@ fn first_program() -> Scenario {
     }
 }
 
-/// What is offered of a protocol before anything has gone wrong in it: the keys of a name and of a few
-/// words. The vote can be organised in three ways, which are told apart.
+/// Returns the fault-free presets of a protocol: an id, the message keys of a name and a
+/// description, and the scenario. The vote protocol has one for each of its three modes.
 pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
     if protocol != "vote" {
         let words = [key!("offer.plain.name"), key!("offer.plain")];
@@ -103,7 +105,7 @@ pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], 
     ]
 }
 
-/// Client A asks for `x = value` at this many milliseconds.
+/// Returns an action in which the first client writes `x = value` at the given time.
 pub fn write_at(millis: u64, value: u32) -> Intervention {
     let command = Command::Write { key: Key(0), value };
     let action = Action::Request {
@@ -117,17 +119,23 @@ pub fn write_at(millis: u64, value: u32) -> Intervention {
     }
 }
 
-/// A scenario that comes with the page: a file of `static/scenarios`, by its name.
+/// A scenario file embedded in the binary.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Entry {
+    /// The file name without its extension.
     pub id: &'static str,
     text: &'static str,
 }
 
-/// All of them. The build lists the folder: a file that is put there is on offer.
+/// All files in `static/scenarios`, as listed by the build script.
 pub const ENTRIES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
-/// The scenario of this name.
+/// Called by the code that the build script generates.
+const fn embed(id: &'static str, json: &'static str) -> Entry {
+    Entry { id, text: json }
+}
+
+/// Returns the embedded scenario with this id.
 pub fn named(id: &str) -> Option<Scenario> {
     let entry = ENTRIES.iter().find(|entry| entry.id == id)?;
     Some(entry.scenario())

@@ -1,5 +1,8 @@
-//! A scenario as a file: the scenario itself, words about it, and what is to come of it. A file
-//! with expectations is its own test: `quorate run` holds the run against them.
+//! The scenario file format: a scenario with its description and expected outcome, which `quorate
+//! run` can verify.
+//!
+//! Doc comments on the serialized types become descriptions in the published JSON Schema, so they
+//! address file authors.
 
 use std::collections::BTreeMap;
 
@@ -19,12 +22,12 @@ use super::validate::{TIME_MAX, field, span};
 use super::{Clients, NetworkSettings, Scenario};
 use crate::action::Intervention;
 
-/// The most captions of a file.
 pub const CAPTIONS_MAX: usize = 500;
-/// The most characters of a title, and of what is said about a run or in it.
+/// The maximum length of a title, in characters.
 pub(super) const TITLE_MAX: usize = 120;
+/// The maximum length of a description or caption, in characters.
 pub(super) const WORDS_MAX: usize = 600;
-/// No protocol has so many parameters, rules or promises.
+/// The maximum number of parameters, rules or properties; more than any protocol has.
 const NAMES_MAX: usize = 100;
 
 /// A scenario with its description and expected outcome. Omitted fields have their defaults.
@@ -33,6 +36,7 @@ const NAMES_MAX: usize = 100;
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(title = "A scenario for Quorate", transform = schema::deny_null))]
 pub struct ScenarioFile {
+    /// The version of the file format.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = super::VERSION)))]
     pub version: u16,
     /// The name of the run, as menus show it.
@@ -49,15 +53,17 @@ pub struct ScenarioFile {
     /// The initial layout; a ring by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layout: Option<Layout>,
+    /// The id of the protocol to run.
     pub protocol: String,
     /// The protocol's parameters. Those left out have their defaults.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(extend("maxProperties" = NAMES_MAX)))]
     pub params: Params,
-    /// Rules of the protocol to break on purpose.
+    /// The ids of protocol rules to disable, in order to show why they are needed.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(length(max = NAMES_MAX)))]
     pub broken_rules: Vec<String>,
+    /// The seed for all random choices. The same seed always produces the same run.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(range(max = u64::MAX)))]
     pub seed: u64,
@@ -65,11 +71,11 @@ pub struct ScenarioFile {
     pub network: NetworkSettings,
     #[serde(default)]
     pub clients: Clients,
-    /// What is done to the cluster, and when; sorted by time.
+    /// The actions to apply to the cluster, sorted by time.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(length(max = super::validate::PLAN_MAX)))]
     pub plan: Vec<Intervention>,
-    /// The name of a built-in scenario whose setup runs the same plan next to this one.
+    /// The id of a built-in scenario to show side by side. Its setup runs this file's actions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub beside: Option<String>,
     /// Captions, sorted by time.
@@ -88,18 +94,19 @@ pub struct ScenarioFile {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Layout {
+    /// The nodes form a circle.
     #[default]
     Ring,
     /// Rows for the client, the coordinator, the nodes and the commit.
     Chart,
-    /// A row for each node with its log.
+    /// One row for each node, showing its log.
     Logs,
 }
 
 impl Layout {
     pub const ALL: [Layout; 3] = [Layout::Ring, Layout::Chart, Layout::Logs];
 
-    /// As files, addresses and commands have it.
+    /// Returns the name used in files, URLs and commands.
     pub fn word(self) -> &'static str {
         match self {
             Layout::Ring => "ring",
@@ -149,14 +156,14 @@ pub struct Expect {
     /// How many operations must have been answered by the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered: Option<u32>,
-    /// The hash of the run, for files that must replay bit for bit.
+    /// The hash of the run, for files that must replay exactly.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(pattern("^[0-9a-f]{16}$")))]
     pub hash: Option<String>,
 }
 
 impl ScenarioFile {
-    /// A scenario as a file that says nothing else.
+    /// Wraps a scenario in a file without description or expectations.
     pub fn of(scenario: Scenario) -> ScenarioFile {
         ScenarioFile {
             version: scenario.version,
@@ -178,7 +185,6 @@ impl ScenarioFile {
         }
     }
 
-    /// What a run is made from.
     pub fn scenario(&self) -> Scenario {
         Scenario {
             version: self.version,
@@ -192,8 +198,8 @@ impl ScenarioFile {
         }
     }
 
-    /// Refuses words that are too long or cannot be shown, and expectations that mean nothing. The
-    /// run's own part is checked by [`Scenario::check`].
+    /// Validates the texts, the quiz and the expectations. The scenario itself is validated by
+    /// [`Scenario::check`].
     pub fn check(&self) -> Result<(), Say> {
         for (name, words, most) in [
             ("/title", &self.title, TITLE_MAX),
@@ -216,7 +222,7 @@ impl ScenarioFile {
         })?;
         check_captions(&self.captions)?;
         if let Some(question) = &self.question {
-            // The question's card shows it.
+            // The quiz card displays the title.
             field("/title", self.title.is_some(), || say!("file.missing"))?;
             question.check()?;
         }
@@ -244,7 +250,7 @@ impl Expect {
     }
 }
 
-/// Checks that captions are in order and can be shown.
+/// Checks that the captions are sorted by time and have valid text.
 pub fn check_captions(captions: &[Caption]) -> Result<(), Say> {
     field("/captions", captions.len() <= CAPTIONS_MAX, || {
         say!("error.too_many", most = CAPTIONS_MAX as u32)
@@ -263,7 +269,8 @@ pub fn check_captions(captions: &[Caption]) -> Result<(), Say> {
     Ok(())
 }
 
-/// Checks words in one language or in both, and that they are not too long.
+/// Checks that a text exists in at least one language, is short enough and has no control
+/// characters.
 pub fn check_words(name: &str, en: &str, zh: &str, most: usize) -> Result<(), Say> {
     field(name, !(en.is_empty() && zh.is_empty()), || {
         say!("file.no_words")

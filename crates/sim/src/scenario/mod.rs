@@ -1,4 +1,5 @@
-//! A scenario: everything that makes a run what it is. As JSON in files, packed in links.
+//! Scenarios: the complete input of a run, stored as JSON in files ([`mod@file`]) and as postcard
+//! in links ([`permalink`]).
 
 pub mod assertions;
 pub mod catalog;
@@ -18,28 +19,30 @@ use serde::{Deserialize, Serialize};
 use crate::action::Intervention;
 use crate::delay::Delay;
 
-/// The version of the format that this program writes. It plays older ones as they always were.
+/// The format version that this program writes. Scenarios of older versions keep their original
+/// behavior.
 pub const VERSION: u16 = 2;
 
-/// From this version on, clients ask everybody once before they become more patient.
+/// Since this version, a client's timeout doubles after each round over all nodes instead of after
+/// each attempt.
 pub const ASKS_ALL_FIRST: u16 = 2;
 
-/// From this version on, whom a protocol asks at random depends on the seed.
+/// Since this version, a protocol's random choice of nodes depends on the seed.
 pub const CHOOSES_BY_SEED: u16 = 2;
 
-/// What a run is made from. Two equal scenarios give the same run, bit for bit.
+/// The input of a run. Equal scenarios produce identical runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// A run within a lesson has the lesson's version, and need not repeat it: then this is 0 until it
-    /// is filled in.
+    /// The format version. A scenario within a lesson may omit it; it is then 0 until the lesson's
+    /// version is filled in.
     #[serde(default)]
     pub version: u16,
-    /// Which protocol, by the name in its `Spec`.
+    /// The protocol's id.
     pub protocol: String,
     #[serde(default)]
     pub params: Params,
-    /// Names of the rules that are broken on purpose.
+    /// The ids of the protocol rules that are disabled to inject a bug.
     #[serde(default)]
     pub broken_rules: Vec<String>,
     #[serde(default)]
@@ -48,13 +51,13 @@ pub struct Scenario {
     pub network: NetworkSettings,
     #[serde(default)]
     pub clients: Clients,
-    /// Sorted by time.
+    /// The scheduled actions, sorted by time.
     #[serde(default)]
     pub plan: Vec<Intervention>,
 }
 
 impl Scenario {
-    /// Whether another one makes the same run until a time.
+    /// Returns whether both scenarios produce the same run up to and including `time`.
     pub fn is_same_until(&self, time: Micros, other: &Scenario) -> bool {
         let before = |scenario: &Scenario| scenario.plan.partition_point(|p| p.at <= time);
         let without_plan = |scenario: &Scenario| Scenario {
@@ -71,16 +74,20 @@ impl Scenario {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct NetworkSettings {
+    /// How long messages take.
     #[serde(default)]
     pub delay: Delay,
+    /// The probability that a message is lost, in thousandths.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub loss_permille: u16,
+    /// The probability that a message is duplicated, in thousandths.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(range(max = 1_000)))]
     pub duplicate_permille: u16,
-    /// Without this a link delivers in the order of sending.
-    #[serde(default = "yes")]
+    /// Whether messages may overtake each other. If false, each link delivers in the order of
+    /// sending.
+    #[serde(default = "default_true")]
     pub reorder: bool,
 }
 
@@ -89,37 +96,40 @@ pub struct NetworkSettings {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Clients {
+    /// The number of clients.
     #[serde(default = "one")]
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = quorate_core::ids::CLIENTS_MAX)))]
     pub count: u8,
     /// How long a client waits before it retries at another node.
-    #[serde(default = "patience")]
+    #[serde(default = "default_timeout")]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = validate::PATIENCE.0, "maximum" = validate::PATIENCE.1)))]
     pub patience: Micros,
-    /// When set, every idle client asks for something this long after its last answer.
+    /// If set, clients generate requests on their own, each this long after the previous response.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = Micros::from_millis(1))))]
     pub busy_every: Option<Micros>,
-    /// How many of a hundred requests of a busy client are reads, swaps and appends; the rest are
-    /// writes.
+    /// The percentage of generated requests that are reads. Those that are not reads, swaps or
+    /// appends are writes.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub read_percent: u8,
+    /// The percentage of generated requests that are compare-and-swap operations.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub swap_percent: u8,
+    /// The percentage of generated requests that are appends.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[cfg_attr(feature = "schema", schemars(range(max = 100)))]
     pub append_percent: u8,
-    /// How many keys busy clients use.
+    /// The number of keys that generated requests use.
     #[serde(default = "one", skip_serializing_if = "is_one")]
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = quorate_core::op::Key::COUNT)))]
     pub keys: u8,
 }
 
 impl Scenario {
-    /// The same cluster, faults and requests under another protocol, which has parameters and
-    /// rules of its own.
+    /// Switches to another protocol. Keeps the node count, network, clients and actions, and clears
+    /// the other parameters and the disabled rules.
     pub fn change_protocol(&mut self, protocol: &str) {
         self.protocol = protocol.to_owned();
         self.params.retain(|id, _| id == "nodes");
@@ -139,11 +149,11 @@ fn is_one(number: &u8) -> bool {
     *number == 1
 }
 
-fn patience() -> Micros {
+fn default_timeout() -> Micros {
     Micros::from_millis(1_500)
 }
 
-fn yes() -> bool {
+fn default_true() -> bool {
     true
 }
 
@@ -162,7 +172,7 @@ impl Default for Clients {
     fn default() -> Self {
         Clients {
             count: 1,
-            patience: patience(),
+            patience: default_timeout(),
             busy_every: None,
             read_percent: 0,
             swap_percent: 0,

@@ -1,5 +1,5 @@
-//! What a file says about its run besides what the run is made from: words, and a question for which the run
-//! pauses. This part travels in a link after the run.
+//! The quiz and the narration of a scenario. Neither affects the run, and a permalink carries them
+//! separately from it.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{Say, Words};
@@ -13,10 +13,11 @@ use super::file::{Caption, ScenarioFile, check_words};
 use super::schema;
 use super::validate::{TIME_MAX, field, span};
 
-/// A question, an answer and a reason are read at a glance.
+/// The maximum length of a question or an option, in characters.
 const LINE_MAX: usize = 120;
+/// The maximum length of an outcome or an explanation, in characters.
 const WORDS_MAX: usize = 400;
-/// They are lettered from A to D.
+/// Options are labeled A to D.
 pub const OPTIONS_MAX: usize = 4;
 
 /// A multiple-choice question about a run.
@@ -28,9 +29,10 @@ pub struct Question {
     pub ask_at: Micros,
     /// When the answer can be seen.
     pub until: Micros,
+    /// The text of the question.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
     pub ask: Words,
-    /// Exactly one of them must be right.
+    /// The possible answers. Exactly one must be correct.
     #[cfg_attr(feature = "schema", schemars(length(min = 2, max = OPTIONS_MAX)))]
     pub options: Vec<Choice>,
     /// The outcome of the run.
@@ -49,9 +51,10 @@ pub struct Question {
 pub struct Choice {
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
     pub text: Words,
+    /// Whether this is the correct answer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub right: bool,
-    /// What would be true of the run if this answer were right.
+    /// What would be true of the run if this answer were correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub holds: Option<Facts>,
 }
@@ -79,14 +82,14 @@ impl Question {
     }
 }
 
-/// A few, and one of them right.
+/// Checks that there are two to four options and that exactly one is correct.
 pub fn check_options(place: &str, options: &[Choice]) -> Result<(), Say> {
     let right = options.iter().filter(|option| option.right).count();
     let sound = (2..=OPTIONS_MAX).contains(&options.len()) && right == 1;
     field(place, sound, || say!("lesson.options"))
 }
 
-/// What is said about a run, as it travels in a link.
+/// The texts of a scenario file, as a permalink carries them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Story {
@@ -101,7 +104,8 @@ pub struct Story {
 }
 
 impl Story {
-    /// What a file says. What its answers are held against is for whoever checks the file.
+    /// Extracts the narration. The options' assertions are dropped, since they only serve to verify
+    /// the file.
     pub fn of(file: &ScenarioFile) -> Story {
         let mut question = file.question.clone();
         for option in question.iter_mut().flat_map(|it| &mut it.options) {
@@ -115,8 +119,8 @@ impl Story {
         }
     }
 
-    /// The same about a run, if it makes sense.
-    pub fn about(self, scenario: Scenario) -> Result<ScenarioFile, Say> {
+    /// Combines the narration with a scenario and validates the result.
+    pub fn into_file(self, scenario: Scenario) -> Result<ScenarioFile, Say> {
         let file = ScenarioFile {
             title: self.title,
             about: self.about,

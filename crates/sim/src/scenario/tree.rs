@@ -1,5 +1,5 @@
-//! A run with its branches, as data: what a link or a reloaded page brings back. Each branch has a
-//! whole plan of its own, so that it can be replayed without the others.
+//! The serializable form of a run with branches, restored from a permalink or after a page reload.
+//! Each branch has a complete action list, so it can be replayed on its own.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
@@ -9,16 +9,17 @@ use super::Scenario;
 use super::validate::{PLAN_MAX, TIME_MAX, field, span};
 use crate::action::Intervention;
 
-/// The most branches. Beyond that the person is told, and nothing is thrown away behind their back.
+/// The maximum number of branches. At the limit the user is notified; nothing is discarded
+/// silently.
 pub const BRANCHES_MAX: usize = 24;
 
-/// The most characters in a person's name for a branch.
+/// The maximum length of a branch name, in characters.
 pub const NAME_MAX: usize = 60;
 
-/// No run has more events than this, or a page would have to run for days.
+/// The maximum number of events in a run. Replaying more would take days.
 pub const STEP_MAX: u64 = 1_000_000_000;
 
-/// A place in a run: after `step` events, with the clock at `at`.
+/// A position in a run: after `step` events, at time `at`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Moment {
     pub step: u64,
@@ -28,58 +29,59 @@ pub struct Moment {
 /// A run as a tree of branches.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tree {
-    /// What all branches have in common. Its own plan is empty.
+    /// The settings shared by all branches. Its action list is empty.
     pub setup: Scenario,
-    /// The first is the trunk; parents come before their children.
+    /// The trunk comes first, and parents precede their children.
     pub branches: Vec<BranchPlan>,
-    /// The one that is looked at.
+    /// The index of the active branch.
     pub shown: usize,
 }
 
-/// One branch.
 #[derive(Clone, PartialEq, Debug)]
 pub struct BranchPlan {
-    /// `None` for the trunk alone.
+    /// `None` only for the trunk.
     pub parting: Option<Parting>,
-    /// What a person calls it.
+    /// The name that the user gave the branch.
     pub words: Option<String>,
-    /// Everything planned or done, sorted by time.
+    /// All scheduled and manual actions, sorted by time.
     pub plan: Vec<Deed>,
-    /// As far as it has been run.
+    /// How far the branch has been simulated.
     pub end: Moment,
 }
 
-/// Something in a branch's plan, and whether a person did it: then it belongs to this branch, and
-/// one that parts before it goes without.
+/// An action on a branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Deed {
     pub what: Intervention,
+    /// The user performed the action. Unlike a scheduled action, it is not inherited by branches
+    /// that fork before it.
     pub by_hand: bool,
-    /// In one go with the one before it, which was done by hand as well: one undo takes both back.
+    /// This and the previous action are both manual and are undone together.
     pub with_last: bool,
 }
 
-/// Where and why a branch left another.
+/// The point at which a branch diverges from its parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Parting {
     pub parent: usize,
     pub moment: Moment,
-    /// How many interventions of the plan they share.
+    /// The length of the action prefix shared with the parent.
     pub shared: usize,
     pub made: Made,
 }
 
-/// What made a branch: a deed that it has and its parent lacks, or the other way round. It is the
-/// first after what they share.
+/// How a branch differs from its parent at the first action after the shared prefix.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Made {
+    /// The branch has an action that the parent lacks.
     #[default]
     Did,
+    /// The branch omits an action of the parent.
     Without,
 }
 
 impl Tree {
-    /// A scenario that nobody has done anything in.
+    /// Creates a tree whose only branch is the scenario.
     pub fn of(scenario: Scenario) -> Tree {
         let mut setup = scenario;
         let plan = std::mem::take(&mut setup.plan).into_iter();
@@ -102,7 +104,7 @@ impl Tree {
         }
     }
 
-    /// The branch that is looked at, without the others.
+    /// Returns a tree that contains only the active branch.
     pub fn alone(&self) -> Tree {
         let trunk = BranchPlan {
             parting: None,
@@ -115,7 +117,8 @@ impl Tree {
         }
     }
 
-    /// Whether its one scenario says all of it: nobody has done, named or branched anything.
+    /// Returns whether a scenario can represent the tree: it has one unnamed branch without manual
+    /// actions.
     pub fn is_plain(&self) -> bool {
         let [trunk] = &self.branches[..] else {
             return false;
@@ -123,7 +126,7 @@ impl Tree {
         trunk.words.is_none() && !trunk.plan.iter().any(|deed| deed.by_hand)
     }
 
-    /// The scenario that makes a branch, alone.
+    /// Returns the scenario that replays a branch.
     pub fn scenario(&self, branch: usize) -> Scenario {
         let plan = self.branches[branch].plan.iter();
         Scenario {
@@ -132,7 +135,7 @@ impl Tree {
         }
     }
 
-    /// The first deed in which a branch and its parent differ: it has it or goes without it.
+    /// Returns the action whose addition or omission created the branch.
     pub fn maker(&self, parting: &Parting, plan: &[Deed]) -> Option<Intervention> {
         let of = match parting.made {
             Made::Did => plan,
@@ -141,7 +144,7 @@ impl Tree {
         of.get(parting.shared).map(|deed| deed.what)
     }
 
-    /// Refuses a tree that no run can be made from.
+    /// Validates the limits and the structure of the tree, and the scenario of each branch.
     pub fn check(&self) -> Result<(), Say> {
         let most = BRANCHES_MAX as u32;
         let count = self.branches.len();
@@ -203,7 +206,7 @@ fn moment(name: &'static str, moment: Moment) -> Result<(), Say> {
     })
 }
 
-/// Whether a name can be shown on one line, as it is.
+/// Checks that a branch name is not blank, is short enough and has no control characters.
 pub fn check_words(words: &str) -> Result<(), Say> {
     let fits = words.chars().count() <= NAME_MAX && !words.chars().any(char::is_control);
     field("/branches/name", fits && !words.trim().is_empty(), || {

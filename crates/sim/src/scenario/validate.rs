@@ -1,5 +1,5 @@
-//! Whether a scenario makes sense: every number within its range, every list within its bound.
-//! Files and links come from anywhere; what is wrong is named, and nothing is cut to fit.
+//! Range and size validation of scenarios. Files and links are untrusted, so an invalid value is
+//! reported with its path and never clamped.
 
 use quorate_core::ids::{CLIENTS_MAX, Micros};
 use quorate_core::localized::Say;
@@ -11,17 +11,17 @@ use super::{Scenario, VERSION};
 use crate::action::{Action, Intervention};
 use crate::delay::{DELAY_MAX, Delay};
 
-/// The most interventions that a scenario may plan.
+/// The maximum number of actions in a scenario.
 pub const PLAN_MAX: usize = 5_000;
 
-/// Nothing is planned later than a day.
+/// The latest time at which an action may be scheduled: one day.
 pub const TIME_MAX: Micros = Micros::from_millis(24 * 3_600_000);
 
-/// The longest a client can be patient, and the shortest.
+/// The minimum and maximum client timeout.
 pub const PATIENCE: (Micros, Micros) = (Micros::from_millis(50), Micros::from_millis(60_000));
 
 impl Scenario {
-    /// Refuses a scenario that no run can be made from.
+    /// Validates everything that does not depend on the protocol.
     pub fn check(&self) -> Result<(), Say> {
         check_version(self.version)?;
         self.check_words()?;
@@ -75,8 +75,7 @@ impl Scenario {
         self.plan.iter().try_for_each(check_planned)
     }
 
-    /// Names are compared with ours and are said where they are none of ours, so they must fit into
-    /// a sentence.
+    /// Bounds the protocol, parameter and rule ids, since error messages quote unknown ones.
     fn check_words(&self) -> Result<(), Say> {
         const WORD_MAX: usize = 60;
         let short = |name: &'static str, word: &str| {
@@ -98,7 +97,7 @@ impl Scenario {
         for (id, value) in self.params.iter() {
             short("/params", id)?;
             if let ParamValue::Word(word) = value {
-                // Whoever reads the program says what is wrong with it.
+                // A multi-line value is a program, which the compiler validates.
                 if word.contains('\n') {
                     continue;
                 }
@@ -133,14 +132,15 @@ impl Scenario {
     }
 }
 
-/// Whether a scenario or a lesson is of a version that this program knows.
+/// Checks that this program supports the format version of a scenario or lesson.
 pub fn check_version(version: u16) -> Result<(), Say> {
     field("/version", (1..=VERSION).contains(&version), || {
         say!("error.version", known = u32::from(VERSION))
     })
 }
 
-/// What can be said of an intervention without knowing the cluster: the world refuses the rest.
+/// Validates the parts of an action that do not depend on the cluster. The simulator checks the
+/// rest when it applies the action.
 pub(super) fn check_planned(planned: &Intervention) -> Result<(), Say> {
     span("/plan/at", planned.at, Micros::ZERO, TIME_MAX)?;
     match planned.action {
@@ -174,6 +174,7 @@ pub(super) fn check_planned(planned: &Intervention) -> Result<(), Say> {
     }
 }
 
+/// Returns an error for the field at the given JSON Pointer unless the condition holds.
 pub fn field(name: &str, holds: bool, why: impl FnOnce() -> Say) -> Result<(), Say> {
     if holds {
         Ok(())
@@ -188,6 +189,7 @@ fn number(name: &str, value: u32, min: u32, max: u32) -> Result<(), Say> {
     })
 }
 
+/// Checks that a time is within `min..=max`.
 pub fn span(name: &str, value: Micros, min: Micros, max: Micros) -> Result<(), Say> {
     field(name, value >= min && value <= max, || {
         say!("error.span", min = min, max = max)
@@ -201,7 +203,7 @@ mod tests {
     fn refused(change: impl FnOnce(&mut Scenario)) -> String {
         let mut scenario = crate::scenario::catalog::opening();
         change(&mut scenario);
-        let say = scenario.check().expect_err("this is not sound");
+        let say = scenario.check().expect_err("the scenario is invalid");
         format!("{:?}", say.args[0].1)
     }
 
@@ -209,7 +211,7 @@ mod tests {
     fn what_is_wrong_is_named() {
         crate::scenario::catalog::opening()
             .check()
-            .expect("the opening story is sound");
+            .expect("the default scenario is valid");
         assert_eq!(refused(|s| s.version = 9), "Word(\"/version\")");
         assert_eq!(refused(|s| s.clients.count = 0), "Word(\"/clients/count\")");
         assert_eq!(

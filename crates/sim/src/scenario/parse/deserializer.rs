@@ -1,5 +1,5 @@
-//! Values as the fields of a scenario, through the same derived code that writes them. What is
-//! unknown, missing or of another kind is refused with its place, at every level.
+//! A serde `Deserializer` over parsed JSON that reports unknown, missing and mistyped fields with
+//! their path.
 
 use quorate_core::say;
 use serde::de::value::BorrowedStrDeserializer;
@@ -111,7 +111,7 @@ impl<'de> Deserializer<'de> for &'de Value {
         }
     }
 
-    /// Derived code passes over fields that it does not know unless each type says otherwise.
+    /// Rejects unknown fields for every struct, with or without `deny_unknown_fields`.
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
@@ -158,13 +158,14 @@ impl<'de> Deserializer<'de> for &'de Value {
 }
 
 impl Value {
-    /// Refuses a title that names no language, and a time where a kind of delay is to be named.
+    /// Rejects a bare string where a localized text or a delay distribution is expected, and
+    /// suggests the object to write instead.
     fn not_bare(&self, known: &[&str]) -> Result<(), Refusal> {
         let name = known.first().filter(|name| ["en", "fixed"].contains(name));
         let (Some(name), Value::Text(text)) = (name, self) else {
             return Ok(());
         };
-        // Who writes in Chinese means that.
+        // Assume that non-ASCII text is Chinese.
         let is_chinese = *name == "en" && !text.is_ascii();
         let name = if is_chinese { "zh" } else { name };
         let found = format!("\"{}\"", shown(text));
@@ -228,7 +229,7 @@ impl<'de> MapAccess<'de> for Fields<'de> {
     }
 }
 
-/// One of several things, by its name, with what is in it.
+/// An enum variant's name and optional payload.
 struct Choice<'de> {
     name: &'de str,
     inside: Option<&'de Value>,

@@ -1,5 +1,5 @@
-//! Which kind of file it is, by the names of its fields: one that is spelt wrong must not make a lesson a
-//! scenario, of which nothing would be right.
+//! Helpers for guessing a file's kind from its top-level field names. Matching is fuzzy, so that
+//! one misspelled field does not make a lesson parse as a scenario and produce misleading errors.
 
 use quorate_core::say;
 use serde::de::{DeserializeOwned, Deserializer, Visitor};
@@ -9,7 +9,7 @@ use super::error::Refusal;
 use super::json::Value;
 use super::value_of;
 
-/// The names of a file's fields, in small letters.
+/// Returns the top-level field names in lowercase, or nothing if the file is not a JSON object.
 pub fn names_in(file: &[u8]) -> Vec<String> {
     let Ok(Value::Object(fields)) = value_of(file) else {
         return Vec::new();
@@ -18,7 +18,8 @@ pub fn names_in(file: &[u8]) -> Vec<String> {
     names.collect()
 }
 
-/// How many names are among those that are known, or nearly: `beat` for `beats`.
+/// Counts the names that are a prefix or an extension of a known name, such as `param` for
+/// `params`.
 pub fn fits(found: &[String], known: &[&str]) -> usize {
     let is_known = |found: &&String| {
         let mut known = known.iter();
@@ -27,14 +28,15 @@ pub fn fits(found: &[String], known: &[&str]) -> usize {
     found.iter().filter(is_known).count()
 }
 
-/// The names of the fields that a type has in a file.
+/// Returns the serialized field names of a struct.
 pub fn names_of<T: DeserializeOwned>() -> &'static [&'static str] {
     let mut names: &[&str] = &[];
-    // It says what it looks for, and is given nothing.
+    // Deserialization always fails, but passes the field names to the deserializer first.
     let _ = T::deserialize(Listener(&mut names));
     names
 }
 
+/// A deserializer that only captures the field names of the requested struct.
 struct Listener<'a>(&'a mut &'static [&'static str]);
 
 impl<'de> Deserializer<'de> for Listener<'_> {

@@ -1,4 +1,4 @@
-//! Why a file is refused: where, and in a sentence without a language.
+//! The error type for parsing files.
 
 use std::fmt;
 
@@ -7,12 +7,13 @@ use quorate_core::localized::Say;
 use quorate_core::say;
 use serde::de::{self, Expected, Unexpected};
 
-/// The most characters of a file's own words that are repeated in a sentence.
+/// The maximum number of characters that an error message quotes from the file.
 const SHOWN_MAX: usize = 40;
 
+/// A localizable error message and the location in the file that it refers to.
 #[derive(Debug)]
 pub struct Refusal {
-    /// A JSON Pointer to what is wrong; empty for the file itself.
+    /// A JSON Pointer to the offending value; empty for the whole file.
     path: String,
     why: Say,
 }
@@ -25,13 +26,14 @@ impl Refusal {
         }
     }
 
-    /// The same from one level further out.
+    /// Prepends a segment to the path.
     pub fn within(mut self, step: &str) -> Refusal {
         self.path.insert_str(0, &shown(step));
         self.path.insert(0, '/');
         self
     }
 
+    /// Converts the error to a message that includes the path.
     pub fn say(self) -> Say {
         if self.path.is_empty() {
             return self.why;
@@ -40,7 +42,8 @@ impl Refusal {
     }
 }
 
-/// Words of a file as they may be repeated: short, and nothing that turns the line around them.
+/// Makes untrusted text safe to quote by truncating it and replacing control and bidirectional
+/// formatting characters.
 pub fn shown(words: &str) -> String {
     let turns = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     let tame = |c: char| {
@@ -57,7 +60,6 @@ pub fn shown(words: &str) -> String {
     short
 }
 
-/// Known words in a list.
 fn list(known: &[&str]) -> String {
     known.join(", ")
 }

@@ -1,5 +1,4 @@
-//! What surely is a slip, though the file can be read: a time without its unit, and a text that some readers
-//! will miss. Each is told with its place.
+//! Warnings about likely mistakes in valid files: times without a unit, and missing translations.
 
 use quorate_core::localized::Say;
 use quorate_core::say;
@@ -8,11 +7,10 @@ use super::error::shown;
 use super::json::Value;
 use super::value_of;
 
-/// More are not told.
 const TOLD_MAX: usize = 8;
 
-/// Where a file has times, and the fewest microseconds that somebody means there. Whoever writes fewer without a
-/// unit means milliseconds.
+/// The path suffixes of time fields, each with the smallest plausible value in microseconds. A
+/// smaller bare number was probably meant as milliseconds.
 const TIMES: [(&str, u64); 10] = [
     ("/at", 10_000),
     ("/ask_at", 10_000),
@@ -28,12 +26,13 @@ const TIMES: [(&str, u64); 10] = [
 
 const LANGUAGES: [&str; 2] = ["en", "zh"];
 
-/// The slips in a file of any kind.
+/// Returns the warnings for a file of any kind.
 pub fn slips(file: &[u8]) -> Vec<Say> {
     let Ok(file) = value_of(file) else {
         return Vec::new();
     };
-    // A lecturer writes in one language, even where the page has named the lecture in both.
+    // Lectures (files with `moments`) are written in one language, even if their generated title
+    // has both.
     let titled = match (file.field("title"), file.field("moments")) {
         (Some(title), None) => languages(title),
         _ => [false; 2],
@@ -44,7 +43,7 @@ pub fn slips(file: &[u8]) -> Vec<Say> {
     told
 }
 
-/// Looks at a value and all that is in it. A file is in the languages that its title is in.
+/// Lints a value recursively. Texts are expected in every language that the file's title has.
 fn look(value: &Value, place: &str, titled: [bool; 2], told: &mut Vec<Say>) {
     match value {
         Value::Whole(number) => {
@@ -73,7 +72,7 @@ fn look(value: &Value, place: &str, titled: [bool; 2], told: &mut Vec<Say>) {
     }
 }
 
-/// In which languages a text is there; in none if it is no text.
+/// Returns whether a localized text has each of [`LANGUAGES`].
 fn languages(text: &Value) -> [bool; 2] {
     LANGUAGES.map(|lang| matches!(text.field(lang), Some(Value::Text(text)) if !text.is_empty()))
 }
@@ -103,7 +102,7 @@ mod tests {
     #[test]
     fn what_comes_with_the_page_has_none() {
         for entry in ENTRIES {
-            let file = serde_json::to_vec(&entry.file()).expect("it is plain data");
+            let file = serde_json::to_vec(&entry.file()).expect("a scenario file is serializable");
             assert_eq!(slips(&file), [], "{}", entry.id);
         }
     }

@@ -1,6 +1,7 @@
-//! Reading scenario files, which may come from anyone: bounded before and after they are unpacked,
-//! and what is wrong is named by its place in the file, in the language of whoever opened it.
-//! serde_json reads the text; it would say what is wrong in English, and not where.
+//! Parses untrusted JSON files within size limits.
+//!
+//! `serde_json` only parses the text. A custom deserializer maps the values to Rust types, so that
+//! errors are localized and carry the JSON Pointer of the offending value.
 
 pub mod deserializer;
 pub mod detect_kind;
@@ -20,10 +21,10 @@ pub use error::shown;
 use json::Value;
 pub use lints::slips;
 
-/// A file larger than this is refused before it is looked at.
+/// The maximum file size, in bytes.
 pub const FILE_MAX: usize = 4 << 20;
 
-/// Everything that a file says, if it makes sense as far as one can tell without a run.
+/// Parses a scenario file and validates it as far as possible without running it.
 pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, Say> {
     let file: ScenarioFile = fields_of(bytes)?;
     file.check()?;
@@ -34,7 +35,7 @@ pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, Say> {
     Ok(file)
 }
 
-/// The fields of a file, each known and of the right kind.
+/// Deserializes a JSON file, rejecting unknown fields.
 pub fn fields_of<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Say> {
     T::deserialize(&value_of(bytes)?).map_err(Refusal::say)
 }
@@ -45,7 +46,7 @@ fn value_of(bytes: &[u8]) -> Result<Value, Say> {
         return Err(say!("file.large", most = most));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| say!("file.not_text"))?;
-    // Some editors begin every file with this mark.
+    // Some editors prepend a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     json::read(text).map_err(Refusal::say)
 }
@@ -55,7 +56,7 @@ pub fn built_in<T: DeserializeOwned>(name: &str, text: &str) -> T {
     fields_of(text.as_bytes()).unwrap_or_else(|why| panic!("{name}: {why:?}"))
 }
 
-/// What is wrong in the plan, with the place in it: links have none, and leave that out.
+/// Inserts the action's index into the path of a validation error.
 fn numbered(mut why: Say, number: usize) -> Say {
     for (_, arg) in &mut why.args {
         if let Arg::Word(field) = arg
@@ -75,7 +76,7 @@ mod tests {
     use super::*;
 
     fn refused(text: &str) -> String {
-        let why = scenario_file(text.as_bytes()).expect_err("this is not sound");
+        let why = scenario_file(text.as_bytes()).expect_err("the file is invalid");
         render(&why, Lang::En)
     }
 
@@ -87,14 +88,14 @@ mod tests {
 
     #[test]
     fn bytes_that_are_no_text_are_refused() {
-        let why = scenario_file(&[0xff, 0xfe, 0x00]).expect_err("this is no text");
+        let why = scenario_file(&[0xff, 0xfe, 0x00]).expect_err("the bytes are not UTF-8");
         assert_eq!(why.key, key!("file.not_text"));
     }
 
     #[test]
     fn a_mark_at_the_beginning_does_no_harm() {
         let text = "\u{feff}{\"version\":1,\"protocol\":\"vote\"}";
-        let file = scenario_file(text.as_bytes()).expect("it is a scenario");
+        let file = scenario_file(text.as_bytes()).expect("the file is valid");
         assert_eq!(file.protocol, "vote");
     }
 }

@@ -1,5 +1,5 @@
-//! The third form: the trunk as in the second, and then the branches, each as what sets its plan
-//! apart from its parent's. The fourth names after that what was done in one go.
+//! Permalink formats 3 and 4, for runs with branches. The trunk is encoded as in format 2 and every
+//! other branch as a diff against its parent. Format 4 appends the undo groups.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::Say;
@@ -15,10 +15,11 @@ use crate::scenario::Scenario;
 use crate::scenario::tree::{BRANCHES_MAX, BranchPlan, Deed, Made, Moment, Parting, Tree};
 use crate::scenario::validate::PLAN_MAX;
 
-/// What the third form adds. Never reorder anything here: old links are read by place.
+/// The data added in format 3. Postcard is positional, so never reorder fields or variants in this
+/// module.
 #[derive(Serialize, Deserialize)]
 struct PackedTree {
-    /// Which of the trunk's plan were done by hand: each as the distance from the one before.
+    /// The delta-encoded indices of the trunk's manual actions.
     by_hand: Vec<u16>,
     words: Option<String>,
     end: PackedMoment,
@@ -26,7 +27,7 @@ struct PackedTree {
     shown: u8,
 }
 
-/// A moment, or its distance from another.
+/// The difference between two run positions.
 #[derive(Serialize, Deserialize)]
 struct PackedMoment {
     step: u64,
@@ -38,12 +39,12 @@ struct PackedBranch {
     parent: u8,
     shared: u16,
     step: u64,
-    /// How long before the deed that made the branch it parted: not at all, as a rule.
+    /// The microseconds from the fork to the action that caused it; usually 0.
     before: u64,
     made: PackedMade,
     words: Option<String>,
     changes: Vec<Change>,
-    /// As a distance from where it parted.
+    /// The end of the branch, relative to the fork.
     end: PackedMoment,
 }
 
@@ -53,22 +54,23 @@ enum PackedMade {
     Without,
 }
 
-/// What to do with the parent's plan after what both share. What is left of it at the end is kept.
+/// An edit to the parent's actions after the shared prefix. Actions that remain after the last edit
+/// are kept.
 #[derive(Serialize, Deserialize)]
 enum Change {
     Keep(u16),
     Drop(u16),
-    /// Done by hand; its time is the distance from the one before it in this branch.
+    /// Inserts a manual action, with the microseconds since the branch's previous action.
     Done(u64, Action),
-    /// Not done by hand.
+    /// Inserts a scheduled action, with the microseconds since the branch's previous action.
     Planned(u64, Action),
 }
 
-/// What the fourth form adds: for each branch, from where it parted, how many deeds come and then how
-/// many that were done in one go with the one before, and so on.
+/// The data added in format 4. For each branch, starting at its fork: the run lengths of actions
+/// that are not, and that are, grouped with their predecessor.
 type PackedGroups = Vec<Vec<(u16, u16)>>;
 
-/// A run as letters for a link. The older forms where they say all of it: they are shorter.
+/// Encodes a run in the oldest, and thus shortest, format that can represent it.
 pub fn encode_run(tree: &Tree) -> String {
     if tree.is_plain() {
         super::encode(&tree.scenario(0))
@@ -77,7 +79,7 @@ pub fn encode_run(tree: &Tree) -> String {
     }
 }
 
-/// A run with its branches as letters for a link.
+/// Encodes a run in format 3 or 4.
 pub fn encode_tree(tree: &Tree) -> String {
     let trunk = &tree.branches[0];
     let mut last = 0;
@@ -94,7 +96,6 @@ pub fn encode_tree(tree: &Tree) -> String {
     };
     let (packed, mix) = packed(&tree.scenario(0));
     let groups: PackedGroups = tree.branches.iter().map(groups).collect();
-    // The older form where it will do.
     let bytes = if groups.iter().all(Vec::is_empty) {
         postcard::to_allocvec(&(FORM_WITH_BRANCHES, &packed, &mix, &packed_tree))
     } else {
@@ -103,7 +104,7 @@ pub fn encode_tree(tree: &Tree) -> String {
     letters(bytes.expect(PACKS))
 }
 
-/// The run of a link of any form, checked; or a sentence on what is wrong with it.
+/// Decodes and validates a link in any format.
 pub fn decode_tree(text: &str) -> Result<Tree, Say> {
     let bytes = unpacked_letters(text)?;
     let Some((form @ (&FORM_WITH_BRANCHES | &FORM_WITH_GROUPS), rest)) = bytes.split_first() else {
@@ -139,7 +140,7 @@ fn later(from: Moment, by: &PackedMoment) -> Option<Moment> {
 
 fn pack(tree: &Tree, branch: &BranchPlan) -> PackedBranch {
     let parting = branch.parting.as_ref();
-    let parting = parting.expect("all but the trunk have parted from another");
+    let parting = parting.expect("every branch except the trunk has a fork point");
     let parent = &tree.branches[parting.parent].plan;
     let maker = tree.maker(parting, &branch.plan);
     let made_at = maker.map_or(parting.moment.at, |deed| deed.at);
@@ -158,8 +159,8 @@ fn pack(tree: &Tree, branch: &BranchPlan) -> PackedBranch {
     }
 }
 
-/// How to make one plan out of another. Both are sorted by time, so what is alike is found by
-/// going through them side by side.
+/// Computes the edits that turn `parent` into `plan`. Both are sorted by time, so one merge pass
+/// suffices.
 fn changes(parent: &[Deed], plan: &[Deed], shared: usize) -> Vec<Change> {
     let mut changes = Vec::new();
     let mut last = shared.checked_sub(1).map_or(0, |at| plan[at].what.at.0);
@@ -189,13 +190,14 @@ fn changes(parent: &[Deed], plan: &[Deed], shared: usize) -> Vec<Change> {
     if next < parent.len() {
         changes.push(Change::Drop((parent.len() - next) as u16));
     } else if let Some(Change::Keep(_)) = changes.last() {
-        // What is left is kept anyway.
+        // Trailing actions are kept implicitly.
         changes.pop();
     }
     changes
 }
 
-/// The plan that changes make out of a parent's; `None` where they do not fit it.
+/// Applies edits to a parent's actions. Returns `None` if an edit is out of range or the result is
+/// too long.
 fn changed(parent: &[Deed], shared: usize, changes: Vec<Change>) -> Option<Vec<Deed>> {
     let mut plan = parent.get(..shared)?.to_vec();
     let mut rest = &parent[shared..];
@@ -225,7 +227,7 @@ fn changed(parent: &[Deed], shared: usize, changes: Vec<Change>) -> Option<Vec<D
     (plan.len() <= PLAN_MAX).then_some(plan)
 }
 
-/// What was done in one go on a branch. What it shares with its parent is known from there.
+/// Run-length encodes the undo groups after the prefix that the branch shares with its parent.
 fn groups(branch: &BranchPlan) -> Vec<(u16, u16)> {
     let shared = branch.parting.map_or(0, |parting| parting.shared);
     let own = branch.plan[shared..].chunk_by(|one, other| one.with_last == other.with_last);
@@ -242,7 +244,7 @@ fn groups(branch: &BranchPlan) -> Vec<(u16, u16)> {
     groups
 }
 
-/// Marks what was done in one go; `None` where that does not fit the plan.
+/// Restores the undo groups of a branch. Returns `None` if they are out of range.
 fn mark(branch: &mut BranchPlan, groups: &[(u16, u16)]) -> Option<()> {
     let mut next = branch.parting.map_or(0, |parting| parting.shared);
     for &(before, count) in groups {
@@ -256,7 +258,7 @@ fn mark(branch: &mut BranchPlan, groups: &[(u16, u16)]) -> Option<()> {
 }
 
 fn unpack_tree(trunk: Scenario, packed: PackedTree, groups: PackedGroups) -> Result<Tree, Say> {
-    // Before anything is made of it: each branch may hold a plan as long as its parent's.
+    // Check this before allocating, since each branch copies its parent's actions.
     if packed.branches.len() >= BRANCHES_MAX {
         return Err(say!(
             "error.param",

@@ -1,5 +1,6 @@
-//! A scenario as a piece of a link: a version byte, then the scenario in a compact form, all in
-//! letters that a link may contain. Old links keep working: a new form gets a new byte.
+//! Encodes a scenario for a URL as a format byte followed by postcard data, in URL-safe base64.
+//!
+//! Old links must keep working, so any change to the encoding needs a new format byte.
 
 pub mod branches;
 pub mod narration;
@@ -18,22 +19,22 @@ use crate::action::{Action, Intervention};
 pub use branches::{decode_tree, encode_run, encode_tree};
 pub use narration::{decode_story, decode_words, encode_story, encode_words};
 
-/// The first form: postcard, field after field.
+/// Format 1: the scenario without a workload mix.
 const FORM: u8 = 1;
 
-/// The second form: the first, and then what busy clients ask for.
+/// Format 2: format 1 followed by the workload mix.
 const FORM_WITH_MIX: u8 = 2;
 
-/// The third form: the second, and then the branches.
+/// Format 3: format 2 followed by the branches.
 const FORM_WITH_BRANCHES: u8 = 3;
 
-/// The fourth form: the third, and then what was done in one go.
+/// Format 4: format 3 followed by the undo groups.
 const FORM_WITH_GROUPS: u8 = 4;
 
-/// A link longer than this is refused before it is looked at.
+/// The maximum length of an encoded link, in bytes.
 pub const LINK_MAX: usize = 64 * 1024;
 
-/// The scenario in the order in which it is packed. Never reorder: old links are read by place.
+/// The wire form of a scenario. Postcard is positional, so never reorder the fields.
 #[derive(Serialize, Deserialize)]
 struct Packed {
     version: u16,
@@ -43,7 +44,7 @@ struct Packed {
     seed: u64,
     network: NetworkSettings,
     clients: PackedClients,
-    /// Times are packed as distances from the one before.
+    /// Each action with the microseconds since the previous one.
     plan: Vec<(u64, Action)>,
 }
 
@@ -54,7 +55,7 @@ struct PackedClients {
     busy_every: Option<Micros>,
 }
 
-/// What the second form adds.
+/// The workload mix, added in format 2.
 #[derive(Serialize, Deserialize, PartialEq)]
 struct PackedMix {
     read_percent: u8,
@@ -63,7 +64,7 @@ struct PackedMix {
     keys: u8,
 }
 
-/// What a link of the first form means.
+/// The workload mix implied by format 1.
 const ONLY_WRITES: PackedMix = PackedMix {
     read_percent: 0,
     swap_percent: 0,
@@ -71,19 +72,19 @@ const ONLY_WRITES: PackedMix = PackedMix {
     keys: 1,
 };
 
-/// The packed form says which kind of value follows; JSON tells by looking.
+/// A tagged [`ParamValue`], since postcard is not self-describing.
 #[derive(Serialize, Deserialize)]
 enum PackedValue {
     Number(u32),
     Word(String),
 }
 
-const PACKS: &str = "every scenario can be packed";
+const PACKS: &str = "postcard can serialize every scenario";
 
-/// A scenario as letters for a link.
+/// Encodes a scenario for use in a URL.
 pub fn encode(scenario: &Scenario) -> String {
     let (packed, mix) = packed(scenario);
-    // The older form where it will do: more readers know it, and it is shorter.
+    // Prefer the older format, which is shorter and which older versions can read.
     let bytes = if mix == ONLY_WRITES {
         postcard::to_allocvec(&(FORM, &packed)).expect(PACKS)
     } else {
@@ -143,7 +144,7 @@ fn broken() -> Say {
     say!("error.link_broken")
 }
 
-/// The bytes of a link, if it is not too long and all of its letters are ones that we write.
+/// Decodes base64 after checking the length limit.
 fn unpacked_letters(text: &str) -> Result<Vec<u8>, Say> {
     if text.len() > LINK_MAX {
         return Err(say!("error.link_long"));
@@ -151,7 +152,7 @@ fn unpacked_letters(text: &str) -> Result<Vec<u8>, Say> {
     URL_SAFE_NO_PAD.decode(text.trim()).map_err(|_| broken())
 }
 
-/// The scenario of a link, checked; or a sentence on what is wrong with it.
+/// Decodes and validates a link in format 1 or 2.
 pub fn decode(text: &str) -> Result<Scenario, Say> {
     let bytes = unpacked_letters(text)?;
     let (form, rest) = bytes.split_first().ok_or_else(broken)?;
@@ -171,7 +172,7 @@ pub fn decode(text: &str) -> Result<Scenario, Say> {
     Ok(scenario)
 }
 
-/// What was packed, not checked yet but for its size.
+/// Converts the wire form to a scenario. Only the number of actions is validated.
 fn scenario(packed: Packed, mix: PackedMix) -> Result<Scenario, Say> {
     if packed.plan.len() > PLAN_MAX {
         return Err(broken());
@@ -189,7 +190,7 @@ fn scenario(packed: Packed, mix: PackedMix) -> Result<Scenario, Say> {
         PackedValue::Number(number) => ParamValue::Number(number),
         PackedValue::Word(word) => ParamValue::Word(word),
     };
-    // One by one: to collect them all would bring a sort of its own into the page.
+    // `collect` would pull another instantiation of the sort routine into the wasm bundle.
     let mut params = Params::new();
     params.extend(packed.params.into_iter().map(|(id, v)| (id, unpack(v))));
     Ok(Scenario {
@@ -224,7 +225,7 @@ mod tests {
         assert_eq!(decode(&link), Ok(scenario));
         assert!(
             link.len() < 150,
-            "short for a short story: {} letters",
+            "the link is too long: {} characters",
             link.len()
         );
     }
@@ -237,7 +238,7 @@ mod tests {
         assert_eq!(decode(&encode(&scenario)), Ok(scenario));
     }
 
-    /// A link of the first form, as it was shared. It must open for ever.
+    /// A published link in format 1, which must stay readable.
     #[test]
     fn old_links_still_open() {
         let mut opening = catalog::opening();

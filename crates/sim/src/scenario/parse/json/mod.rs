@@ -1,5 +1,5 @@
-//! JSON text as values, within limits. A field that is there twice is refused: what it means differs
-//! between programs.
+//! Parses JSON text into a value tree within size limits. Duplicate keys are rejected because
+//! parsers disagree on their meaning.
 
 #[cfg(test)]
 mod tests;
@@ -12,23 +12,23 @@ use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visi
 
 use super::error::{Refusal, shown};
 
-/// A scenario needs nine levels.
+/// The maximum nesting depth. A scenario needs nine levels.
 const DEPTH_MAX: usize = 16;
-/// The most values in a file; the longest plan needs half of them.
+/// The maximum number of values in a file. The longest action list needs about half as many.
 const VALUES_MAX: usize = 200_000;
-/// The most bytes in a text.
+/// The maximum length of a string, in bytes.
 const TEXT_MAX: usize = 8_000;
-/// More fields than any object here has.
+/// The maximum number of fields in an object.
 const FIELDS_MAX: usize = 100;
 
+/// A JSON value. Objects keep their fields in file order.
 #[derive(PartialEq, Debug)]
 pub enum Value {
     Null,
     Bool(bool),
     Whole(u64),
-    /// Less than zero.
     Minus(i64),
-    /// Not whole, or too large for a whole number here.
+    /// A number that has a fraction or exponent, or does not fit in 64 bits.
     Odd(f64),
     Text(String),
     List(Vec<Value>),
@@ -36,7 +36,7 @@ pub enum Value {
 }
 
 impl Value {
-    /// What is in a field, if this has fields.
+    /// Returns a field's value, or `None` if it is missing or this is not an object.
     pub fn field(&self, name: &str) -> Option<&Value> {
         let Value::Object(fields) = self else {
             return None;
@@ -46,7 +46,6 @@ impl Value {
     }
 }
 
-/// The one value that a text is.
 pub fn read(text: &str) -> Result<Value, Refusal> {
     let mut reading = Reading::default();
     let mut json = serde_json::Deserializer::from_str(text);
@@ -67,7 +66,7 @@ pub fn read(text: &str) -> Result<Value, Refusal> {
         })
 }
 
-/// Something that is not JSON: where in the text, and what to do about it.
+/// Describes a syntax error, with the position at which to fix it and a hint for common mistakes.
 fn no_json(text: &str, error: &serde_json::Error) -> Say {
     let lines = text.split_inclusive('\n').take(error.line() - 1);
     let line: usize = lines.map(str::len).sum();
@@ -77,7 +76,7 @@ fn no_json(text: &str, error: &serde_json::Error) -> Say {
     let wants_comma = error.to_string().starts_with("expected `,`");
     let next = rest.chars().next().unwrap_or_default();
     let (before, why) = match next {
-        // Hosts answer with one where they have a folder, or nothing.
+        // Web servers often return an HTML page for a directory or a missing file.
         '<' if before.trim().is_empty() => return say!("file.web_page"),
         _ if error.is_eof() => (before, say!("file.ended")),
         '}' | ']' if last.ends_with(',') => (&last[..last.len() - 1], say!("file.comma_spare")),
@@ -98,7 +97,8 @@ fn no_json(text: &str, error: &serde_json::Error) -> Say {
     )
 }
 
-/// A sign or a word that cannot be here, perhaps right after a text.
+/// Describes an unexpected token, suggesting the ASCII equivalent of typographic and full-width
+/// punctuation.
 fn unexpected(next: char, rest: &str, after_text: bool) -> Say {
     let instead = match next {
         '“' | '”' | '„' | '‘' | '’' | '＂' | '「' | '」' | '\'' => "\"",
@@ -120,24 +120,25 @@ fn unexpected(next: char, rest: &str, after_text: bool) -> Say {
     }
 }
 
-/// How far a text was read.
+/// State shared by all levels of the parser.
 #[derive(Default)]
 struct Reading {
+    /// The number of values parsed so far.
     values: usize,
-    /// Why it is refused, if it is JSON.
+    /// The error, if the text is valid JSON but violates a limit or repeats a key.
     why: Option<Say>,
-    /// Where that is, from the inside out.
+    /// The path to the error, innermost segment first.
     inside: Vec<String>,
 }
 
-/// Reads one value, of no more than this many levels.
+/// Parses one value that is nested at most `levels` deep.
 struct Reader<'a> {
     reading: &'a mut Reading,
     levels: usize,
 }
 
 impl Reader<'_> {
-    /// What is in the value.
+    /// Returns the parser for a child value.
     fn inner(&mut self) -> Reader<'_> {
         Reader {
             reading: self.reading,
@@ -147,7 +148,7 @@ impl Reader<'_> {
 
     fn refuse<T, E: Error>(&mut self, why: Say) -> Result<T, E> {
         self.reading.why = Some(why);
-        Err(E::custom("")) // never seen
+        Err(E::custom("")) // replaced by the stored error
     }
 }
 
@@ -217,7 +218,7 @@ impl<'de> Visitor<'de> for Reader<'_> {
     fn visit_map<A: MapAccess<'de>>(mut self, mut from: A) -> Result<Value, A::Error> {
         let mut fields: Vec<(String, Value)> = Vec::new();
         while let Some(name) = from.next_key::<String>()? {
-            // Every field is known and few, but for parameters, which are few as well.
+            // This limit also bounds the quadratic search for duplicates.
             if fields.len() >= FIELDS_MAX {
                 return self.refuse(say!("file.many", most = FIELDS_MAX as u32));
             }

@@ -1,9 +1,11 @@
+//! Tests of the JSON parser's values, limits and error messages.
+
 use quorate_core::i18n::{Lang, render};
 
 use super::*;
 
 fn refused(text: &str) -> String {
-    let why = read(text).expect_err("this is not JSON");
+    let why = read(text).expect_err("the text is invalid");
     render(&why.say(), Lang::En)
 }
 
@@ -24,7 +26,10 @@ fn every_kind_of_value_is_read() {
         ("a".to_owned(), Value::List(list)),
         ("b".to_owned(), text_value),
     ];
-    assert_eq!(read(text).expect("it is JSON"), Value::Object(fields));
+    assert_eq!(
+        read(text).expect("the text is valid JSON"),
+        Value::Object(fields)
+    );
 }
 
 #[test]
@@ -40,7 +45,7 @@ fn what_is_wrong_is_found_where_it_is() {
     assert_eq!(refused("{\"a\":1,\"a\":2}"), "/a: This appears twice.");
 }
 
-/// The place is where something has to be done, not where reading came to an end.
+/// The reported position is where the fix belongs, not where parsing stopped.
 #[test]
 fn usual_mistakes_are_told_with_what_to_do() {
     for (text, place, told) in [
