@@ -1,8 +1,7 @@
-// Starts the program, in the page and in the worker that searches for how a run can break. It is a
-// file of its own because the content policy allows no inline script, and it says in plain words what
-// went wrong when the program cannot start.
+// Starts the WebAssembly module, both in the page and in the search worker, and shows an error if
+// it fails to load. This is a separate file because the Content Security Policy blocks inline scripts.
 
-const words = {
+const MESSAGES = {
   en: {
     title: "Quorate could not start",
     help: "It needs a current browser with WebAssembly. Reload the page; if that does not help, try another browser or ask whoever hosts it to serve .wasm files.",
@@ -15,80 +14,80 @@ const words = {
   },
 };
 
-function explain(error) {
+function showStartupError(error) {
   const language = navigator.language.toLowerCase().startsWith("zh") ? "zh" : "en";
-  const { title, help, cause } = words[language];
+  const { title, help, cause } = MESSAGES[language];
   const box = document.createElement("div");
   box.className = "boot";
   box.lang = language;
   box.setAttribute("role", "alert");
   const heading = document.createElement("h1");
   heading.textContent = title;
-  const advice = document.createElement("p");
-  advice.textContent = help;
+  const helpText = document.createElement("p");
+  helpText.textContent = help;
   const detail = document.createElement("p");
   detail.textContent = `${cause} ${error?.message ?? error}`;
-  box.append(heading, advice, detail);
+  box.append(heading, helpText, detail);
   document.getElementById("page").replaceChildren(box);
 }
 
 async function start(script, wasm) {
-  const { default: run } = await import(script);
-  await run({ module_or_path: wasm });
+  const { default: init } = await import(script);
+  await init({ module_or_path: wasm });
 }
 
-// Keeps the page for when there is no network. A browser that cannot, or a page that is opened from
-// a file, does without.
-async function keep() {
+// Registers the service worker for offline use and notifies the app when an update is ready.
+async function registerServiceWorker() {
   const registration = await navigator.serviceWorker.register(new URL("sw.js", document.baseURI));
-  const tell = () => window.dispatchEvent(new Event("quorate-update"));
-  // Without a controller this is the first visit, and nothing is being replaced.
-  if (registration.waiting && navigator.serviceWorker.controller) tell();
+  const notifyUpdate = () => window.dispatchEvent(new Event("quorate-update"));
+  // Without a controller this is the first visit, not an update.
+  if (registration.waiting && navigator.serviceWorker.controller) notifyUpdate();
   registration.addEventListener("updatefound", () => {
     const next = registration.installing;
     next?.addEventListener("statechange", () => {
-      if (next.state === "installed" && navigator.serviceWorker.controller) tell();
+      if (next.state === "installed" && navigator.serviceWorker.controller) notifyUpdate();
     });
   });
   window.addEventListener("quorate-take-update", async () => {
     const { waiting } = registration;
     if (waiting) {
-      const taken = new Promise((done) => navigator.serviceWorker.addEventListener("message", done, { once: true }));
+      const acknowledged = new Promise((resolve) => navigator.serviceWorker.addEventListener("message", resolve, { once: true }));
       waiting.postMessage("take over");
-      await taken;
+      await acknowledged;
     }
     location.reload();
   });
 }
 
 if (self.document) {
-  // reveal.js tells a frame when its slide comes and goes. The clicker's keys are for whoever has the focus.
+  // reveal.js notifies an iframe when its slide is shown or hidden. Move the focus accordingly, so
+  // that the keys of a presentation remote reach the right window.
   window.addEventListener("message", ({ source, data }) => {
     if (window === parent || source !== parent || !location.search.includes("keys")) return;
     if (data === "slide:start") window.focus();
     if (data === "slide:stop") parent.focus();
   });
-  // The first frame is for a first visit; a link or an embed shows something else, and so does coming again.
-  const comesAgain = () => {
+  // The skeleton depicts the introduction, which links, embeds and returning users do not see.
+  const hasSavedState = () => {
     try {
       return localStorage.getItem("quorate-place") !== null;
     } catch {
       return false;
     }
   };
-  document.querySelector(".first")?.classList.toggle("neutral", Boolean(location.hash || location.search) || comesAgain());
-  // Trunk names the two files of the program in the page, to be fetched at once.
-  const named = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
+  document.querySelector(".first")?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
+  // Trunk emits preload links for the JavaScript glue and the WebAssembly module.
+  const preloadSelectors = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
   try {
-    await start(...named.map((link) => document.querySelector(link).href));
+    await start(...preloadSelectors.map((selector) => document.querySelector(selector).href));
   } catch (error) {
-    explain(error);
+    showStartupError(error);
     throw error;
   }
   if ("serviceWorker" in navigator && window.isSecureContext) {
-    keep().catch((why) => console.info("not kept for later:", why));
+    registerServiceWorker().catch((error) => console.info("offline support is unavailable:", error));
   }
 } else {
-  // The page gives the worker the same files as its name.
+  // The page passes the same two URLs in the worker's name.
   await start(...self.name.split(" ")).catch((error) => self.postMessage(String(error?.message ?? error)));
 }
