@@ -3,7 +3,7 @@
 //! A program defines one class, and every node runs one instance of it. Clients and other nodes
 //! invoke its methods as remote procedure calls (RPCs). Each invocation is a coroutine: while one
 //! waits for replies or a timer, others can run. The language is documented for users in
-//! `docs/own-protocol.md`.
+//! `docs/python-protocols.md`.
 //!
 //! [`compiler::compile`] passes the source through the [`lexer`] and [`parser`] and produces
 //! [`bytecode`]. The stack-based [`vm`] then handles one input (a call, a reply or a timeout) at a

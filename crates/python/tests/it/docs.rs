@@ -1,4 +1,4 @@
-//! Checks the example programs and error messages in `docs/own-protocol.md` against the
+//! Checks the example programs and error messages in `docs/python-protocols.md` against the
 //! interpreter.
 
 use quorate_core::i18n::{Lang, render};
@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render};
 use super::Cluster;
 use super::faults::fault;
 
-const DOCS: &str = include_str!("../../../../docs/own-protocol.md");
+const DOCS: &str = include_str!("../../../../docs/python-protocols.md");
 
 #[test]
 fn its_programs_run() {
