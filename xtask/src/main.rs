@@ -8,6 +8,8 @@
 mod bench;
 mod bench_targets;
 mod build;
+#[cfg(test)]
+mod doc_links;
 mod e2e;
 mod mutants;
 mod one_file;
