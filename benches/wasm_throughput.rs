@@ -10,7 +10,7 @@
 use std::array;
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_check::model_checker::search::{Explorer, Limits, Order};
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_core::ids::Micros;
@@ -33,7 +33,7 @@ fn throughput() {
 fn events_per_second(nodes: u32) -> f64 {
     let mut run = busy_cluster(nodes);
     let ms = elapsed_ms(|| advance_to_event(&mut run, 300_000));
-    run.moment().step as f64 / ms * 1_000.0
+    run.position().step as f64 / ms * 1_000.0
 }
 
 /// Returns the longest of 199 seeks to times scattered over a run of 100,000 events.
@@ -43,7 +43,7 @@ fn worst_seek_ms() -> f64 {
     let end = run.end().at;
     (1..200)
         .map(|i| Micros(end.0 * (i * 73 % 200) / 200))
-        .map(|time| elapsed_ms(|| run.go_to_time(time)))
+        .map(|time| elapsed_ms(|| run.seek_to_time(time)))
         .fold(0.0, f64::max)
 }
 
@@ -51,7 +51,7 @@ fn worst_seek_ms() -> f64 {
 fn states_per_second() -> f64 {
     const STATES: u32 = 1_194_428;
     let model = register::model(Paxos { servers: 3 }, 3, Budgets::NONE);
-    let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
+    let mut explorer = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
     let ms = elapsed_ms(|| assert_eq!(explorer.run(u64::MAX).unique, STATES));
     f64::from(STATES) / ms * 1_000.0
 }
@@ -60,13 +60,13 @@ fn states_per_second() -> f64 {
 fn busy_cluster(nodes: u32) -> Run {
     let mut scenario = catalog::vote("coordinator", nodes);
     scenario.clients.count = 4;
-    scenario.clients.busy_every = Some(Micros::from_millis(1));
+    scenario.clients.request_interval = Some(Micros::from_millis(1));
     open(&scenario).expect("the scenario is valid")
 }
 
 fn advance_to_event(run: &mut Run, event: u64) {
-    while run.moment().step < event {
-        run.advance_to(run.moment().at.plus(Micros::from_millis(1_000)));
+    while run.position().step < event {
+        run.advance_to(run.position().at.saturating_add(Micros::from_millis(1_000)));
     }
 }
 

@@ -4,33 +4,33 @@ use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use crate::widgets::icon;
+use crate::widgets::filled_icon;
 
 /// The current language and the intent dispatcher, provided by the root component.
 #[derive(Clone, PartialEq)]
-pub struct Page {
+pub struct AppContext {
     pub lang: Lang,
     pub on_intent: Callback<Intent>,
 }
 
-impl Page {
+impl AppContext {
     /// Translates `key` into the current language.
     pub fn t(&self, key: TextKey) -> &'static str {
         t(self.lang, key)
     }
 
-    pub fn want(&self, intent: Intent) {
+    pub fn dispatch(&self, intent: Intent) {
         self.on_intent.emit(intent);
     }
 
     /// Returns a callback that ignores its event and dispatches `intent`.
-    pub fn wants<E: 'static>(&self, intent: Intent) -> Callback<E> {
+    pub fn callback<E: 'static>(&self, intent: Intent) -> Callback<E> {
         self.on_intent.reform(move |_| intent.clone())
     }
 }
 
 #[hook]
-pub fn use_page() -> Page {
+pub fn use_app_context() -> AppContext {
     use_context().expect("the root component provides the context")
 }
 
@@ -39,7 +39,7 @@ pub struct ButtonProps {
     /// The `data-testid`.
     pub id: AttrValue,
     /// Dispatched on click.
-    pub wants: Intent,
+    pub intent: Intent,
     #[prop_or_default]
     pub icon: Option<&'static str>,
     /// Accessible name and default tooltip, for icon-only buttons.
@@ -61,15 +61,15 @@ pub struct ButtonProps {
 
 #[component]
 pub fn Button(props: &ButtonProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let onclick: Option<Callback<MouseEvent>> =
-        (!props.disabled).then(|| page.wants(props.wants.clone()));
+        (!props.disabled).then(|| page.callback(props.intent.clone()));
     html! {
         <button type="button" class={props.class.clone()} data-testid={&props.id}
             title={props.hint.clone().or_else(|| props.label.clone())} aria-label={props.label.clone()}
             aria-pressed={props.pressed.map(|pressed| pressed.to_string())}
             aria-disabled={props.disabled.then_some("true")} {onclick}>
-            { props.icon.map(icon) }
+            { props.icon.map(filled_icon) }
             { props.children.clone() }
         </button>
     }

@@ -6,15 +6,15 @@ use quorate_app::{speaker, worker};
 
 fn main() {
     if worker::is_worker() {
-        return worker::work();
+        return worker::start();
     }
     crash::install();
     // Mounting on `<body>` would remove its other children.
     let root = gloo::utils::document()
         .get_element_by_id("page")
         .expect("index.html has an element with the id page");
-    if speaker::is_here() {
-        yew::Renderer::<speaker::Speaker>::with_root(root).render();
+    if speaker::is_speaker_window() {
+        yew::Renderer::<speaker::SpeakerWindow>::with_root(root).render();
     } else {
         yew::Renderer::<App>::with_root(root).render();
     }

@@ -11,47 +11,51 @@ use gloo::utils::window;
 use js_sys::Date;
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::Micros;
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use quorate_core::{key, say};
 use quorate_course::Content;
 use quorate_course::lecture::Lecture;
-use quorate_course::lesson::{Beat, Lesson};
+use quorate_course::lesson::{Lesson, LessonStep};
 use quorate_run::Run;
-use quorate_session::course::position::{Learning, SavedLearning};
-use quorate_session::{Intent, LearnIntent, Selection, Shown, Theme};
+use quorate_session::course::position::{CoursePosition, SavedPosition};
+use quorate_session::{Intent, LearnIntent, PanelData, Selection, Theme};
 use quorate_sim::scenario::{Scenario, parse};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsCast as _;
 use web_sys::{BroadcastChannel, KeyboardEvent, MessageEvent};
 use yew::prelude::*;
 
-use crate::app::is_for_the_page;
+use crate::app::is_app_shortcut;
 use crate::browser::prefs;
-use crate::context::Page;
-use crate::course::{called, name_of};
+use crate::context::AppContext;
+use crate::course::{slide_title, step_title};
 use crate::stage::{StageHandle, StageView};
-use crate::widgets::rich;
+use crate::widgets::inline_markup;
 
 const CHANNEL: &str = "quorate-lecture";
 
 /// A message between the presentation window and the speaker window.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Word {
-    /// Presentation to speaker: the presentation has started. Answered with [`Word::Where`].
-    Begins,
+pub enum SpeakerMessage {
+    /// Presentation to speaker: the presentation has started. Answered with [`SpeakerMessage::RequestState`].
+    #[serde(rename = "Begins")]
+    PresentationStarted,
     /// Presentation to speaker: the content has changed.
-    Script(Box<Script>),
+    #[serde(rename = "Script")]
+    Content(Box<PresentationContent>),
     /// Presentation to speaker: the position has changed.
-    Here(Here),
+    #[serde(rename = "Here")]
+    State(PresentationState),
     /// Speaker to presentation: a forwarded key press, and whether Shift was held.
     Key(String, bool),
     /// Speaker to presentation: requests the content and the position.
-    Where,
+    #[serde(rename = "Where")]
+    RequestState,
 }
 
 /// The content being presented. Sent only when it changes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Script {
+pub struct PresentationContent {
     pub lecture: Option<Lecture>,
     /// The current lesson, unless it is built in.
     pub lesson: Option<Lesson>,
@@ -60,59 +64,67 @@ pub struct Script {
 
 /// The current position and display state of the presentation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Here {
-    pub learning: SavedLearning,
+pub struct PresentationState {
+    #[serde(rename = "learning")]
+    pub position: SavedPosition,
     /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
-    pub instead: Option<Vec<String>>,
-    pub at: Micros,
-    pub black: bool,
+    #[serde(rename = "instead")]
+    pub replacement_text: Option<Vec<String>>,
+    #[serde(rename = "at")]
+    pub index: Micros,
+    #[serde(rename = "black")]
+    pub blacked_out: bool,
     pub lang: Lang,
     /// When the presentation started, in milliseconds since the Unix epoch.
-    pub began_ms: f64,
+    #[serde(rename = "began_ms")]
+    pub start_ms: f64,
 }
 
 /// Returns whether the speaker window may trigger `intent`. Opening dialogs and editing the run are
 /// excluded, because the audience would see them.
-pub fn moves_the_lecture(intent: &Intent) -> bool {
+pub fn is_allowed_from_speaker(intent: &Intent) -> bool {
     match intent {
-        Intent::Learn(intent) => !matches!(intent, LearnIntent::List(_) | LearnIntent::Speaker),
-        Intent::Black(_) | Intent::TogglePlay => true,
+        Intent::Learn(intent) => !matches!(
+            intent,
+            LearnIntent::SlideList(_) | LearnIntent::OpenSpeakerWindow
+        ),
+        Intent::Blackout(_) | Intent::TogglePlay => true,
         _ => false,
     }
 }
 
 /// One end of the channel between the two windows.
-pub struct Line {
+pub struct SpeakerChannel {
     channel: BroadcastChannel,
     _listener: EventListener,
 }
 
-impl Line {
+impl SpeakerChannel {
     /// Returns `None` if `BroadcastChannel` is unavailable or forbidden.
-    pub fn open(heard: impl Fn(Word) + 'static) -> Option<Line> {
+    pub fn open(on_message: impl Fn(SpeakerMessage) + 'static) -> Option<SpeakerChannel> {
         let channel = BroadcastChannel::new(CHANNEL).ok()?;
         let listener = EventListener::new(&channel, "message", move |event| {
             let event = event.dyn_ref::<MessageEvent>();
             let text = event.and_then(|event| event.data().as_string());
             // The sender may be another version of the app, so ignore messages that do not parse.
-            if let Some(word) = text.and_then(|text| parse::fields_of(text.as_bytes()).ok()) {
-                heard(word);
+            if let Some(message) = text.and_then(|text| parse::deserialize(text.as_bytes()).ok()) {
+                on_message(message);
             }
         });
-        Some(Line {
+        Some(SpeakerChannel {
             channel,
             _listener: listener,
         })
     }
 
-    pub fn say(&self, word: &Word) {
-        if let Ok(text) = serde_json::to_string(word) {
+    pub fn send(&self, message: &SpeakerMessage) {
+        if let Ok(text) = serde_json::to_string(message) {
             self.channel.post_message(&text.into()).unwrap_or_default();
         }
     }
 }
 
-pub fn is_here() -> bool {
+pub fn is_speaker_window() -> bool {
     let query = window().location().search().unwrap_or_default();
     query
         .trim_start_matches('?')
@@ -122,8 +134,8 @@ pub fn is_here() -> bool {
 
 /// Opens the speaker window as a popup.
 pub fn open() {
-    let here = window().location();
-    let path = here.pathname().unwrap_or_default();
+    let location = window().location();
+    let path = location.pathname().unwrap_or_default();
     window()
         .open_with_url_and_target_and_features(
             &format!("{path}?speaker"),
@@ -134,50 +146,50 @@ pub fn open() {
 }
 
 pub enum Msg {
-    Heard(Word),
+    Received(SpeakerMessage),
     Tick,
 }
 
-pub struct Speaker {
+pub struct SpeakerWindow {
     lang: Lang,
-    line: Option<Rc<Line>>,
-    here: Option<Here>,
+    channel: Option<Rc<SpeakerChannel>>,
+    state: Option<PresentationState>,
     /// The content from the last [`Script`].
     lesson: Option<Content<Lesson>>,
     lecture: Option<Rc<Lecture>>,
-    player: Option<Run>,
+    run: Option<Run>,
     stage: StageHandle,
     _listeners: (EventListener, Interval),
 }
 
-impl Component for Speaker {
+impl Component for SpeakerWindow {
     type Message = Msg;
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
         let lang = prefs::language();
         prefs::apply(lang, Theme::Dark);
-        let heard = ctx.link().callback(Msg::Heard);
-        let line = Line::open(move |word| heard.emit(word)).map(Rc::new);
-        if let Some(line) = &line {
-            line.say(&Word::Where);
+        let on_message = ctx.link().callback(Msg::Received);
+        let channel = SpeakerChannel::open(move |message| on_message.emit(message)).map(Rc::new);
+        if let Some(channel) = &channel {
+            channel.send(&SpeakerMessage::RequestState);
         }
-        let keys = line.clone();
+        let keys = channel.clone();
         let keys = EventListener::new(&gloo::utils::document(), "keydown", move |event| {
-            if let (Some(event), Some(line)) = (event.dyn_ref::<KeyboardEvent>(), &keys)
-                && is_for_the_page(event)
+            if let (Some(event), Some(channel)) = (event.dyn_ref::<KeyboardEvent>(), &keys)
+                && is_app_shortcut(event)
             {
-                line.say(&Word::Key(event.key(), event.shift_key()));
+                channel.send(&SpeakerMessage::Key(event.key(), event.shift_key()));
             }
         });
         let tick = ctx.link().callback(|()| Msg::Tick);
-        Speaker {
+        SpeakerWindow {
             lang,
-            line,
-            here: None,
+            channel,
+            state: None,
             lesson: None,
             lecture: None,
-            player: None,
+            run: None,
             stage: StageHandle::default(),
             _listeners: (keys, Interval::new(1_000, move || tick.emit(()))),
         }
@@ -185,91 +197,91 @@ impl Component for Speaker {
 
     fn update(&mut self, _: &Context<Self>, msg: Msg) -> bool {
         match msg {
-            Msg::Heard(Word::Begins) => {
-                if let Some(line) = &self.line {
-                    line.say(&Word::Where);
+            Msg::Received(SpeakerMessage::PresentationStarted) => {
+                if let Some(channel) = &self.channel {
+                    channel.send(&SpeakerMessage::RequestState);
                 }
                 false
             }
-            Msg::Heard(Word::Script(script)) => {
-                self.learn(*script);
+            Msg::Received(SpeakerMessage::Content(content)) => {
+                self.load_content(*content);
                 false
             }
-            Msg::Heard(Word::Here(here)) => {
-                self.follow(here);
+            Msg::Received(SpeakerMessage::State(state)) => {
+                self.sync_to(state);
                 true
             }
-            Msg::Heard(_) => false,
+            Msg::Received(_) => false,
             Msg::Tick => true,
         }
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        let page = Page {
+        let page = AppContext {
             lang: self.lang,
             on_intent: Callback::noop(),
         };
-        html! { <ContextProvider<Page> context={page}>{ self.draw() }</ContextProvider<Page>> }
+        html! { <ContextProvider<AppContext> context={page}>{ self.render_window() }</ContextProvider<AppContext>> }
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        if let Some(player) = &self.player {
-            self.stage.paint(player);
+        if let Some(run) = &self.run {
+            self.stage.paint(run);
         }
     }
 }
 
-impl Speaker {
-    fn learn(&mut self, script: Script) {
-        self.lecture = script.lecture.map(Rc::new);
-        self.lesson = script.lesson.map(Rc::new).map(Content::Loaded);
-        self.player = quorate_run::open(&script.run).ok();
+impl SpeakerWindow {
+    fn load_content(&mut self, content: PresentationContent) {
+        self.lecture = content.lecture.map(Rc::new);
+        self.lesson = content.lesson.map(Rc::new).map(Content::Loaded);
+        self.run = quorate_run::open(&content.run).ok();
     }
 
     /// Seeks the local copy of the run to the time that the audience sees.
-    fn follow(&mut self, here: Here) {
-        if self.lang != here.lang {
-            self.lang = here.lang;
+    fn sync_to(&mut self, state: PresentationState) {
+        if self.lang != state.lang {
+            self.lang = state.lang;
             prefs::apply(self.lang, Theme::Dark);
         }
-        if let Some(player) = &mut self.player {
-            player.come_to(here.at);
+        if let Some(run) = &mut self.run {
+            run.seek_or_simulate(state.index);
         }
-        self.here = Some(here);
+        self.state = Some(state);
     }
 
-    fn learning(&self) -> Option<Learning> {
-        let saved = self.here.as_ref()?.learning;
+    fn position(&self) -> Option<CoursePosition> {
+        let saved = self.state.as_ref()?.position;
         saved.restore(self.lesson.clone(), self.lecture.clone())
     }
 
-    fn draw(&self) -> Html {
+    fn render_window(&self) -> Html {
         let lang = self.lang;
-        let (Some(here), Some(learning)) = (&self.here, &self.learning()) else {
+        let (Some(state), Some(position)) = (&self.state, &self.position()) else {
             return html! { <main class="speaker"><p class="speaker-wait">{ t(lang, key!("speaker.wait")) }</p></main> };
         };
-        let of = learning.moments().len();
-        let place = say!(
+        let slide_count = position.slides().len();
+        let progress = say!(
             "speaker.moment",
-            n = (learning.moment() + 1) as u32,
-            of = of as u32
+            n = (position.slide_index() + 1) as u32,
+            of = slide_count as u32
         );
-        let next = learning.next();
-        let next = match next.of_lecture() {
-            _ if learning.moment() + 1 >= of => None,
-            Some(moment) => Some(called(moment, lang)),
-            None => next.beat().map(|beat| name_of(beat, lang)),
+        let next = position.next();
+        let next = match next.lecture_slide() {
+            _ if position.slide_index() + 1 >= slide_count => None,
+            Some(slide) => Some(slide_title(slide, lang)),
+            None => next.step().map(|step| step_title(step, lang)),
         };
         html! {
             <main class="speaker" data-testid="speaker">
                 <header>
-                    <b data-testid="time-gone">{ time_gone(here) }</b><span>{ plan(learning, here) }</span>
-                    <span class="push" /><span data-testid="speaker-moment">{ render(&place, lang) }</span>
+                    <b data-testid="time-gone">{ elapsed_text(state) }</b><span>{ schedule_status(position, state) }</span>
+                    <span class="push" /><span data-testid="speaker-moment">{ render(&progress, lang) }</span>
                 </header>
-                <section class="speaker-notes">{ learning.beat().map(|beat| notes(beat, learning, here)) }</section>
+                <section class="speaker-notes">{ position.step().map(|step| notes(step, position, state)) }</section>
                 <aside>
-                    <h2>{ t(lang, if here.black { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
-                    <div class="speaker-wall">{ self.wall(learning) }</div>
+                    <h2>{ t(lang, if state.blacked_out { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
+                    <div class="speaker-wall">{ self.preview(position) }</div>
                     <h2>{ t(lang, key!("speaker.next")) }</h2>
                     <p>{ next }</p>
                 </aside>
@@ -283,97 +295,94 @@ impl Speaker {
         }
     }
 
-    fn wall(&self, learning: &Learning) -> Option<Html> {
-        if let Some(lines) = &self.here.as_ref()?.instead {
-            return Some(html! { for line in lines { <p>{ rich(line) }</p> } });
+    fn preview(&self, position: &CoursePosition) -> Option<Html> {
+        if let Some(lines) = &self.state.as_ref()?.replacement_text {
+            return Some(html! { for line in lines { <p>{ inline_markup(line) }</p> } });
         }
-        let shown = Shown::of(self.player.as_ref()?, None);
-        let moment = learning.of_lecture();
-        let layout = moment.and_then(|moment| moment.layout).unwrap_or_default();
+        let shown = PanelData::capture(self.run.as_ref()?, None);
+        let slide = position.lecture_slide();
+        let layout = slide.and_then(|slide| slide.layout).unwrap_or_default();
         Some(html! {
-            <StageView handle={self.stage.clone()} stage={shown.stage} selection={Selection::Nothing}
-                {layout} splitting=false reduced_motion=false />
+            <StageView handle={self.stage.clone()} stage={shown.cluster} selection={Selection::Nothing}
+                {layout} partitioning=false reduced_motion=false />
         })
     }
 
     /// Renders a button that forwards `key` to the presentation window.
     fn button(&self, key: &'static str, text: TextKey, class: &'static str) -> Html {
-        let line = self.line.clone();
+        let channel = self.channel.clone();
         let onclick = move |_: MouseEvent| {
-            if let Some(line) = &line {
-                line.say(&Word::Key(key.to_owned(), false));
+            if let Some(channel) = &channel {
+                channel.send(&SpeakerMessage::Key(key.to_owned(), false));
             }
         };
         html! { <button type="button" class={classes!("large", class)} data-testid={format!("speaker-{key}")} {onclick}>{ t(self.lang, text) }</button> }
     }
 }
 
-fn seconds_gone(here: &Here) -> u32 {
-    ((Date::now() - here.began_ms) / 1_000.0) as u32
+fn elapsed_seconds(state: &PresentationState) -> u32 {
+    ((Date::now() - state.start_ms) / 1_000.0) as u32
 }
 
-fn time_gone(here: &Here) -> String {
-    let seconds = seconds_gone(here);
+fn elapsed_text(state: &PresentationState) -> String {
+    let seconds = elapsed_seconds(state);
     format!("{}:{:02}", seconds / 60, seconds % 60)
 }
 
 /// Describes the planned duration, or how many minutes the talk is behind schedule.
-fn plan(learning: &Learning, here: &Here) -> Option<String> {
-    let moment = learning.moment();
-    let moments = learning
-        .lecture()?
-        .moments
-        .iter()
-        .map(|moment| moment.minutes);
+fn schedule_status(position: &CoursePosition, state: &PresentationState) -> Option<String> {
+    let slide = position.slide_index();
+    let durations = position.lecture()?.slides.iter().map(|slide| slide.minutes);
     // There is a schedule only if every slide has a duration.
-    let minutes: Vec<u32> = moments.collect::<Option<_>>()?;
-    let gone = seconds_gone(here) / 60;
-    let late = gone.saturating_sub(minutes.iter().take(moment + 1).sum());
-    let plan = match late {
+    let minutes: Vec<u32> = durations.collect::<Option<_>>()?;
+    let elapsed_minutes = elapsed_seconds(state) / 60;
+    let minutes_late = elapsed_minutes.saturating_sub(minutes.iter().take(slide + 1).sum());
+    let plan = match minutes_late {
         0 => say!("speaker.plan", all = minutes.iter().sum::<u32>()),
-        late => say!("speaker.late", n = late),
+        minutes_late => say!("speaker.late", n = minutes_late),
     };
-    Some(render(&plan, here.lang))
+    Some(render(&plan, state.lang))
 }
 
 /// Renders the speaker notes, the correct answer and its explanation.
-fn notes(beat: &Beat, learning: &Learning, here: &Here) -> Html {
-    let lang = here.lang;
-    let moment = learning.of_lecture();
-    let notes = moment.map_or(beat.notes.as_ref(), |moment| moment.notes());
-    let if_asked = moment.and_then(|moment| moment.if_asked.as_ref());
-    let right = beat.options.iter().position(|choice| choice.right);
-    let letter = right.map(|at| char::from(b'A' + at as u8));
-    let said =
-        |words: &Words| (!words.is_empty()).then(|| html! { <p>{ rich(words.in_lang(lang)) }</p> });
-    let asked = if_asked.and_then(said).map(|words| {
+fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState) -> Html {
+    let lang = state.lang;
+    let slide = position.lecture_slide();
+    let notes = slide.map_or(step.notes.as_ref(), |slide| slide.notes());
+    let if_asked = slide.and_then(|slide| slide.if_asked.as_ref());
+    let correct = step.options.iter().position(|choice| choice.correct);
+    let letter = correct.map(|index| char::from(b'A' + index as u8));
+    let paragraph = |text: &LocalizedString| {
+        (!text.is_empty()).then(|| html! { <p>{ inline_markup(text.in_lang(lang)) }</p> })
+    };
+    let if_asked_section = if_asked.and_then(paragraph).map(|text| {
         html! {
-            <div data-testid="speaker-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ words }</div>
+            <div data-testid="speaker-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ text }</div>
         }
     });
-    if let Some([head, ..]) = here.instead.as_deref() {
+    if let Some([heading, ..]) = state.replacement_text.as_deref() {
         // The closing slide has no notes.
-        let is_moment = moment.is_some_and(|moment| moment.overlap);
-        let notes = notes.filter(|_| is_moment);
+        let is_intersection_slide = slide.is_some_and(|slide| slide.overlap);
+        let notes = notes.filter(|_| is_intersection_slide);
         return html! {
             <>
-                <h1>{ rich(head) }</h1>
-                <p class="speaker-say" data-testid="speaker-notes">{ notes.map(|notes| rich(notes.in_lang(lang))) }</p>
-                { asked.filter(|_| is_moment) }
+                <h1>{ inline_markup(heading) }</h1>
+                <p class="speaker-say" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
+                { if_asked_section.filter(|_| is_intersection_slide) }
             </>
         };
     }
     html! {
         <>
-            <h1>{ name_of(beat, lang) }</h1>
-            <p class="speaker-say" data-testid="speaker-notes">{ notes.map(|notes| rich(notes.in_lang(lang))) }</p>
+            <h1>{ step_title(step, lang) }</h1>
+            <p class="speaker-say" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
             { letter.map(|letter| html! {
                 <h2>{ render(&say!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
             }) }
-            { said(&beat.happened) }
-            { said(&beat.why) }
-            if learning.seen && beat.asks() { <p class="soft">{ t(lang, key!("speaker.seen")) }</p> }
-            { asked }
+            { paragraph(&step.happened) }
+            { paragraph(&step.explanation) }
+            if position.answer_shown && step.has_question() { <p class="soft">{ t(lang, key!("speaker.seen")) }</p> }
+            { if_asked_section }
         </>
     }
 }

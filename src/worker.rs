@@ -8,8 +8,8 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::{Date, Uint8Array};
 use quorate_core::i18n::{Lang, render};
-use quorate_run::search::{Ended, FEW, Hunt};
-use quorate_run::sweep::{Sent, Sweeping};
+use quorate_run::search::{CounterexampleSearch, STATES_PER_BATCH, StopReason};
+use quorate_run::sweep::{EncodedSweep, SweepBatch};
 use quorate_run::worker_protocol::{FromWorker, ToWorker, from_bytes, to_bytes};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
@@ -17,20 +17,20 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 /// Target duration of one slice of work.
 const SLICE_MS: f64 = 40.0;
 /// Minimum interval between routine progress reports.
-const TELL_MS: f64 = 250.0;
+const PROGRESS_INTERVAL_MS: f64 = 250.0;
 
 #[derive(Default)]
-struct AtWork {
-    hunt: Option<Hunt>,
-    sweeping: Option<Sweeping>,
+struct WorkerState {
+    search: Option<CounterexampleSearch>,
+    sweep_runner: Option<SweepBatch>,
     paused: bool,
     /// The scheduled slice. Dropping it cancels the slice.
-    next: Option<Timeout>,
-    told_ms: f64,
+    next_slice: Option<Timeout>,
+    last_report_ms: f64,
 }
 
 thread_local! {
-    static AT_WORK: RefCell<AtWork> = RefCell::default();
+    static STATE: RefCell<WorkerState> = RefCell::default();
 }
 
 pub fn is_worker() -> bool {
@@ -42,8 +42,10 @@ fn scope() -> Option<DedicatedWorkerGlobalScope> {
 }
 
 /// Installs the worker's message handler and reports that the worker is ready.
-pub fn work() {
-    panic::set_hook(Box::new(|info| tell(&FromWorker::Failed(info.to_string()))));
+pub fn start() {
+    panic::set_hook(Box::new(|info| {
+        post_message(&FromWorker::Failed(info.to_string()))
+    }));
     let Some(scope) = scope() else {
         return;
     };
@@ -51,57 +53,57 @@ pub fn work() {
         let data = event.unchecked_ref::<MessageEvent>().data();
         let bytes = data.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec);
         if let Some(message) = bytes.and_then(|bytes| from_bytes(&bytes)) {
-            AT_WORK.with_borrow_mut(|at_work| at_work.hear(message));
+            STATE.with_borrow_mut(|state| state.on_message(message));
         }
     });
     listener.forget();
-    tell(&FromWorker::Ready);
+    post_message(&FromWorker::Ready);
 }
 
-fn tell(message: &FromWorker) {
+fn post_message(message: &FromWorker) {
     if let Some(scope) = scope() {
         let bytes: JsValue = Uint8Array::from(&*to_bytes(message)).into();
         scope.post_message(&bytes).unwrap_or_default();
     }
 }
 
-impl AtWork {
-    fn hear(&mut self, message: ToWorker) {
+impl WorkerState {
+    fn on_message(&mut self, message: ToWorker) {
         match message {
-            ToWorker::Begin(job) => match Hunt::new(job) {
-                Ok(hunt) => {
-                    self.hunt = Some(hunt);
+            ToWorker::StartSearch(job) => match CounterexampleSearch::new(job) {
+                Ok(search) => {
+                    self.search = Some(search);
                     self.paused = false;
-                    self.soon();
+                    self.schedule_slice();
                 }
                 // The job was built from a valid run, so this is an internal error and is not
                 // translated.
-                Err(why) => tell(&FromWorker::Failed(render(&why, Lang::En))),
+                Err(error) => post_message(&FromWorker::Failed(render(&error, Lang::En))),
             },
             ToWorker::Sweep(sweeps, seeds) => {
-                let sweeps = sweeps.iter().map(Sent::received).collect();
+                let sweeps = sweeps.iter().map(EncodedSweep::decode).collect();
                 match sweeps {
                     Ok(sweeps) => {
-                        self.sweeping = Some(Sweeping::new(sweeps, seeds));
+                        self.sweep_runner = Some(SweepBatch::new(sweeps, seeds));
                         self.paused = false;
-                        self.soon();
+                        self.schedule_slice();
                     }
-                    Err(why) => tell(&FromWorker::Failed(render(&why, Lang::En))),
+                    Err(error) => post_message(&FromWorker::Failed(render(&error, Lang::En))),
                 }
             }
             ToWorker::Pause => {
                 self.paused = true;
-                self.next = None;
-                self.tell_progress();
+                self.next_slice = None;
+                self.report_progress();
             }
-            ToWorker::GoOn => {
+            ToWorker::Resume => {
                 self.paused = false;
-                self.soon();
+                self.schedule_slice();
             }
             ToWorker::Stop => {
-                self.sweeping = None;
-                if let Some(hunt) = &mut self.hunt {
-                    hunt.stop(Ended::Stopped);
+                self.sweep_runner = None;
+                if let Some(search) = &mut self.search {
+                    search.stop(StopReason::Cancelled);
                 }
                 self.finish();
             }
@@ -109,88 +111,95 @@ impl AtWork {
     }
 
     /// Schedules the next slice, yielding first so that pending messages are handled.
-    fn soon(&mut self) {
-        self.next = Some(Timeout::new(0, || {
-            AT_WORK.with_borrow_mut(AtWork::slice);
+    fn schedule_slice(&mut self) {
+        self.next_slice = Some(Timeout::new(0, || {
+            STATE.with_borrow_mut(WorkerState::run_slice);
         }));
     }
 
-    fn slice(&mut self) {
-        self.next = None;
-        if self.sweeping.is_some() {
-            return self.sweep();
+    fn run_slice(&mut self) {
+        self.next_slice = None;
+        if self.sweep_runner.is_some() {
+            return self.run_sweep_slice();
         }
-        let (Some(hunt), false) = (&mut self.hunt, self.paused) else {
+        let (Some(search), false) = (&mut self.search, self.paused) else {
             return;
         };
-        let began_ms = Date::now();
-        let mut states = FEW;
-        let mut found = Vec::new();
-        while Date::now() - began_ms < SLICE_MS && found.is_empty() && !hunt.is_done() {
-            let search = hunt.progress().map(|progress| progress.pass);
-            found = hunt.run_for(states);
+        let start_ms = Date::now();
+        let mut batch_size = STATES_PER_BATCH;
+        let mut counterexamples = Vec::new();
+        while Date::now() - start_ms < SLICE_MS && counterexamples.is_empty() && !search.is_done() {
+            let pass = search.progress().map(|progress| progress.pass);
+            counterexamples = search.run_for(batch_size);
             // Double the batch early in the slice. Reset it for a new pass, whose cost per state is
             // unknown.
-            states = match hunt.progress().map(|progress| progress.pass) == search {
-                true if Date::now() - began_ms < SLICE_MS / 4.0 => states * 2,
-                true => states,
-                false => FEW,
+            batch_size = match search.progress().map(|progress| progress.pass) == pass {
+                true if Date::now() - start_ms < SLICE_MS / 4.0 => batch_size * 2,
+                true => batch_size,
+                false => STATES_PER_BATCH,
             };
         }
-        if memory() > hunt.most_bytes() {
-            hunt.stop(Ended::Memory);
+        if memory() > search.max_bytes() {
+            search.stop(StopReason::MemoryLimit);
         }
-        let done = hunt.is_done();
-        let anything = !found.is_empty();
-        if anything || done || Date::now() - self.told_ms > TELL_MS {
-            self.tell_progress();
+        let done = search.is_done();
+        let found_any = !counterexamples.is_empty();
+        if found_any || done || Date::now() - self.last_report_ms > PROGRESS_INTERVAL_MS {
+            self.report_progress();
         }
-        for finding in found {
-            tell(&FromWorker::Found(finding));
+        for counterexample in counterexamples {
+            post_message(&FromWorker::Found(counterexample));
         }
         if done {
             self.finish();
-        } else if anything {
+        } else if found_any {
             self.paused = true;
         } else {
-            self.soon();
+            self.schedule_slice();
         }
     }
 
     /// Runs one slice of the sweep.
-    fn sweep(&mut self) {
-        let (Some(sweeping), false) = (&mut self.sweeping, self.paused) else {
+    fn run_sweep_slice(&mut self) {
+        let (Some(sweep_runner), false) = (&mut self.sweep_runner, self.paused) else {
             return;
         };
-        let began_ms = Date::now();
-        while Date::now() - began_ms < SLICE_MS && !sweeping.is_done() {
-            if let Err(why) = sweeping.step() {
-                self.sweeping = None;
-                return tell(&FromWorker::Failed(render(&why, Lang::En)));
+        let start_ms = Date::now();
+        while Date::now() - start_ms < SLICE_MS && !sweep_runner.is_done() {
+            if let Err(error) = sweep_runner.step() {
+                self.sweep_runner = None;
+                return post_message(&FromWorker::Failed(render(&error, Lang::En)));
             }
         }
-        let done = sweeping.is_done();
-        if done || Date::now() - self.told_ms > TELL_MS {
-            self.told_ms = Date::now();
-            tell(&FromWorker::Swept(sweeping.summaries(), sweeping.runs()));
+        let done = sweep_runner.is_done();
+        if done || Date::now() - self.last_report_ms > PROGRESS_INTERVAL_MS {
+            self.last_report_ms = Date::now();
+            post_message(&FromWorker::SweepProgress(
+                sweep_runner.summaries(),
+                sweep_runner.runs(),
+            ));
         }
         match done {
-            true => self.sweeping = None,
-            false => self.soon(),
+            true => self.sweep_runner = None,
+            false => self.schedule_slice(),
         }
     }
 
-    fn tell_progress(&mut self) {
-        self.told_ms = Date::now();
-        if let Some(progress) = self.hunt.as_ref().and_then(Hunt::progress) {
-            tell(&FromWorker::Progress(progress, memory()));
+    fn report_progress(&mut self) {
+        self.last_report_ms = Date::now();
+        if let Some(progress) = self
+            .search
+            .as_ref()
+            .and_then(CounterexampleSearch::progress)
+        {
+            post_message(&FromWorker::Progress(progress, memory()));
         }
     }
 
     fn finish(&mut self) {
-        self.next = None;
-        if let Some(hunt) = self.hunt.take() {
-            tell(&FromWorker::Done(hunt.coverage()));
+        self.next_slice = None;
+        if let Some(search) = self.search.take() {
+            post_message(&FromWorker::Done(search.coverage()));
         }
     }
 }

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use gloo::utils::document;
 use quorate_app::app::App;
-use quorate_app::context::Page;
+use quorate_app::context::AppContext;
 use quorate_app::widgets::number_field::NumberField;
 use quorate_core::i18n::Lang;
 use quorate_test_support::{golden, golden_links, malformed_files};

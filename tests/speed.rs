@@ -6,7 +6,7 @@
 #![cfg(target_arch = "wasm32")]
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_check::model_checker::search::{Explorer, Limits, Order};
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_core::ids::Micros;

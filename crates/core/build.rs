@@ -16,8 +16,8 @@ const CHINESE: &str = "../../static/locales/zh.txt";
 type Locale = BTreeMap<String, String>;
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let english = read(ENGLISH)?;
-    let chinese = read(CHINESE)?;
+    let english = read_locale(ENGLISH)?;
+    let chinese = read_locale(CHINESE)?;
 
     let mut entries = Vec::new();
     for (key, en) in &english {
@@ -38,11 +38,11 @@ fn main() -> Result<(), Box<dyn Error>> {
         println!("cargo::error={key} is missing from {ENGLISH}");
     }
 
-    let out = Path::new(&env::var("OUT_DIR")?).join("catalog.rs");
-    Ok(fs::write(out, format!("&[{}]", entries.join(",\n")))?)
+    let out_path = Path::new(&env::var("OUT_DIR")?).join("catalog.rs");
+    Ok(fs::write(out_path, format!("&[{}]", entries.join(",\n")))?)
 }
 
-fn read(path: &str) -> Result<Locale, Box<dyn Error>> {
+fn read_locale(path: &str) -> Result<Locale, Box<dyn Error>> {
     println!("cargo::rerun-if-changed={path}");
     let messages = format::parse_locale(&fs::read_to_string(path)?);
     let messages = messages.map_err(|error| format!("{path}: {error}"))?;

@@ -1,26 +1,26 @@
 //! Connects session state to the dialogs, panels and captions.
 
-use quorate_core::i18n::{headline, render, t};
+use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, say};
 use quorate_session::Intent;
 use quorate_session::Modal;
-use quorate_session::search::state::Status;
-use quorate_session::search::{HuntIntent, labels};
+use quorate_session::search::state::SearchStatus;
+use quorate_session::search::{SearchIntent, labels};
 use yew::prelude::*;
 
 use super::App;
-use super::files::slips;
+use super::files::lint_warnings;
 use crate::context::Button;
-use crate::course::{Card, Desk, MomentList, task_line};
+use crate::course::{LectureEditor, LessonCard, SlideList, challenge_banner};
 use crate::diagram::DiagramView;
-use crate::dialogs::branches::{Branches, Tree};
-use crate::dialogs::help::HelpSheet;
-use crate::dialogs::share::ShareSheet;
-use crate::intersection::OverlapView;
+use crate::dialogs::branches::{BranchTree, BranchesDialog};
+use crate::dialogs::help::HelpDialog;
+use crate::dialogs::share::ShareDialog;
+use crate::intersection::IntersectionView;
 use crate::library::Library;
 use crate::search::dialog::SearchDialog;
 use crate::settings::Settings;
-use crate::stage::compare::OnSide;
+use crate::stage::compare::SideScope;
 
 impl App {
     pub(super) fn has_diagram(&self) -> bool {
@@ -31,7 +31,7 @@ impl App {
     /// Renders the full-size space-time diagram.
     pub(super) fn diagram(&self) -> Html {
         let session = &self.session;
-        let stage = &session.stage().shown.stage;
+        let stage = &session.active_run().panels.cluster;
         html! {
             <DiagramView handle={self.diagram.clone()} stage={self.stage.clone()}
                 nodes={stage.nodes.len()} clients={stage.clients.len()} />
@@ -39,13 +39,13 @@ impl App {
     }
 
     /// Renders the quorum intersection view, which replaces the stage while open.
-    pub(super) fn overlap(&self) -> Html {
+    pub(super) fn intersection(&self) -> Html {
         let session = &self.session;
-        let open = session.stage().overlap.as_ref();
+        let open = session.active_run().intersection.as_ref();
         open.map_or_else(Html::default, |overlap| {
-            let of_run = session.stage().focused().shown.spec.overlaps.clone();
-            html! { <OverlapView groups={overlap.groups().clone()} {of_run} reduced_motion={session.reduced_motion()}
-                is_first={session.stage().mode.intro().is_some()} /> }
+            let run_rules = session.active_run().focused().panels.spec.intersections.clone();
+            html! { <IntersectionView groups={overlap.picker().clone()} {run_rules} reduced_motion={session.reduced_motion()}
+                from_intro={session.active_run().mode.intro().is_some()} /> }
         })
     }
 
@@ -53,103 +53,105 @@ impl App {
     pub(super) fn settings(&self) -> Html {
         let session = &self.session;
         let side = session
-            .stage()
+            .active_run()
             .comparison
             .second()
-            .map(|_| session.stage().comparison.side());
-        let spec = session.stage().focused().shown.spec.clone();
+            .map(|_| session.active_run().comparison.side());
+        let spec = session.active_run().focused().panels.spec.clone();
         html! {
-            <OnSide {side}>
-                <Settings scenario={session.stage().focused().base.clone()} {spec} bad={session.stage().bad.clone()} touched={session.stage().is_touched()} />
-            </OnSide>
+            <SideScope {side}>
+                <Settings scenario={session.active_run().focused().base.clone()} {spec} error={session.active_run().param_error.clone()} has_manual_actions={session.active_run().is_modified()} />
+            </SideScope>
         }
     }
 
-    pub(super) fn sheets(&self) -> Html {
+    pub(super) fn dialogs(&self) -> Html {
         let session = &self.session;
         let tree = session.modal().branches();
-        let tree = tree.map(|sheet| Tree::of(session.stage().run(), sheet));
+        let tree = tree.map(|dialog| BranchTree::new(session.active_run().run(), dialog));
         let lectures = session.lectures();
         let is_editing = *session.modal() == Modal::LectureEditor;
-        let own = match *session.modal() == Modal::Library {
-            true => lectures.all().to_vec(),
+        let user_lectures = match *session.modal() == Modal::Library {
+            true => lectures.lectures().to_vec(),
             false => Vec::new(),
         };
         html! {
             <>
-                <HelpSheet open={*session.modal() == Modal::Help} />
-                <ShareSheet sharing={session.modal().sharing().cloned()} />
-                <Branches {tree} />
-                { self.files_sheet() }
-                { self.hunt_sheet() }
-                <MomentList open={*session.modal() == Modal::SlideList} learning={session.stage().learning.clone()} />
-                <Desk open={is_editing} lecture={lectures.first().filter(|_| is_editing).cloned()} moment={lectures.slide()}
-                    can_undo={lectures.can_undo()} only_here={lectures.is_unsaved()}
-                    refused={session.files().error().cloned().filter(|_| is_editing)} />
-                <Library open={*session.modal() == Modal::Library} {own} progress={session.completed_lessons().clone()}
-                    here={session.stage().learning.lesson.built_in_index()} offers={session.offers().clone()} />
+                <HelpDialog open={*session.modal() == Modal::Help} />
+                <ShareDialog sharing={session.modal().share_state().cloned()} />
+                <BranchesDialog {tree} />
+                { self.files_dialog() }
+                { self.search_dialog() }
+                <SlideList open={*session.modal() == Modal::SlideList} learning={session.active_run().position.clone()} />
+                <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.slide()}
+                    can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
+                    error={session.files().error().cloned().filter(|_| is_editing)} />
+                <Library open={*session.modal() == Modal::Library} {user_lectures} progress={session.completed_lessons().clone()}
+                    current_lesson={session.active_run().position.lesson.built_in_index()} presets={session.presets().clone()} />
             </>
         }
     }
 
     /// Renders the captions above the stage.
     pub(super) fn caption(&self) -> Html {
-        html! { <>{ self.task_caption() }{ self.file_caption() }{ self.hunt_caption() }</> }
+        html! { <>{ self.task_caption() }{ self.file_caption() }{ self.search_caption() }</> }
     }
 
-    pub(super) fn card(&self) -> Html {
+    pub(super) fn lesson_card(&self) -> Html {
         let session = &self.session;
         html! {
             <>
-                <Card learning={session.stage().learning.clone()} on_lesson={session.lesson().is_on_lesson()} asking={session.lesson().is_asking()} />
-                { slips(key!("lesson.untrue"), session.stage().learning.unproven(), session.lang()) }
+                <LessonCard learning={session.active_run().position.clone()} on_lesson={session.lesson().is_run_unchanged()} asking={session.lesson().is_asking()} />
+                { lint_warnings(key!("lesson.untrue"), session.active_run().position.failed_claims(), session.lang()) }
             </>
         }
     }
 
     fn task_caption(&self) -> Html {
         let session = &self.session;
-        let learning = &session.stage().learning;
-        let (Some(task), Some(number)) = (learning.task(), learning.task) else {
+        let position = &session.active_run().position;
+        let (Some(task), Some(number)) = (position.challenge(), position.challenge) else {
             return Html::default();
         };
-        task_line(session, task, number, &self.page())
+        challenge_banner(session, task, number, &self.page())
     }
 
-    fn hunt_sheet(&self) -> Html {
+    fn search_dialog(&self) -> Html {
         let session = &self.session;
-        let desk = session.search().state();
+        let state = session.search().state();
         let open = *session.modal() == Modal::Search;
-        let here = !open || session.search().is_about(session.stage().run());
-        html! { <SearchDialog desk={desk.clone()} {open} {here} /> }
+        let is_current_run = !open || session.search().targets(session.active_run().run());
+        html! { <SearchDialog state={state.clone()} {open} {is_current_run} /> }
     }
 
     /// Describes the current step of the counterexample being replayed.
-    fn hunt_caption(&self) -> Html {
+    fn search_caption(&self) -> Html {
         let session = &self.session;
-        let Some(watching) = session.stage().counterexample() else {
-            return self.hunt_going_on();
+        let Some(playback) = session.active_run().counterexample() else {
+            return self.background_search_caption();
         };
-        let (head, what) = watching.caption(session.stage().shown.moment.at);
+        let (heading, detail) = playback.caption(session.active_run().panels.moment.at);
         html! {
             <p class="files-caption hunt-caption" data-testid="hunt-caption">
-                <b>{ render(&head, session.lang()) }</b>
-                <span>{ what.map(|what| headline(&what, session.lang())) }</span>
+                <b>{ render(&heading, session.lang()) }</b>
+                <span>{ detail.map(|detail| render_capitalized(&detail, session.lang())) }</span>
             </p>
         }
     }
 
     /// Shows the status of a search whose dialog is closed.
-    fn hunt_going_on(&self) -> Html {
+    fn background_search_caption(&self) -> Html {
         let session = &self.session;
-        let (lang, desk) = (session.lang(), session.search().state());
-        let states = desk.progress.map_or(0, |progress| progress.all_states);
-        let states = labels::grouped(states);
-        let text = match desk.status {
-            Status::Starting | Status::Searching => say!("hunt.running", states = &*states),
-            Status::Paused => say!("hunt.running.paused", states = &*states),
+        let (lang, state) = (session.lang(), session.search().state());
+        let states = state.progress.map_or(0, |progress| progress.total_states);
+        let states = labels::format_thousands(states);
+        let text = match state.status {
+            SearchStatus::Starting | SearchStatus::Searching => {
+                say!("hunt.running", states = &*states)
+            }
+            SearchStatus::Paused => say!("hunt.running.paused", states = &*states),
             // Hidden for other runs, which the counterexample would appear to refer to.
-            Status::Found if session.search().is_about(session.stage().run()) => {
+            SearchStatus::Found if session.search().targets(session.active_run().run()) => {
                 say!("hunt.running.found")
             }
             _ => return html! { <p hidden={true} /> },
@@ -157,7 +159,7 @@ impl App {
         html! {
             <p class="files-caption hunt-caption" data-testid="hunt-going-on" hidden={*session.modal() == Modal::Search || session.search().verification().is_running()}>
                 <span>{ render(&text, lang) }</span>
-                <Button id="hunt-look" class="small" wants={Intent::Hunt(HuntIntent::Open)}>{ t(lang, key!("hunt.look")) }</Button>
+                <Button id="hunt-look" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("hunt.look")) }</Button>
             </p>
         }
     }

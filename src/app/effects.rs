@@ -3,96 +3,103 @@
 use gloo::utils::{document, document_element};
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::files::FilesIntent;
-use quorate_session::search::HuntIntent;
+use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
-use quorate_session::{Effect, Intent};
+use quorate_session::{BrowserEffect, Intent};
 use yew::prelude::*;
 
 use super::{App, Msg, focus, listen};
 use crate::browser::{clipboard, crash, file_io, prefs, url};
-use crate::search::worker_handle::Line;
+use crate::search::worker_handle::WorkerHandle;
 use crate::speaker;
 
 impl App {
-    pub(super) fn perform(&mut self, effects: Vec<Effect>) {
+    pub(super) fn perform(&mut self, effects: Vec<BrowserEffect>) {
         for effect in effects {
             self.perform_one(effect);
         }
     }
 
-    fn perform_one(&mut self, effect: Effect) {
+    fn perform_one(&mut self, effect: BrowserEffect) {
         match effect {
-            Effect::Copy { link, text } => {
-                let said = self.hears(Intent::Share);
-                clipboard::copy(&text, move |done| {
-                    said.emit(ShareIntent::Copied(link, done));
+            BrowserEffect::CopyToClipboard { link, text } => {
+                let callback = self.intent_callback(Intent::Share);
+                clipboard::copy(&text, move |copied| {
+                    callback.emit(ShareIntent::Copied(link, copied));
                 });
             }
-            Effect::ShowLink(link) => url::show(&link),
-            Effect::Save { name, text } => {
+            BrowserEffect::SetUrl(link) => url::replace(&link),
+            BrowserEffect::SaveFile { name, text } => {
                 let saved = file_io::save_text(&name, "application/json", &text).is_ok();
-                self.hears(Intent::Files)
+                self.intent_callback(Intent::Files)
                     .emit(FilesIntent::Saved(name, saved));
             }
-            Effect::ChooseFile => {
-                self.chooser = file_io::choose(self.hears(Intent::Files)).ok();
+            BrowserEffect::OpenFilePicker => {
+                self.file_picker = file_io::pick_file(self.intent_callback(Intent::Files)).ok();
             }
-            Effect::Fetch(name) => file_io::fetch(&name, self.hears(Intent::Files)),
-            Effect::Announce(news) => self.told = self.words_on(news),
-            Effect::LeaveButton => focus::leave_for_the_page(),
-            Effect::FullScreen(on) => full_screen(on),
-            Effect::Restyle => {
+            BrowserEffect::Fetch(name) => {
+                file_io::fetch(&name, self.intent_callback(Intent::Files))
+            }
+            BrowserEffect::Announce(announcement) => {
+                self.announcement = self.announcement_text(announcement)
+            }
+            BrowserEffect::BlurButton => focus::blur_outside_stage(),
+            BrowserEffect::FullScreen(on) => set_fullscreen(on),
+            BrowserEffect::ApplyPreferences => {
                 prefs::apply(self.session.lang(), self.session.theme());
-                self.recolour();
+                self.reload_colors();
             }
-            Effect::NewRun => {
-                self.timeline.forget();
-                self.diagram.forget();
-                if let Some(around) = &mut self.around {
-                    around.told.forget_run();
+            BrowserEffect::RunReplaced => {
+                self.timeline.reset();
+                self.diagram.reset();
+                if let Some(around) = &mut self.parent {
+                    around.last_posted.reset_run();
                 }
             }
-            Effect::Entered => self.enter(),
-            Effect::OpenSpeaker => speaker::open(),
-            Effect::TakeUpdate => listen::ask_boot("quorate-take-update"),
-            Effect::StartWorker(number) => {
-                let said = self.hears(Intent::Hunt);
-                let said = said.reform(move |word| HuntIntent::Heard(number, word));
-                match Line::open(said.clone()) {
-                    Ok(line) => self.workers.push((number, line)),
-                    Err(why) => said.emit(FromWorker::Failed(format!("{why:?}"))),
+            BrowserEffect::ViewChanged => self.on_view_changed(),
+            BrowserEffect::OpenSpeakerWindow => speaker::open(),
+            BrowserEffect::InstallUpdate => listen::notify_boot_script("quorate-take-update"),
+            BrowserEffect::StartWorker(worker_id) => {
+                let callback = self.intent_callback(Intent::Search);
+                let callback =
+                    callback.reform(move |message| SearchIntent::WorkerMessage(worker_id, message));
+                match WorkerHandle::spawn(callback.clone()) {
+                    Ok(worker) => self.workers.push((worker_id, worker)),
+                    Err(error) => callback.emit(FromWorker::Failed(format!("{error:?}"))),
                 }
             }
-            Effect::TellWorker(number, message) => {
+            BrowserEffect::PostToWorker(worker_id, message) => {
                 let mut workers = self.workers.iter();
-                if let Some((_, worker)) = workers.find(|(known, _)| *known == number) {
-                    worker.say(&message);
+                if let Some((_, worker)) = workers.find(|(id, _)| *id == worker_id) {
+                    worker.send(&message);
                 }
             }
-            Effect::EndWorker(number) => self.workers.retain(|(known, _)| *known != number),
-            Effect::EndWorkers => self.workers.clear(),
-            Effect::PassOn(key) => self.pass_on(&key),
+            BrowserEffect::TerminateWorker(worker_id) => {
+                self.workers.retain(|(id, _)| *id != worker_id)
+            }
+            BrowserEffect::TerminateAllWorkers => self.workers.clear(),
+            BrowserEffect::ForwardKey(key) => self.forward_key(&key),
         }
     }
 
     /// Returns a callback that wraps the result of an asynchronous operation in an intent and
     /// dispatches it.
-    pub(super) fn hears<T: 'static>(&self, intent: fn(T) -> Intent) -> Callback<T> {
+    pub(super) fn intent_callback<T: 'static>(&self, intent: fn(T) -> Intent) -> Callback<T> {
         let scope = self.scope.clone();
-        Callback::from(move |said| {
-            if !crash::is_dead() {
-                scope.send_message(Msg::Do(intent(said)));
+        Callback::from(move |value| {
+            if !crash::has_panicked() {
+                scope.send_message(Msg::Intent(intent(value)));
             }
         })
     }
 }
 
 /// Enters or leaves full screen. A refusal by the browser is ignored.
-fn full_screen(on: bool) {
-    let is_full = document().fullscreen_element().is_some();
-    if on && !is_full {
+fn set_fullscreen(on: bool) {
+    let is_fullscreen = document().fullscreen_element().is_some();
+    if on && !is_fullscreen {
         document_element().request_fullscreen().unwrap_or_default();
-    } else if !on && is_full {
+    } else if !on && is_fullscreen {
         document().exit_fullscreen();
     }
 }

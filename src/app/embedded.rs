@@ -6,86 +6,90 @@
 use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::{Object, Reflect};
-use quorate_core::i18n::{headline, render, t};
+use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, say};
-use quorate_run::view_model::Moment;
-use quorate_session::share::embed::{self, Frame, Told, VERSION};
-use quorate_session::share::url::Address;
+use quorate_run::view_model::RunPosition;
+use quorate_session::share::embed::{self, EmbedConfig, LastPostedState, VERSION};
+use quorate_session::share::url::UrlFragment;
 use quorate_session::{LearnIntent, View};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Window};
 use yew::html::Scope;
 use yew::prelude::*;
 
-use super::{App, Msg, web_now};
+use super::{App, Msg, performance_now};
 use crate::browser::crash;
-use crate::course::framed;
-use crate::widgets::kind_word;
+use crate::course::embedded_quiz;
+use crate::widgets::status_kind_id;
 
 /// Minimum interval between `moment` events during playback.
-const MOMENT_MS: f64 = 100.0;
+const POSITION_INTERVAL_MS: f64 = 100.0;
 
 /// Further commands in the same animation frame are dropped.
-const WISHES_MAX: u32 = 200;
+const MAX_COMMANDS_PER_FRAME: u32 = 200;
 
 /// The connection to the embedding page.
-pub(super) struct Around {
+pub(super) struct ParentWindow {
     /// The origin that the parent must have to send commands or receive events.
     origin: String,
     window: Option<Window>,
     /// Presentation remote keys control the run rather than the parent page.
     takes_keys: bool,
-    pub(super) told: Told,
+    pub(super) last_posted: LastPostedState,
     /// Commands received since the last animation frame.
-    pub(super) wishes: u32,
+    pub(super) commands_this_frame: u32,
     _listener: Option<EventListener>,
 }
 
-impl Around {
+impl ParentWindow {
     /// Returns `None` unless the URL requests embedded mode.
-    pub fn here(scope: &Scope<App>) -> Option<Around> {
+    pub fn connect(scope: &Scope<App>) -> Option<ParentWindow> {
         let location = window().location();
-        let (query, own) = (location.search().ok()?, location.origin().ok()?);
-        let origin = embed::origin(&query, &own, |value| {
+        let (query, own_origin) = (location.search().ok()?, location.origin().ok()?);
+        let origin = embed::parent_origin(&query, &own_origin, |value| {
             let value = js_sys::decode_uri_component(value).ok()?;
             Some(web_sys::Url::new(&String::from(value)).ok()?.origin())
         })?;
-        let around = window().parent().ok().flatten();
+        let parent = window().parent().ok().flatten();
         // A top-level window is its own parent.
-        let around = around.filter(|around| *around != window());
-        let alone = around.is_none();
-        let listener = around.clone().map(|around| {
+        let parent = parent.filter(|parent| *parent != window());
+        let is_top_level = parent.is_none();
+        let listener = parent.clone().map(|parent| {
             let (scope, origin) = (scope.clone(), origin.clone());
             EventListener::new(&window(), "message", move |event| {
                 let Some(event) = event.dyn_ref::<MessageEvent>() else {
                     return;
                 };
                 let source = event.source().map(JsValue::from);
-                let theirs = source == Some(around.clone().into()) && event.origin() == origin;
-                if theirs && !crash::is_dead() && field(&event.data(), "quorate").is_some() {
-                    scope.send_message(Msg::Wished(event.data()));
+                let is_from_parent =
+                    source == Some(parent.clone().into()) && event.origin() == origin;
+                if is_from_parent
+                    && !crash::has_panicked()
+                    && field(&event.data(), "quorate").is_some()
+                {
+                    scope.send_message(Msg::EmbedCommand(event.data()));
                 }
             })
         });
-        Some(Around {
+        Some(ParentWindow {
             origin,
-            window: around,
-            takes_keys: alone || query.split(['?', '&']).any(|part| part == "keys"),
-            told: Told::default(),
-            wishes: 0,
+            window: parent,
+            takes_keys: is_top_level || query.split(['?', '&']).any(|part| part == "keys"),
+            last_posted: LastPostedState::default(),
+            commands_this_frame: 0,
             _listener: listener,
         })
     }
 
-    pub fn frame(&self) -> Frame {
-        Frame {
-            takes_keys: self.takes_keys,
+    pub fn config(&self) -> EmbedConfig {
+        EmbedConfig {
+            captures_keys: self.takes_keys,
         }
     }
 
     /// Asks a parent reveal.js deck to change slides. Its API accepts messages from any origin.
-    fn turn_slide(&self, key: &str) {
-        let method = match embed::clicked(key) {
+    fn change_slide(&self, key: &str) {
+        let method = match embed::clicker_intent(key) {
             Some(LearnIntent::Back) => "prev",
             Some(_) => "next",
             None => return,
@@ -98,13 +102,13 @@ impl Around {
         }
     }
 
-    fn tell(&self, event: &str, what: &[(&str, JsValue)]) {
+    fn post_event(&self, event: &str, fields: &[(&str, JsValue)]) {
         let Some(window) = &self.window else {
             return;
         };
         let message = Object::new();
-        let head = [("quorate", VERSION.into()), ("event", event.into())];
-        for (name, value) in head.iter().chain(what) {
+        let header = [("quorate", VERSION.into()), ("event", event.into())];
+        for (name, value) in header.iter().chain(fields) {
             Reflect::set(&message, &(*name).into(), value).unwrap_or_default();
         }
         // The browser rejects an invalid origin, and the event is dropped.
@@ -121,33 +125,34 @@ fn field(message: &JsValue, name: &str) -> Option<JsValue> {
 }
 
 impl App {
-    /// Executes a command from the parent window, or replies with a `refused` event.
-    pub(super) fn wished(&mut self, message: &JsValue) -> bool {
-        let Some(around) = &mut self.around else {
+    /// Executes a command from the parent window, or replies with a `fields` event.
+    pub(super) fn on_embed_command(&mut self, message: &JsValue) -> bool {
+        let Some(parent) = &mut self.parent else {
             return false;
         };
-        around.wishes += 1;
-        if around.wishes > WISHES_MAX {
+        parent.commands_this_frame += 1;
+        if parent.commands_this_frame > MAX_COMMANDS_PER_FRAME {
             return false;
         }
         let number = |name: &str| field(message, name)?.as_f64();
-        let word = |name: &str| field(message, name)?.as_string();
-        let name = word("do").unwrap_or_default();
-        let done = match number("quorate") == Some(VERSION.into()) {
-            true => embed::wish(&name, number, word).and_then(|wish| self.session.grant(wish)),
+        let string = |name: &str| field(message, name)?.as_string();
+        let name = string("do").unwrap_or_default();
+        let result = match number("quorate") == Some(VERSION.into()) {
+            true => embed::parse_command(&name, number, string)
+                .and_then(|command| self.session.handle_command(command)),
             false => Err(say!("embed.version", version = VERSION)),
         };
-        match done {
+        match result {
             Ok(effects) => {
-                self.done(effects);
+                self.finish_update(effects);
                 // The footer links to the current state.
-                self.keep_link();
+                self.save_recovery_link();
             }
-            Err(why) => {
-                let why = render(&why, self.session.lang());
-                let refused = [("do", name.into()), ("why", why.into())];
-                if let Some(around) = &self.around {
-                    around.tell("refused", &refused);
+            Err(reason) => {
+                let reason = render(&reason, self.session.lang());
+                let fields = [("do", name.into()), ("why", reason.into())];
+                if let Some(parent) = &self.parent {
+                    parent.post_event("refused", &fields);
                 }
             }
         }
@@ -155,132 +160,143 @@ impl App {
     }
 
     /// Forwards an unhandled key to the parent window.
-    pub(super) fn pass_on(&self, key: &str) {
-        if let Some(around) = &self.around {
-            around.tell("key", &[("key", key.into())]);
-            around.turn_slide(key);
+    pub(super) fn forward_key(&self, key: &str) {
+        if let Some(parent) = &self.parent {
+            parent.post_event("key", &[("key", key.into())]);
+            parent.change_slide(key);
         }
     }
 
     /// Posts events to the parent window for any state that changed since the last call.
-    pub(super) fn report(&mut self) {
-        let Some(mut around) = self.around.take() else {
+    pub(super) fn post_state_changes(&mut self) {
+        let Some(mut parent) = self.parent.take() else {
             return;
         };
         let session = &self.session;
-        let now_ms = web_now();
-        let (moment, end, next) = {
-            let run = session.stage().run();
-            (run.moment(), run.end(), run.next_event_at())
+        let now_ms = performance_now();
+        let (position, end, next) = {
+            let run = session.active_run().run();
+            (run.position(), run.end(), run.next_event_at())
         };
-        let (shown, playing) = (&session.stage().shown, session.stage().playing);
-        let told = &around.told;
-        let lanes = shown.lanes.len();
-        let more = session.narration().has_more();
-        let moved = (moment, end, shown.lane.0, lanes, playing, more)
-            != (
-                told.moment,
-                told.end,
-                told.lane,
-                told.lanes,
-                told.playing,
-                told.more,
-            );
-        let due = !playing || !told.playing || now_ms - told.at_ms >= MOMENT_MS;
-        let place = |moment: Moment| {
-            let place = Object::new();
+        let (shown, playing) = (&session.active_run().panels, session.active_run().playing);
+        let last_posted = &parent.last_posted;
+        let branch_count = shown.branches.len();
+        let has_more = session.narration().can_go_forward();
+        let moved = (
+            position,
+            end,
+            shown.branch.0,
+            branch_count,
+            playing,
+            has_more,
+        ) != (
+            last_posted.moment,
+            last_posted.end,
+            last_posted.branch,
+            last_posted.branch_count,
+            last_posted.playing,
+            last_posted.can_go_forward,
+        );
+        let due =
+            !playing || !last_posted.playing || now_ms - last_posted.at_ms >= POSITION_INTERVAL_MS;
+        let position_to_js = |position: RunPosition| {
+            let position_to_js = Object::new();
             for (name, value) in [
-                ("step", moment.step as f64),
-                ("ms", moment.at.0 as f64 / 1_000.0),
+                ("step", position.step as f64),
+                ("ms", position.at.0 as f64 / 1_000.0),
             ] {
-                Reflect::set(&place, &name.into(), &value.into()).unwrap_or_default();
+                Reflect::set(&position_to_js, &name.into(), &value.into()).unwrap_or_default();
             }
-            JsValue::from(place)
+            JsValue::from(position_to_js)
         };
-        let first = !told.ready;
-        if first || (moved && due) {
-            let event = if first { "ready" } else { "moment" };
-            around.tell(
+        let is_first = !last_posted.ready;
+        if is_first || (moved && due) {
+            let event = if is_first { "ready" } else { "moment" };
+            parent.post_event(
                 event,
                 &[
-                    ("moment", place(moment)),
-                    ("end", place(end)),
-                    ("lane", shown.lane.0.into()),
-                    ("lanes", (lanes as u32).into()),
+                    ("moment", position_to_js(position)),
+                    ("end", position_to_js(end)),
+                    ("lane", shown.branch.0.into()),
+                    ("lanes", (branch_count as u32).into()),
                     ("playing", playing.into()),
-                    ("more", more.into()),
+                    ("more", has_more.into()),
                 ],
             );
-            around.told = Told {
+            parent.last_posted = LastPostedState {
                 ready: true,
-                moment,
+                moment: position,
                 end,
-                lane: shown.lane.0,
-                lanes,
+                branch: shown.branch.0,
+                branch_count,
                 playing,
-                more,
+                can_go_forward: has_more,
                 at_ms: now_ms,
-                ..around.told
+                ..parent.last_posted
             };
         }
-        self.report_verdict(&mut around);
-        let ended = next.is_none() && moment.step >= end.step;
-        if ended && !around.told.ended {
-            around.tell("ended", &[("moment", place(moment))]);
+        self.post_status(&mut parent);
+        let ended = next.is_none() && position.step >= end.step;
+        if ended && !parent.last_posted.ended {
+            parent.post_event("ended", &[("moment", position_to_js(position))]);
         }
-        around.told.ended = ended;
-        self.around = Some(around);
+        parent.last_posted.ended = ended;
+        self.parent = Some(parent);
     }
 
     /// Posts the status line and the status of each property, if they changed.
-    fn report_verdict(&self, around: &mut Around) {
-        if around.told.revision == Some(self.session.stage().shown.revision) {
+    fn post_status(&self, parent: &mut ParentWindow) {
+        if parent.last_posted.revision == Some(self.session.active_run().panels.revision) {
             return;
         }
-        around.told.revision = Some(self.session.stage().shown.revision);
-        let verdict = &self.session.stage().shown.stage.scene.verdict;
-        let promises = self.session.stage().shown.promises.iter();
-        let standing = promises
+        parent.last_posted.revision = Some(self.session.active_run().panels.revision);
+        let status = &self.session.active_run().panels.cluster.summary.status;
+        let properties = self.session.active_run().panels.properties.iter();
+        let labels = properties
             .clone()
-            .map(|state| format!("{} {}", state.promise.id, state.standing.word()));
-        let standings: Vec<String> = standing.collect();
-        let seen = format!("{} {}", kind_word(verdict.kind), standings.join(" "));
-        if around.told.verdict == seen {
+            .map(|state| format!("{} {}", state.property.id, state.status.as_str()));
+        let statuses: Vec<String> = labels.collect();
+        let signature = format!("{} {}", status_kind_id(status.kind), statuses.join(" "));
+        if parent.last_posted.status == signature {
             return;
         }
-        let of_promise = Object::new();
-        for state in promises {
-            let word = state.standing.word().into();
-            Reflect::set(&of_promise, &state.promise.id.as_str().into(), &word).unwrap_or_default();
+        let by_property = Object::new();
+        for state in properties {
+            let status_id = state.status.as_str().into();
+            Reflect::set(&by_property, &state.property.id.as_str().into(), &status_id)
+                .unwrap_or_default();
         }
-        around.tell(
+        parent.post_event(
             "verdict",
             &[
-                ("kind", kind_word(verdict.kind).into()),
-                ("says", headline(&verdict.head, self.session.lang()).into()),
-                ("promises", of_promise.into()),
+                ("kind", status_kind_id(status.kind).into()),
+                (
+                    "says",
+                    render_capitalized(&status.headline, self.session.lang()).into(),
+                ),
+                ("promises", by_property.into()),
             ],
         );
-        around.told.verdict = seen;
+        parent.last_posted.status = signature;
     }
 
     /// Renders the embedded layout: stage, status line and clock.
-    pub(super) fn draw_embedded(&self) -> Html {
-        let link = Address::without_query(&crash::kept_link());
-        let (run, session) = (self.facts(), &self.session);
-        let asks = session.view() != View::Explore && session.lesson().is_on_lesson();
+    pub(super) fn render_embedded(&self) -> Html {
+        let link = UrlFragment::without_query(&crash::recovery_link());
+        let (run, session) = (self.run_attributes(), &self.session);
+        let has_quiz = session.view() != View::Explore && session.lesson().is_run_unchanged();
         html! {
             <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-at={run.at}
-                data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage().playing { "yes" } else { "no" }}>
+                data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.active_run().playing { "yes" } else { "no" }}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="ground" id="stage-area" tabindex="-1">
                     <div class="captions">
-                        if asks { { framed(&session.stage().learning, &self.page()) } }
+                        if has_quiz { { embedded_quiz(&session.active_run().position, &self.page()) } }
                         { self.caption() }
                     </div>
                     { self.stages() }
                 </main>
-                { self.verdict_line() }
+                { self.status_lines() }
                 <footer class="embed-foot">
                     <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                     <span class="embed-title" data-testid="embed-title" dir="auto">{ session.run_name() }</span>
@@ -288,7 +304,7 @@ impl App {
                         { t(session.lang(), key!("embed.open")) }
                     </a>
                 </footer>
-                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.spoken.text }</p>
+                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.live_status.text }</p>
             </div>
         }
     }

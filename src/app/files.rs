@@ -3,13 +3,13 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document_element;
-use quorate_core::i18n::{Lang, TextKey, either, render, t};
+use quorate_core::i18n::{Lang, TextKey, render, t, with_fallback};
 use quorate_core::key;
-use quorate_core::localized::Say;
-use quorate_render::export::options::Setting;
+use quorate_core::localized::LocalizedMsg;
+use quorate_render::export::options::ExportContext;
 use quorate_render::picture;
 use quorate_session::Modal;
-use quorate_session::files::{FilesIntent, Opened};
+use quorate_session::files::{FilesIntent, OpenedScenario};
 use quorate_session::{Intent, Theme};
 use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, KeyboardEvent};
@@ -18,7 +18,7 @@ use yew::prelude::*;
 
 use super::{App, Msg};
 use crate::browser::{crash, file_io, prefs};
-use crate::files::dialog::FilesSheet;
+use crate::files::dialog::FilesDialog;
 
 impl App {
     /// Brings the export preview up to date. Called before every render.
@@ -27,27 +27,27 @@ impl App {
         if *session.modal() != Modal::Files {
             return self.exporter.clear();
         }
-        let setting = Setting {
+        let settings = ExportContext {
             lang: session.lang(),
             theme: if self.is_dark() {
                 picture::Theme::Dark
             } else {
                 picture::Theme::Light
             },
-            layout: session.stage().layout,
+            layout: session.active_run().layout,
             window: self.timeline.window(),
-            asks: session.lesson().asks_at(),
+            pending_quiz_at: session.lesson().question_time(),
         };
-        self.exporter.refresh(session, setting);
+        self.exporter.refresh(session, settings);
     }
 
-    pub(super) fn files_sheet(&self) -> Html {
+    pub(super) fn files_dialog(&self) -> Html {
         let session = &self.session;
         let (_, request) = session.files().export_request();
         html! {
             <>
-                <FilesSheet key={request} export={self.exporter.current()} on_choice={self.on_export_choice.clone()}
-                    refused={session.files().error().cloned()} />
+                <FilesDialog key={request} export={self.exporter.current()} on_options={self.on_export_options.clone()}
+                    error={session.files().error().cloned()} />
                 <div class="files-held" data-testid="drop-here" hidden={!session.files().is_dragging()}>
                     <p>{ t(session.lang(), key!("export.drop_here")) }</p>
                 </div>
@@ -62,36 +62,42 @@ impl App {
         let Some(caption) = session.narration().caption() else {
             return Html::default();
         };
-        let (words, lang) = either(session.lang(), &caption.en, &caption.zh);
+        let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);
         html! {
-            <p class="files-caption" dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ words }</p>
+            <p class="files-caption" dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ text }</p>
         }
     }
 
     /// Renders the title and description of the run, from its file or preset.
     pub(super) fn about(&self) -> Html {
         let session = &self.session;
-        let opened = session.stage().opened.as_ref();
-        let offer = session.offers().of(&session.stage().base);
-        let (title, about) = match (opened, offer) {
-            (Some(Opened { file, .. }), _) => (file.title.as_ref(), file.about.as_ref()),
-            (None, Some(offer)) => (Some(&offer.name), Some(&offer.about)),
+        let opened = session.active_run().source_file.as_ref();
+        let preset = session
+            .presets()
+            .find_by_scenario(&session.active_run().base);
+        let (title, about) = match (opened, preset) {
+            (Some(OpenedScenario { file, .. }), _) => {
+                (file.title.as_ref(), file.description.as_ref())
+            }
+            (None, Some(preset)) => (Some(&preset.name), Some(&preset.description)),
             (None, None) => (None, None),
         };
-        let own = (t(session.lang(), key!("file.own")), session.lang());
-        let (title, lang) = title.map_or(own, |title| either(session.lang(), &title.en, &title.zh));
-        let about = about.map(|about| either(session.lang(), &about.en, &about.zh));
-        let unmet = opened.and_then(|opened| opened.unmet.as_ref());
+        let default_title = (t(session.lang(), key!("file.own")), session.lang());
+        let (title, lang) = title.map_or(default_title, |title| {
+            with_fallback(session.lang(), &title.en, &title.zh)
+        });
+        let about = about.map(|about| with_fallback(session.lang(), &about.en, &about.zh));
+        let unmet = opened.and_then(|opened| opened.failed_assertions.as_ref());
         html! {
             <section class="about" data-testid="about">
                 <p class="eyebrow">
-                    { session.stage().system.map(|system| html! { <>{ system.in_lang(session.lang()) }{ " · " }</> }) }
-                    { t(session.lang(), session.stage().shown.spec.name) }
+                    { session.active_run().system.map(|system| html! { <>{ system.in_lang(session.lang()) }{ " · " }</> }) }
+                    { t(session.lang(), session.active_run().panels.spec.name) }
                 </p>
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>
-                { about.map(|(words, lang)| html! { <p dir="auto" lang={lang.tag()}>{ words }</p> }) }
-                { unmet.map(|unmet| verdict_on(unmet, session.lang())) }
-                { slips(key!("file.idle_head"), opened.map_or(&[][..], |opened| &opened.idle), session.lang()) }
+                { about.map(|(text, lang)| html! { <p dir="auto" lang={lang.tag()}>{ text }</p> }) }
+                { unmet.map(|unmet| assertion_results(unmet, session.lang())) }
+                { lint_warnings(key!("file.idle_head"), opened.map_or(&[][..], |opened| &opened.warnings), session.lang()) }
             </section>
         }
     }
@@ -100,102 +106,105 @@ impl App {
         match self.session.theme() {
             Theme::Light => false,
             Theme::Dark => true,
-            Theme::Auto => prefs::is_asked(prefs::DARK),
+            Theme::Auto => prefs::media_matches(prefs::DARK_SCHEME_QUERY),
         }
     }
 }
 
-fn tell(scope: &Scope<App>, intent: FilesIntent) {
-    if !crash::is_dead() {
-        scope.send_message(Msg::Do(Intent::Files(intent)));
+fn dispatch(scope: &Scope<App>, intent: FilesIntent) {
+    if !crash::has_panicked() {
+        scope.send_message(Msg::Intent(Intent::Files(intent)));
     }
 }
 
 /// Renders warnings for the file's author in a collapsed section.
-pub(super) fn slips(head: TextKey, told: &[Say], lang: Lang) -> Html {
-    if told.is_empty() {
+pub(super) fn lint_warnings(heading: TextKey, messages: &[LocalizedMsg], lang: Lang) -> Html {
+    if messages.is_empty() {
         return Html::default();
     }
     html! {
         <details class="fold" data-testid="idle">
-            <summary>{ t(lang, head) }</summary>
-            { lines(told, lang) }
+            <summary>{ t(lang, heading) }</summary>
+            { message_list(messages, lang) }
         </details>
     }
 }
 
-fn lines(told: &[Say], lang: Lang) -> Html {
+fn message_list(messages: &[LocalizedMsg], lang: Lang) -> Html {
     let line = |(key, line)| html! { <li {key}>{ render(line, lang) }</li> };
-    html! { <ul>{ for told.iter().enumerate().map(line) }</ul> }
+    html! { <ul>{ for messages.iter().enumerate().map(line) }</ul> }
 }
 
 /// Reports whether the file's assertions hold, and lists those that fail.
-fn verdict_on(unmet: &[Say], lang: Lang) -> Html {
-    let (word, head) = match unmet {
+fn assertion_results(unmet: &[LocalizedMsg], lang: Lang) -> Html {
+    let (all_met, heading) = match unmet {
         [] => ("yes", key!("file.as_expected")),
         _ => ("no", key!("file.not_as_expected")),
     };
     html! {
-        <div class="files-held-against" data-testid="as-expected" data-met={word}>
-            <p>{ t(lang, head) }</p>
-            { lines(unmet, lang) }
+        <div class="files-held-against" data-testid="as-expected" data-met={all_met}>
+            <p>{ t(lang, heading) }</p>
+            { message_list(unmet, lang) }
         </div>
     }
 }
 
 /// Listens for dropped files and for the save (Ctrl+S) and open (Ctrl+O) shortcuts.
-pub(super) fn listeners(link: &Scope<App>) -> Vec<EventListener> {
-    let mut all: Vec<EventListener> = ["dragenter", "dragover", "dragleave", "drop"]
+pub(super) fn listeners(scope: &Scope<App>) -> Vec<EventListener> {
+    let mut listeners: Vec<EventListener> = ["dragenter", "dragover", "dragleave", "drop"]
         .into_iter()
-        .map(|name| drag_listener(name, link.clone()))
+        .map(|name| drag_listener(name, scope.clone()))
         .collect();
-    let link = link.clone();
-    all.push(listen("keydown", move |event: &KeyboardEvent| {
-        let pressed =
+    let scope = scope.clone();
+    listeners.push(listen("keydown", move |event: &KeyboardEvent| {
+        let has_modifier =
             (event.ctrl_key() || event.meta_key()) && !event.alt_key() && !event.shift_key();
         let intent = match event.key().to_ascii_lowercase().as_str() {
-            "s" if pressed => FilesIntent::Save,
-            "o" if pressed => FilesIntent::Choose,
+            "s" if has_modifier => FilesIntent::Save,
+            "o" if has_modifier => FilesIntent::Browse,
             _ => return,
         };
         event.prevent_default();
-        tell(&link, intent);
+        dispatch(&scope, intent);
     }));
-    all
+    listeners
 }
 
-fn drag_listener(name: &'static str, link: Scope<App>) -> EventListener {
+fn drag_listener(name: &'static str, scope: Scope<App>) -> EventListener {
     listen(name, move |event: &DragEvent| {
-        let Some(held) = event.data_transfer() else {
+        let Some(transfer) = event.data_transfer() else {
             return;
         };
         // Ignore dragged text and links.
-        if !held.types().includes(&"Files".into(), 0) {
+        if !transfer.types().includes(&"Files".into(), 0) {
             return;
         }
         event.prevent_default();
         match name {
             "drop" => {
-                tell(&link, FilesIntent::HeldOver(false));
-                if let Some(file) = held.files().and_then(|files| files.get(0)) {
-                    let link = link.clone();
-                    file_io::take(file, Callback::from(move |intent| tell(&link, intent)));
+                dispatch(&scope, FilesIntent::Dragging(false));
+                if let Some(file) = transfer.files().and_then(|files| files.get(0)) {
+                    let scope = scope.clone();
+                    file_io::read_file(
+                        file,
+                        Callback::from(move |intent| dispatch(&scope, intent)),
+                    );
                 }
             }
             // Moving between elements also fires `dragleave`.
             "dragleave" if event.related_target().is_some() => {}
-            "dragleave" => tell(&link, FilesIntent::HeldOver(false)),
-            "dragenter" => tell(&link, FilesIntent::HeldOver(true)),
+            "dragleave" => dispatch(&scope, FilesIntent::Dragging(false)),
+            "dragenter" => dispatch(&scope, FilesIntent::Dragging(true)),
             _ => {}
         }
     })
 }
 
-fn listen<E: JsCast>(name: &'static str, heard: impl Fn(&E) + 'static) -> EventListener {
+fn listen<E: JsCast>(name: &'static str, handler: impl Fn(&E) + 'static) -> EventListener {
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(&document_element(), name, options, move |event| {
         if let Some(event) = event.dyn_ref::<E>() {
-            heard(event);
+            handler(event);
         }
     })
 }

@@ -10,39 +10,39 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, MouseEvent};
 
 /// The last focused element, with the test ids of itself and its ancestors, innermost first.
-struct Kept {
+struct LastFocus {
     element: Element,
-    names: Vec<String>,
+    test_ids: Vec<String>,
 }
 
 #[derive(Clone, Default)]
-pub(super) struct Focus(Rc<RefCell<Option<Kept>>>);
+pub(super) struct FocusTracker(Rc<RefCell<Option<LastFocus>>>);
 
-const NAME: &str = "data-testid";
+const TEST_ID_ATTRIBUTE: &str = "data-testid";
 
-impl Focus {
+impl FocusTracker {
     pub(super) fn listen(&self) -> [EventListener; 3] {
-        let kept = self.0.clone();
+        let last = self.0.clone();
         let focus = EventListener::new(&document(), "focusin", move |event| {
-            *kept.borrow_mut() = element(event).map(|element| Kept {
-                names: names(&element),
+            *last.borrow_mut() = element(event).map(|element| LastFocus {
+                test_ids: test_ids(&element),
                 element,
             });
         });
         // A press elsewhere abandons the element, even if nothing else takes the focus.
-        let early = EventListenerOptions::run_in_capture_phase();
-        let kept = self.0.clone();
+        let capture = EventListenerOptions::run_in_capture_phase();
+        let last = self.0.clone();
         let press =
-            EventListener::new_with_options(&document(), "pointerdown", early, move |event| {
-                let at = element(event);
-                kept.borrow_mut()
-                    .take_if(|kept| !kept.element.contains(at.as_deref()));
+            EventListener::new_with_options(&document(), "pointerdown", capture, move |event| {
+                let target = element(event);
+                last.borrow_mut()
+                    .take_if(|last| !last.element.contains(target.as_deref()));
             });
         // Blur a button after a mouse click, or Space would press it again instead of toggling
         // playback. Keyboard clicks have `detail == 0` and keep the focus. This runs in the capture
         // phase because the click handler may remove the button.
-        let kept = self.0.clone();
-        let click = EventListener::new_with_options(&document(), "click", early, move |event| {
+        let last = self.0.clone();
+        let click = EventListener::new_with_options(&document(), "click", capture, move |event| {
             let by_mouse = event
                 .dyn_ref::<MouseEvent>()
                 .is_some_and(|event| event.detail() > 0);
@@ -53,13 +53,14 @@ impl Focus {
             // A clicked node would capture the arrow keys, which should step through the run.
             let stage = target
                 .as_ref()
-                .and_then(|el| el.closest(".stage").ok().flatten());
+                .and_then(|element| element.closest(".stage").ok().flatten());
             if let Some(stage) = stage.and_then(|stage| stage.dyn_into::<HtmlElement>().ok()) {
                 stage.focus().unwrap_or_default();
             }
-            let button = target.and_then(|el| el.closest("button, summary").ok().flatten());
+            let button =
+                target.and_then(|element| element.closest("button, summary").ok().flatten());
             if let Some(button) = button.and_then(|button| button.dyn_into::<HtmlElement>().ok()) {
-                kept.take();
+                last.take();
                 button.blur().unwrap_or_default();
             }
         });
@@ -67,16 +68,20 @@ impl Focus {
     }
 
     /// Restores the focus if the last render removed or hid the focused element.
-    pub(super) fn keep(&self) {
-        let nowhere = document()
+    pub(super) fn restore(&self) {
+        let is_unfocused = document()
             .active_element()
             .is_none_or(|active| active.tag_name() == "BODY");
-        if !nowhere || !self.0.borrow().as_ref().is_some_and(Kept::is_gone) {
+        if !is_unfocused || !self.0.borrow().as_ref().is_some_and(LastFocus::is_gone) {
             return;
         }
         // Release the borrow first: `focus()` fires `focusin` synchronously.
-        let kept = self.0.take();
-        let next = kept.and_then(|kept| kept.names.iter().find_map(|name| heir(name)));
+        let last = self.0.take();
+        let next = last.and_then(|last| {
+            last.test_ids
+                .iter()
+                .find_map(|test_id| find_focusable(test_id))
+        });
         if let Some(next) = next {
             next.focus().unwrap_or_default();
         }
@@ -85,7 +90,7 @@ impl Focus {
 
 /// Blurs the focused element unless it is inside the stage, so that Enter reaches the global
 /// handler, which confirms the node selection.
-pub(super) fn leave_for_the_page() {
+pub(super) fn blur_outside_stage() {
     let active = document().active_element();
     let active = active.and_then(|active| active.dyn_into::<HtmlElement>().ok());
     if let Some(active) = active
@@ -95,9 +100,9 @@ pub(super) fn leave_for_the_page() {
     }
 }
 
-impl Kept {
+impl LastFocus {
     fn is_gone(&self) -> bool {
-        !is_seen(&self.element)
+        !is_visible(&self.element)
     }
 }
 
@@ -105,30 +110,41 @@ fn element(event: &Event) -> Option<Element> {
     event.target()?.dyn_into().ok()
 }
 
-fn names(element: &Element) -> Vec<String> {
-    let named = |element: &Element| element.closest(&format!("[{NAME}]")).ok().flatten();
-    let outwards = std::iter::successors(named(element), |inner| named(&inner.parent_element()?));
-    let names = outwards.filter_map(|el| el.get_attribute(NAME));
+fn test_ids(element: &Element) -> Vec<String> {
+    let closest_with_id = |element: &Element| {
+        element
+            .closest(&format!("[{TEST_ID_ATTRIBUTE}]"))
+            .ok()
+            .flatten()
+    };
+    let ancestors = std::iter::successors(closest_with_id(element), |inner| {
+        closest_with_id(&inner.parent_element()?)
+    });
+    let names = ancestors.filter_map(|element| element.get_attribute(TEST_ID_ATTRIBUTE));
     // The root is too broad to be a useful fallback.
-    names.take_while(|name| name != "run").collect()
+    names.take_while(|test_id| test_id != "run").collect()
 }
 
-fn is_seen(element: &Element) -> bool {
+fn is_visible(element: &Element) -> bool {
     let style = window().get_computed_style(element).ok().flatten();
     let visibility = style.and_then(|style| style.get_property_value("visibility").ok());
-    element.get_bounding_client_rect().width() > 0.0 && visibility.is_some_and(|it| it == "visible")
+    element.get_bounding_client_rect().width() > 0.0
+        && visibility.is_some_and(|value| value == "visible")
 }
 
 /// Returns the first focusable element that has the given test id or is inside such an element.
-fn heir(name: &str) -> Option<HtmlElement> {
+fn find_focusable(test_id: &str) -> Option<HtmlElement> {
     let selector = ["", " button", " input", " select"]
-        .map(|within| format!("[{NAME}=\"{name}\"]{within}"))
+        .map(|descendant| format!("[{TEST_ID_ATTRIBUTE}=\"{test_id}\"]{descendant}"))
         .join(",");
     let found = document().query_selector_all(&selector).ok()?;
-    let found = (0..found.length()).filter_map(|at| found.get(at)?.dyn_into::<HtmlElement>().ok());
-    let able = |el: &HtmlElement| {
-        el.tab_index() >= 0 && is_seen(el) && el.get_attribute("aria-disabled").is_none()
+    let found =
+        (0..found.length()).filter_map(|index| found.get(index)?.dyn_into::<HtmlElement>().ok());
+    let focusable = |element: &HtmlElement| {
+        element.tab_index() >= 0
+            && is_visible(element)
+            && element.get_attribute("aria-disabled").is_none()
     };
-    let mut able = found.filter(able);
-    able.next()
+    let mut focusable = found.filter(focusable);
+    focusable.next()
 }

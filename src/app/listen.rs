@@ -7,13 +7,13 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget, HtmlInputElement, HtmlSelectElement, KeyboardEvent};
 use yew::html::Scope;
 
-use super::focus::Focus;
+use super::focus::FocusTracker;
 use super::{App, Msg};
 use crate::browser::{crash, prefs};
 
-pub(super) fn all(link: &Scope<App>, focus: &Focus) -> Vec<EventListener> {
+pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<EventListener> {
     let key = {
-        let link = link.clone();
+        let scope = scope.clone();
         EventListener::new_with_options(
             &window(),
             "keydown",
@@ -22,61 +22,70 @@ pub(super) fn all(link: &Scope<App>, focus: &Focus) -> Vec<EventListener> {
                 let Some(event) = event.dyn_ref::<KeyboardEvent>() else {
                     return;
                 };
-                if !is_for_the_page(event) {
+                if !is_app_shortcut(event) {
                     return;
                 }
                 let (key, shift) = (event.key(), event.shift_key());
-                let app = link.get_component();
-                if app.is_some_and(|app| app.session.meaning(&key, shift).is_some()) {
+                let app = scope.get_component();
+                if app.is_some_and(|app| app.session.intent_for_key(&key, shift).is_some()) {
                     event.prevent_default();
                 }
                 // Resolve the key when the message is handled: an earlier key may still be queued
                 // and change the selection.
-                link.send_message(Msg::Key(key, shift));
+                scope.send_message(Msg::Key(key, shift));
             },
         )
     };
-    let hear = |target: &EventTarget, event: &'static str, what: fn() -> Msg| {
-        let link = link.clone();
+    let forward = |target: &EventTarget, event: &'static str, message: fn() -> Msg| {
+        let scope = scope.clone();
         EventListener::new(target, event, move |_| {
-            if !crash::is_dead() {
-                link.send_message(what());
+            if !crash::has_panicked() {
+                scope.send_message(message());
             }
         })
     };
-    let stirred = hear(&window(), "pointermove", || Msg::Stirred(true));
-    let address = hear(&window(), "popstate", || Msg::Address);
+    let pointer_move = forward(&window(), "pointermove", || Msg::PointerActivity(true));
+    let url_change = forward(&window(), "popstate", || Msg::UrlChanged);
     // Fired by `boot.js` when a new version of the app is cached.
-    let update = hear(&window(), "quorate-update", || {
-        Msg::Do(Intent::TellOfUpdate)
+    let update = forward(&window(), "quorate-update", || {
+        Msg::Intent(Intent::UpdateAvailable)
     });
     // Save state for a reload synchronously. A queued message might not be handled before the page
     // unloads.
-    let note = |target: &EventTarget, event: &'static str| {
-        let link = link.clone();
+    let save_on = |target: &EventTarget, event: &'static str| {
+        let scope = scope.clone();
         EventListener::new(target, event, move |_| {
-            if let Some(app) = link.get_component()
-                && !crash::is_dead()
+            if let Some(app) = scope.get_component()
+                && !crash::has_panicked()
             {
-                app.leave();
+                app.save_state();
             }
         })
     };
-    let leave = note(&document(), "visibilitychange");
+    let visibility_change = save_on(&document(), "visibilitychange");
     // Leaving an already hidden page does not fire `visibilitychange`.
-    let left = note(&window(), "pagehide");
-    let system = [prefs::DARK, prefs::LESS_MOTION].into_iter();
-    let system = system.filter_map(prefs::asked);
-    let system = system.map(|asked| hear(&asked, "change", || Msg::System));
+    let page_hide = save_on(&window(), "pagehide");
+    let media_queries = [prefs::DARK_SCHEME_QUERY, prefs::REDUCED_MOTION_QUERY].into_iter();
+    let media_queries = media_queries.filter_map(prefs::media_query);
+    let media_queries =
+        media_queries.map(|query| forward(&query, "change", || Msg::SystemPreferenceChanged));
     // In full screen the browser consumes Escape, so this event is the only signal.
-    let shrunk = hear(&document(), "fullscreenchange", || Msg::Shrunk);
-    let all = [key, stirred, address, update, leave, left, shrunk];
-    let all = all.into_iter().chain(system);
-    all.chain(focus.listen()).collect()
+    let fullscreen_change = forward(&document(), "fullscreenchange", || Msg::FullscreenChanged);
+    let listeners = [
+        key,
+        pointer_move,
+        url_change,
+        update,
+        visibility_change,
+        page_hide,
+        fullscreen_change,
+    ];
+    let listeners = listeners.into_iter().chain(media_queries);
+    listeners.chain(focus.listen()).collect()
 }
 
 /// Dispatches a custom event for `boot.js`.
-pub(super) fn ask_boot(event: &str) {
+pub(super) fn notify_boot_script(event: &str) {
     if let Ok(event) = web_sys::CustomEvent::new(event) {
         window().dispatch_event(&event).unwrap_or_default();
     }
@@ -84,19 +93,17 @@ pub(super) fn ask_boot(event: &str) {
 
 /// Resets every `<select>` and switch to the session's value. After user input the browser ignores
 /// their attributes, so a rejected or undone change would stay visible.
-pub(super) fn settle_choices() {
-    settle_switches();
+pub(super) fn sync_form_controls() {
+    sync_switches();
     let Ok(selects) = document().query_selector_all("select[data-at]") else {
         return;
     };
-    for at in 0..selects.length() {
+    for i in 0..selects.length() {
         let select = selects
-            .get(at)
+            .get(i)
             .and_then(|node| node.dyn_into::<HtmlSelectElement>().ok());
         if let Some(select) = select
-            && let Some(index) = select
-                .get_attribute("data-at")
-                .and_then(|at| at.parse().ok())
+            && let Some(index) = select.get_attribute("data-at").and_then(|i| i.parse().ok())
             && select.selected_index() != index
         {
             select.set_selected_index(index);
@@ -104,12 +111,12 @@ pub(super) fn settle_choices() {
     }
 }
 
-fn settle_switches() {
+fn sync_switches() {
     let Ok(switches) = document().query_selector_all("input[data-on]") else {
         return;
     };
-    for at in 0..switches.length() {
-        let switch = switches.get(at);
+    for i in 0..switches.length() {
+        let switch = switches.get(i);
         if let Some(switch) = switch.and_then(|node| node.dyn_into::<HtmlInputElement>().ok()) {
             switch.set_checked(switch.get_attribute("data-on").as_deref() == Some("true"));
         }
@@ -118,25 +125,26 @@ fn settle_switches() {
 
 /// Returns whether a key press should be treated as an app shortcut, rather than left to the
 /// focused element, the browser or the OS.
-pub fn is_for_the_page(event: &KeyboardEvent) -> bool {
-    let taken = crash::is_dead() || event.default_prevented();
-    let shortcut = event.ctrl_key() || event.alt_key() || event.meta_key() || event.is_composing();
+pub fn is_app_shortcut(event: &KeyboardEvent) -> bool {
+    let handled = crash::has_panicked() || event.default_prevented();
+    let has_modifier =
+        event.ctrl_key() || event.alt_key() || event.meta_key() || event.is_composing();
     let target = event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok());
     // An open dialog receives all keys, wherever the focus is.
     let dialog = document().query_selector("dialog[open]").ok().flatten();
-    let theirs =
-        dialog.is_some() || target.is_some_and(|target| has_own_use(&target, &event.key()));
-    !taken && !shortcut && !theirs
+    let is_consumed =
+        dialog.is_some() || target.is_some_and(|target| consumes_key(&target, &event.key()));
+    !handled && !has_modifier && !is_consumed
 }
 
-fn has_own_use(target: &Element, key: &str) -> bool {
+fn consumes_key(target: &Element, key: &str) -> bool {
     let within = |selector: &str| target.closest(selector).ok().flatten().is_some();
-    let typing = "input:not([type=checkbox]), textarea, select, [contenteditable]";
-    if within(typing) {
+    let text_inputs = "input:not([type=checkbox]), textarea, select, [contenteditable]";
+    if within(text_inputs) {
         return key != "Escape";
     }
-    let pressing = matches!(key, " " | "Enter");
-    pressing && within("button, summary, a, input, [role=button]")
+    let is_activation_key = matches!(key, " " | "Enter");
+    is_activation_key && within("button, summary, a, input, [role=button]")
 }

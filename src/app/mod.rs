@@ -19,56 +19,56 @@ use gloo::render::AnimationFrame;
 use gloo::utils::document;
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_render::export::options::Choice;
-use quorate_session::share::url::Address;
-use quorate_session::{Arrival, Effect, Intent, LearnIntent, Session};
+use quorate_render::export::options::ExportOptions;
+use quorate_session::share::url::UrlFragment;
+use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, StartupParams};
 use wasm_bindgen::JsValue;
 use yew::html::Scope;
 use yew::prelude::*;
 
-use crate::browser::file_io::Chooser;
+use crate::browser::file_io::FilePicker;
 use crate::browser::{crash, prefs, url};
 use crate::diagram::DiagramHandle;
 use crate::files::export::Exporter;
-use crate::search::worker_handle::Line;
+use crate::search::worker_handle::WorkerHandle;
 use crate::shell;
-use crate::speaker::Word;
+use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
-use embedded::Around;
-use focus::Focus;
-pub use frame::web_now;
-pub use listen::is_for_the_page;
-use presentation::Wall;
-pub use reload::forget;
+use embedded::ParentWindow;
+use focus::FocusTracker;
+pub use frame::performance_now;
+pub use listen::is_app_shortcut;
+use presentation::PresentationMode;
+pub use reload::clear_saved_state;
 
 pub enum Msg {
-    Do(Intent),
+    Intent(Intent),
     /// A key press, and whether Shift was held.
     Key(String, bool),
     /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
-    Address,
+    UrlChanged,
     /// The system's color scheme or reduced-motion preference changed.
-    System,
+    SystemPreferenceChanged,
     /// A command from the parent window, when embedded.
-    Wished(JsValue),
-    Heard(Word),
+    EmbedCommand(JsValue),
+    Speaker(SpeakerMessage),
     /// The options in the export dialog have changed.
-    ExportChoice(Choice),
+    ExportOptionsChanged(ExportOptions),
     /// A canvas needs repainting.
-    Stale,
-    Shrunk,
+    Repaint,
+    FullscreenChanged,
     /// `true` when the pointer moves, `false` once it has been idle for a while.
-    Stirred(bool),
+    PointerActivity(bool),
 }
 
 /// The rate-limited status text for screen readers.
 #[derive(Default)]
-struct Spoken {
+struct LiveStatus {
     text: String,
-    at_ms: f64,
+    updated_ms: f64,
     /// The current status, which replaces `text` when the rate limit allows.
-    next: String,
+    pending: String,
 }
 
 pub struct App {
@@ -76,29 +76,29 @@ pub struct App {
 
     stage: StageHandle,
     /// The second stage, when two runs are compared.
-    second: StageHandle,
+    second_stage: StageHandle,
     timeline: DiagramHandle,
     diagram: DiagramHandle,
     clock: NodeRef,
-    clock_set_ms: f64,
+    clock_updated_ms: f64,
 
-    spoken: Spoken,
+    live_status: LiveStatus,
     /// Screen reader text for the latest selection or action.
-    told: String,
+    announcement: String,
     /// The recovery link for the crash dialog is out of date.
-    link_is_old: bool,
+    link_is_stale: bool,
     /// When an animation frame last refreshed the recovery link. Negative infinity bypasses the
     /// rate limit.
-    link_kept_ms: f64,
+    link_saved_ms: f64,
 
-    wall: Wall,
-    around: Option<Around>,
+    presentation: PresentationMode,
+    parent: Option<ParentWindow>,
     /// Search workers and their ids.
-    workers: Vec<(usize, Line)>,
+    workers: Vec<(usize, WorkerHandle)>,
     /// Keeps the listener of the open file picker alive.
-    chooser: Option<Chooser>,
+    file_picker: Option<FilePicker>,
     exporter: Exporter,
-    on_export_choice: Callback<Choice>,
+    on_export_options: Callback<ExportOptions>,
 
     /// The pending animation frame request. Dropping it cancels the request.
     frame: Option<AnimationFrame>,
@@ -106,7 +106,7 @@ pub struct App {
     scope: Scope<App>,
     /// Created once, because a new callback would compare unequal and re-render every child.
     on_intent: Callback<Intent>,
-    focus: Focus,
+    focus: FocusTracker,
     _listeners: Vec<EventListener>,
 }
 
@@ -117,66 +117,66 @@ impl Component for App {
     fn create(ctx: &Context<Self>) -> Self {
         let scope = ctx.link();
         // Must come before the fragment is read: this restores the link in the address bar.
-        let left = reload::before_reload();
-        let around = Around::here(scope);
-        let began_ms = left.as_ref().map(|left| left.began_ms);
-        let (session, effects) = Session::begin(Arrival {
+        let saved = reload::take_saved_state();
+        let parent = ParentWindow::connect(scope);
+        let start_ms = saved.as_ref().map(|saved| saved.presentation_start_ms);
+        let (session, effects) = Session::start(StartupParams {
             page: url::page(),
-            link: Address::parse(&url::fragment()),
+            link: UrlFragment::parse(&url::fragment()),
             query: url::query(),
-            embedded: around.as_ref().map(Around::frame),
-            left,
+            embedded: parent.as_ref().map(ParentWindow::config),
+            saved_state: saved,
             lang: prefs::language(),
             theme: prefs::theme(),
-            reduced_motion: prefs::is_asked(prefs::LESS_MOTION),
+            reduced_motion: prefs::media_matches(prefs::REDUCED_MOTION_QUERY),
             cores: gloo::utils::window().navigator().hardware_concurrency() as usize,
             storage: prefs::storage(),
-            clock: web_now,
+            clock: performance_now,
         });
-        let focus = Focus::default();
-        let mut listeners = listen::all(scope, &focus);
+        let focus = FocusTracker::default();
+        let mut listeners = listen::global_listeners(scope, &focus);
         // An embedded app does not accept dropped files.
-        if around.is_none() {
+        if parent.is_none() {
             listeners.extend(files::listeners(scope));
         }
         let mut app = App {
-            wall: Wall::begin(session.view(), scope),
+            presentation: PresentationMode::new(session.view(), scope),
             session,
             stage: StageHandle::default(),
-            second: StageHandle::default(),
+            second_stage: StageHandle::default(),
             timeline: DiagramHandle::default(),
             diagram: DiagramHandle::default(),
             clock: NodeRef::default(),
-            clock_set_ms: f64::NEG_INFINITY,
-            spoken: Spoken::default(),
-            told: String::new(),
-            link_is_old: false,
-            link_kept_ms: f64::NEG_INFINITY,
-            around,
+            clock_updated_ms: f64::NEG_INFINITY,
+            live_status: LiveStatus::default(),
+            announcement: String::new(),
+            link_is_stale: false,
+            link_saved_ms: f64::NEG_INFINITY,
+            parent,
             workers: Vec::new(),
-            chooser: None,
+            file_picker: None,
             exporter: Exporter::default(),
-            on_export_choice: scope.callback(Msg::ExportChoice),
+            on_export_options: scope.callback(Msg::ExportOptionsChanged),
             frame: None,
             last_frame_ms: None,
             scope: scope.clone(),
-            on_intent: scope.callback(Msg::Do),
+            on_intent: scope.callback(Msg::Intent),
             focus,
             _listeners: listeners,
         };
-        app.connect();
+        app.connect_handles();
         prefs::apply(app.session.lang(), app.session.theme());
         app.perform(effects);
-        if let Some(began_ms) = began_ms {
-            app.wall.began_ms = began_ms;
+        if let Some(start_ms) = start_ms {
+            app.presentation.start_ms = start_ms;
         }
-        app.keep_link();
-        app.wake();
+        app.save_recovery_link();
+        app.request_frame();
         app
     }
 
     fn update(&mut self, _ctx: &Context<Self>, msg: Msg) -> bool {
-        if crash::is_dead() {
+        if crash::has_panicked() {
             return false;
         }
         let changed = self.handle(msg);
@@ -187,23 +187,23 @@ impl Component for App {
     }
 
     fn view(&self, _ctx: &Context<Self>) -> Html {
-        self.draw()
+        self.render_root()
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let (session, lang) = (&self.session, self.session.lang());
-        self.spoken.next = match session.lesson().is_asking() {
+        self.live_status.pending = match session.lesson().is_asking() {
             true => t(lang, key!("verdict.guess")).to_owned(),
-            false => shell::spoken(&session.stage().shown.stage.scene, lang),
+            false => shell::status_announcement(&session.active_run().panels.cluster.summary, lang),
         };
-        listen::settle_choices();
-        self.focus.keep();
+        listen::sync_form_controls();
+        self.focus.restore();
         let (differing, _) = session
-            .stage()
+            .active_run()
             .comparison
-            .differences(&session.stage().shown.stage);
-        self.stage.mark(differing);
-        self.second.mark(differing);
+            .differences(&session.active_run().panels.cluster);
+        self.stage.mark_differing(differing);
+        self.second_stage.mark_differing(differing);
         self.paint();
     }
 }
@@ -212,106 +212,106 @@ impl App {
     /// Handles a message. Returns `true` if the page must be rendered again.
     fn handle(&mut self, msg: Msg) -> bool {
         let changed = match msg {
-            Msg::Do(intent) => self.want(intent),
+            Msg::Intent(intent) => self.dispatch(intent),
             Msg::Key(key, shift) => {
-                self.link_soon();
-                let effects = self.session.press(&key, shift);
-                self.done(effects)
+                self.expedite_recovery_link();
+                let effects = self.session.on_key(&key, shift);
+                self.finish_update(effects)
             }
             Msg::Frame(now_ms) => return self.on_frame(now_ms),
-            Msg::Address => self.follow_address(),
-            Msg::Shrunk => {
-                let shrunk = document().fullscreen_element().is_none();
-                shrunk && self.want(Intent::Learn(LearnIntent::Stay))
+            Msg::UrlChanged => self.on_url_changed(),
+            Msg::FullscreenChanged => {
+                let left_fullscreen = document().fullscreen_element().is_none();
+                left_fullscreen && self.dispatch(Intent::Learn(LearnIntent::ShowExitHint))
             }
-            Msg::Heard(word) => self.hear(word),
-            Msg::ExportChoice(choice) => {
-                self.exporter.choose(choice);
+            Msg::Speaker(message) => self.on_speaker_message(message),
+            Msg::ExportOptionsChanged(options) => {
+                self.exporter.set_options(options);
                 true
             }
-            Msg::Stale => false,
-            Msg::Stirred(awake) => return self.stir(awake),
-            Msg::Wished(wish) => self.wished(&wish),
-            Msg::System => {
+            Msg::Repaint => false,
+            Msg::PointerActivity(active) => return self.on_pointer_activity(active),
+            Msg::EmbedCommand(command) => self.on_embed_command(&command),
+            Msg::SystemPreferenceChanged => {
                 self.session
-                    .set_reduced_motion(prefs::is_asked(prefs::LESS_MOTION));
-                self.recolour();
+                    .set_reduced_motion(prefs::media_matches(prefs::REDUCED_MOTION_QUERY));
+                self.reload_colors();
                 true
             }
         };
-        self.wake();
+        self.request_frame();
         changed
     }
 
     /// Registers the repaint callbacks and links stage hovering to the diagram's highlight.
-    fn connect(&self) {
-        let stale = self.scope.callback(|()| Msg::Stale);
-        for stage in [&self.stage, &self.second] {
-            stage.on_stale(stale.clone());
+    fn connect_handles(&self) {
+        let repaint = self.scope.callback(|()| Msg::Repaint);
+        for stage in [&self.stage, &self.second_stage] {
+            stage.on_repaint(repaint.clone());
         }
         for diagram in [&self.timeline, &self.diagram] {
-            diagram.on_stale(stale.clone());
+            diagram.on_repaint(repaint.clone());
         }
         let diagram = self.diagram.clone();
-        let light = Callback::from(move |target| diagram.light(target));
-        self.stage.on_point(light);
+        let highlight = Callback::from(move |target| diagram.highlight(target));
+        self.stage.on_hover(highlight);
     }
 
     /// Applies `intent` to the session. Always returns `true`, to request a render.
-    fn want(&mut self, intent: Intent) -> bool {
+    fn dispatch(&mut self, intent: Intent) -> bool {
         // Scrubbing produces an intent per frame, so it is rate-limited like playback.
         if !matches!(intent, Intent::GoToTime(_)) {
-            self.link_soon();
+            self.expedite_recovery_link();
         }
         let effects = self.session.update(intent);
-        self.done(effects)
+        self.finish_update(effects)
     }
 
     /// Ensures that the next action reaches the recovery link on the next frame, or before the
     /// action after it if that comes first.
-    fn link_soon(&mut self) {
-        if self.link_is_old && self.link_kept_ms == f64::NEG_INFINITY {
-            self.keep_link();
+    fn expedite_recovery_link(&mut self) {
+        if self.link_is_stale && self.link_saved_ms == f64::NEG_INFINITY {
+            self.save_recovery_link();
         }
-        self.link_kept_ms = f64::NEG_INFINITY;
+        self.link_saved_ms = f64::NEG_INFINITY;
     }
 
     /// Performs the effects of a session update. Always returns `true`, to request a render.
-    fn done(&mut self, effects: Vec<Effect>) -> bool {
-        self.link_is_old = true;
+    fn finish_update(&mut self, effects: Vec<BrowserEffect>) -> bool {
+        self.link_is_stale = true;
         self.perform(effects);
         true
     }
 
     /// Loads the run in the URL fragment.
-    fn follow_address(&mut self) -> bool {
-        let Some(address) = Address::parse(&url::fragment()) else {
+    fn on_url_changed(&mut self) -> bool {
+        let Some(fragment) = UrlFragment::parse(&url::fragment()) else {
             return false;
         };
-        match self.session.follow_link(&address) {
+        match self.session.follow_link(&fragment) {
             Ok(effects) => {
-                self.done(effects);
+                self.finish_update(effects);
                 // An embedded app displays this link immediately.
-                self.keep_link();
+                self.save_recovery_link();
                 true
             }
-            Err(why) => self.want(Intent::Refuse(quorate_core::say!(
+            Err(reason) => self.dispatch(Intent::ShowError(quorate_core::say!(
                 "toast.bad_link",
-                why = why
+                why = reason
             ))),
         }
     }
 
     /// Stores a link to the current state for the crash dialog.
-    fn keep_link(&mut self) {
-        crash::remember(self.session.link(), self.session.lang());
-        self.link_is_old = false;
+    fn save_recovery_link(&mut self) {
+        crash::set_recovery_link(self.session.link(), self.session.lang());
+        self.link_is_stale = false;
     }
 
     /// Makes the canvases reload their colors from the style sheet.
-    fn recolour(&self) {
+    fn reload_colors(&self) {
         self.stage.theme_changed();
-        self.second.theme_changed();
+        self.second_stage.theme_changed();
         self.timeline.theme_changed();
         self.diagram.theme_changed();
     }

@@ -6,127 +6,140 @@ use quorate_core::i18n::render;
 use quorate_session::{Session, View};
 use yew::html::Scope;
 
-use super::{App, Msg, web_now};
-use crate::speaker::{self, Here, Line, Script, Word};
+use super::{App, Msg, performance_now};
+use crate::speaker::{
+    self, PresentationContent, PresentationState, SpeakerChannel, SpeakerMessage,
+};
 
 /// Minimum interval between updates to the speaker window during playback.
-const SPEAKER_MS: f64 = 100.0;
+const SPEAKER_INTERVAL_MS: f64 = 100.0;
 
 /// Presentation state, reset whenever the view changes.
-pub(super) struct Wall {
+pub(super) struct PresentationMode {
     /// The pointer moved recently, so the controls are shown.
-    pub awake: bool,
-    rest: Option<Timeout>,
+    pub controls_visible: bool,
+    hide_timer: Option<Timeout>,
     /// Milliseconds since the Unix epoch, so that the speaker window can use the value.
-    pub began_ms: f64,
-    line: Option<Line>,
+    pub start_ms: f64,
+    channel: Option<SpeakerChannel>,
     /// `None` until a speaker window connects.
-    told: Option<Told>,
+    last_sent: Option<LastSent>,
 }
 
 #[derive(Default)]
-struct Told {
-    script: Option<Box<Script>>,
-    here: Option<Here>,
-    at_ms: f64,
+struct LastSent {
+    content: Option<Box<PresentationContent>>,
+    state: Option<PresentationState>,
+    sent_ms: f64,
 }
 
-impl Wall {
-    pub fn begin(view: View, scope: &Scope<App>) -> Wall {
+impl PresentationMode {
+    pub fn new(view: View, scope: &Scope<App>) -> PresentationMode {
         let scope = scope.clone();
-        let open = || Line::open(move |word| scope.send_message(Msg::Heard(word)));
-        let line = (view == View::Present).then(open).flatten();
-        if let Some(line) = &line {
-            line.say(&Word::Begins);
+        let open =
+            || SpeakerChannel::open(move |message| scope.send_message(Msg::Speaker(message)));
+        let channel = (view == View::Present).then(open).flatten();
+        if let Some(channel) = &channel {
+            channel.send(&SpeakerMessage::PresentationStarted);
         }
-        Wall {
-            awake: false,
-            rest: None,
-            began_ms: Date::now(),
-            line,
-            told: None,
+        PresentationMode {
+            controls_visible: false,
+            hide_timer: None,
+            start_ms: Date::now(),
+            channel,
+            last_sent: None,
         }
     }
 }
 
 /// Returns the text of the closing slide or the quorum intersection view, if either is shown.
-fn instead(session: &Session) -> Option<Vec<String>> {
+fn replacement_text(session: &Session) -> Option<Vec<String>> {
     let lang = session.lang();
     if let Some(lecture) = session.closing_lecture() {
         let lines = match lecture.closing.is_empty() {
             true => std::slice::from_ref(&lecture.title),
             false => &lecture.closing[..],
         };
-        let lines = lines.iter().map(|words| words.in_lang(lang).to_owned());
+        let lines = lines.iter().map(|line| line.in_lang(lang).to_owned());
         return Some(lines.collect());
     }
-    let told = session.stage().overlap.as_ref()?.groups().told();
-    let lines = [Some(told.head), told.text].into_iter().flatten();
-    Some(lines.map(|say| render(&say, lang)).collect())
+    let card = session
+        .active_run()
+        .intersection
+        .as_ref()?
+        .picker()
+        .card_text();
+    let lines = [Some(card.heading), card.body].into_iter().flatten();
+    Some(lines.map(|message| render(&message, lang)).collect())
 }
 
 impl App {
-    pub(super) fn enter(&mut self) {
-        self.wall = Wall::begin(self.session.view(), &self.scope);
+    pub(super) fn on_view_changed(&mut self) {
+        self.presentation = PresentationMode::new(self.session.view(), &self.scope);
     }
 
     /// Shows or hides the controls on pointer activity. Returns whether their visibility changed.
-    pub(super) fn stir(&mut self, awake: bool) -> bool {
-        const REST_MS: u32 = 2_500;
+    pub(super) fn on_pointer_activity(&mut self, active: bool) -> bool {
+        const HIDE_DELAY_MS: u32 = 2_500;
         if self.session.view() != View::Present {
             return false;
         }
         let scope = self.scope.clone();
-        self.wall.rest =
-            awake.then(|| Timeout::new(REST_MS, move || scope.send_message(Msg::Stirred(false))));
-        std::mem::replace(&mut self.wall.awake, awake) != awake
+        self.presentation.hide_timer = active.then(|| {
+            Timeout::new(HIDE_DELAY_MS, move || {
+                scope.send_message(Msg::PointerActivity(false))
+            })
+        });
+        std::mem::replace(&mut self.presentation.controls_visible, active) != active
     }
 
     /// Sends any changes to the speaker window, if one is connected.
-    pub(super) fn tell_speaker(&mut self) {
-        let (Some(line), Some(told)) = (&self.wall.line, &mut self.wall.told) else {
+    pub(super) fn update_speaker(&mut self) {
+        let (Some(channel), Some(last_sent)) =
+            (&self.presentation.channel, &mut self.presentation.last_sent)
+        else {
             return;
         };
-        let (session, now_ms) = (&self.session, web_now());
-        if session.stage().playing && now_ms - told.at_ms < SPEAKER_MS {
+        let (session, now_ms) = (&self.session, performance_now());
+        if session.active_run().playing && now_ms - last_sent.sent_ms < SPEAKER_INTERVAL_MS {
             return;
         }
-        told.at_ms = now_ms;
-        let run = session.stage().run();
-        let learning = &session.stage().learning;
-        let is_loaded = learning.place().is_none();
-        let script = Box::new(Script {
-            lecture: learning.lecture().cloned(),
-            lesson: is_loaded.then(|| (*learning.lesson).clone()),
+        last_sent.sent_ms = now_ms;
+        let run = session.active_run().run();
+        let position = &session.active_run().position;
+        let is_loaded = position.built_in_step().is_none();
+        let content = Box::new(PresentationContent {
+            lecture: position.lecture().cloned(),
+            lesson: is_loaded.then(|| (*position.lesson).clone()),
             run: run.scenario(),
         });
-        if told.script.as_ref() != Some(&script) {
-            line.say(&Word::Script(script.clone()));
-            told.script = Some(script);
+        if last_sent.content.as_ref() != Some(&content) {
+            channel.send(&SpeakerMessage::Content(content.clone()));
+            last_sent.content = Some(content);
         }
-        let here = Here {
-            learning: learning.save(),
-            instead: instead(session),
-            at: run.moment().at,
-            black: session.presentation().is_black(),
+        let state = PresentationState {
+            position: position.save(),
+            replacement_text: replacement_text(session),
+            index: run.position().at,
+            blacked_out: session.presentation().is_blacked_out(),
             lang: session.lang(),
-            began_ms: self.wall.began_ms,
+            start_ms: self.presentation.start_ms,
         };
-        if told.here.as_ref() != Some(&here) {
-            line.say(&Word::Here(here.clone()));
-            told.here = Some(here);
+        if last_sent.state.as_ref() != Some(&state) {
+            channel.send(&SpeakerMessage::State(state.clone()));
+            last_sent.state = Some(state);
         }
     }
 
     /// Handles a message from the speaker window. Returns `true` if the page must be rendered
     /// again.
-    pub(super) fn hear(&mut self, word: Word) -> bool {
-        match word {
-            Word::Where => self.wall.told = Some(Told::default()),
-            Word::Key(key, shift) => {
-                let intent = self.session.meaning(&key, shift);
-                let intent = intent.filter(speaker::moves_the_lecture);
-                return intent.is_some_and(|intent| self.want(intent));
+    pub(super) fn on_speaker_message(&mut self, message: SpeakerMessage) -> bool {
+        match message {
+            SpeakerMessage::RequestState => self.presentation.last_sent = Some(LastSent::default()),
+            SpeakerMessage::Key(key, shift) => {
+                let intent = self.session.intent_for_key(&key, shift);
+                let intent = intent.filter(speaker::is_allowed_from_speaker);
+                return intent.is_some_and(|intent| self.dispatch(intent));
             }
             _ => {}
         }

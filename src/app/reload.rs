@@ -1,7 +1,7 @@
 //! Preserves the run and the UI state across a reload, using `sessionStorage`.
 
 use gloo::utils::window;
-use quorate_session::Left;
+use quorate_session::SavedState;
 use quorate_session::share::embed;
 use wasm_bindgen::JsCast as _;
 use web_sys::{NavigationType, PerformanceNavigationTiming, Storage};
@@ -9,50 +9,50 @@ use web_sys::{NavigationType, PerformanceNavigationTiming, Storage};
 use super::App;
 use crate::browser::url;
 
-const LEFT: &str = "quorate-left";
+const SAVED_STATE_KEY: &str = "quorate-left";
 
 /// Returns `None` if storage is forbidden.
 fn storage() -> Option<Storage> {
     window().session_storage().ok()?
 }
 
-pub fn forget() {
+pub fn clear_saved_state() {
     if let Some(storage) = storage() {
-        let _ = storage.remove_item(LEFT);
+        let _ = storage.remove_item(SAVED_STATE_KEY);
     }
 }
 
 /// Takes the saved state and restores its link in the address bar. Returns `None` in embedded mode
 /// and for any navigation other than a reload.
-pub(super) fn before_reload() -> Option<Left> {
+pub(super) fn take_saved_state() -> Option<SavedState> {
     let query = window().location().search().unwrap_or_default();
-    if embed::origin(&query, "", |_| None).is_some() {
+    if embed::parent_origin(&query, "", |_| None).is_some() {
         return None;
     }
-    let left = storage()?.get_item(LEFT).ok()??;
-    forget();
-    let left: Left = serde_json::from_str(&left).ok()?;
+    let saved = storage()?.get_item(SAVED_STATE_KEY).ok()??;
+    clear_saved_state();
+    let saved: SavedState = serde_json::from_str(&saved).ok()?;
     let entries = window().performance()?.get_entries_by_type("navigation");
-    let visit: PerformanceNavigationTiming = entries.get(0).dyn_into().ok()?;
-    if visit.type_() != NavigationType::Reload {
+    let navigation: PerformanceNavigationTiming = entries.get(0).dyn_into().ok()?;
+    if navigation.type_() != NavigationType::Reload {
         return None;
     }
-    url::show(&left.link);
-    Some(left)
+    url::replace(&saved.link);
+    Some(saved)
 }
 
 impl App {
     /// Saves the state for a reload. Storage errors are ignored.
-    pub(super) fn leave(&self) {
-        if self.around.is_some() {
+    pub(super) fn save_state(&self) {
+        if self.parent.is_some() {
             return;
         }
-        let Some(left) = self.session.leave(self.wall.began_ms) else {
+        let Some(saved) = self.session.save_state(self.presentation.start_ms) else {
             url::clear();
-            return forget();
+            return clear_saved_state();
         };
-        if let (Some(storage), Ok(left)) = (storage(), serde_json::to_string(&left)) {
-            let _ = storage.set_item(LEFT, &left);
+        if let (Some(storage), Ok(saved)) = (storage(), serde_json::to_string(&saved)) {
+            let _ = storage.set_item(SAVED_STATE_KEY, &saved);
         }
     }
 }

@@ -1,28 +1,30 @@
 //! The page layout: top bar, stage, floating panels, status line and timeline.
 
-use quorate_core::i18n::{headline, render, t};
+use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::{Condition, VerdictKind};
-use quorate_session::active_run::presets::said;
-use quorate_session::{Intent, Panel, Selection, Shown, Side, View};
+use quorate_protocols::view_model::{NodeStatus, StatusKind};
+use quorate_session::active_run::presets::localized_text;
+use quorate_session::{Intent, Panel, PanelData, Selection, Side, View};
 use yew::prelude::*;
 
 use super::App;
-use super::compare::differences;
-use crate::context::{Button, Page};
-use crate::course::{closing, head, letters};
+use super::compare::describe_differences;
+use crate::context::{AppContext, Button};
+use crate::course::{closing_slide, lettered_options, presentation_header};
 use crate::diagram::TimelineView;
-use crate::dialogs::experiments::numbers;
-use crate::editor::Program;
-use crate::inspector::received_matrix::HeardTable;
+use crate::dialogs::experiments::experiments_panel;
+use crate::editor::ProgramPanel;
+use crate::inspector::received_matrix::ReceivedMatrix;
 use crate::inspector::{Inspector, InspectorProps, properties};
-use crate::shell::{Bar, Controls, Faults, Tools, Verdict, intro, layouts};
-use crate::stage::compare::OnSide;
+use crate::shell::{
+    FaultSummary, PlaybackControls, StatusLineView, Toolbar, TopBar, intro, layout_switcher,
+};
+use crate::stage::compare::SideScope;
 use crate::stage::{StageHandle, StageView};
-use crate::widgets::icons::{Sign, sign};
+use crate::widgets::icons::{Icon, outline_icon};
 
 /// Values of the root element's `data-*` attributes, for tests and benchmarks.
-pub(super) struct RunFacts {
+pub(super) struct RunAttributes {
     pub hash: String,
     pub step: String,
     pub at: String,
@@ -31,192 +33,204 @@ pub(super) struct RunFacts {
 }
 
 impl App {
-    pub(super) fn draw(&self) -> Html {
-        let inside = match self.around {
-            Some(_) => self.draw_embedded(),
-            None => self.draw_page(),
+    pub(super) fn render_root(&self) -> Html {
+        let content = match self.parent {
+            Some(_) => self.render_embedded(),
+            None => self.render_page(),
         };
-        html! { <ContextProvider<Page> context={self.page()}>{ inside }</ContextProvider<Page>> }
+        html! { <ContextProvider<AppContext> context={self.page()}>{ content }</ContextProvider<AppContext>> }
     }
 
-    pub(super) fn page(&self) -> Page {
-        Page {
+    pub(super) fn page(&self) -> AppContext {
+        AppContext {
             lang: self.session.lang(),
             on_intent: self.on_intent.clone(),
         }
     }
 
-    fn draw_page(&self) -> Html {
+    fn render_page(&self) -> Html {
         let session = &self.session;
-        let run = self.facts();
+        let run = self.run_attributes();
         let view = session.view();
         let welcome = session.intro_prompt();
         let class = classes!(
             "app",
-            self.is_tall().then_some("tall"),
+            self.is_timeline_expanded().then_some("tall"),
             session
-                .stage()
+                .active_run()
                 .comparison
                 .second()
                 .is_some()
                 .then_some("comparing"),
             self.has_diagram().then_some("with-diagram"),
-            self.wall.awake.then_some("awake"),
-            session.presentation().is_black().then_some("black"),
-            session.stage().overlap.is_some().then_some("overlapping"),
-            self.program().is_some().then_some("writing"),
+            self.presentation.controls_visible.then_some("awake"),
+            session.presentation().is_blacked_out().then_some("black"),
+            session
+                .active_run()
+                .intersection
+                .is_some()
+                .then_some("overlapping"),
+            self.editor().is_some().then_some("writing"),
             welcome.is_some().then_some("welcoming"),
             welcome
                 .as_ref()
-                .is_some_and(|told| told.touch)
+                .is_some_and(|prompt| prompt.shows_click_hint)
                 .then_some("touch"),
             welcome
                 .as_ref()
-                .is_some_and(|told| told.draw)
+                .is_some_and(|prompt| prompt.shows_partition_hint)
                 .then_some("draw"),
         );
         html! {
-            <div {class} data-view={view.word()} data-testid="run" data-hash={run.hash} data-step={run.step}
-                data-at={run.at} data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.stage().playing { "yes" } else { "no" }}>
+            <div {class} data-view={view.id()} data-testid="run" data-hash={run.hash} data-step={run.step}
+                data-at={run.at} data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.active_run().playing { "yes" } else { "no" }}>
                 if view == View::Present {
-                    { head(session, &self.page()) }
+                    { presentation_header(session, &self.page()) }
                 } else {
                     <header hidden={true} />
                 }
-                <Bar {view} theme={session.theme()} promises={session.stage().shown.promises.clone()} secret={session.lesson().is_secret()} panel={session.panel()} run={session.run_name()} plain={welcome.is_some()} />
+                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()} panel={session.panel()} run_name={session.run_name()} is_intro={welcome.is_some()} />
                 <main class="ground" id="stage-area" tabindex="-1">
                     <div class="captions">{ self.caption() }</div>
                     { self.stages() }
                     { if self.has_diagram() { self.diagram() } else { Html::default() } }
                     if welcome.is_none() {
-                        { self.left() }
-                        { self.right() }
+                        { self.left_panel() }
+                        { self.right_panel() }
                     }
                 </main>
-                if let Some(told) = welcome {
-                    { intro::welcome(session, &told, &self.page()) }
+                if let Some(prompt) = welcome {
+                    { intro::welcome(session, &prompt, &self.page()) }
                 } else {
-                    { self.verdict_line() }
-                    { self.time() }
+                    { self.status_lines() }
+                    { self.timeline_footer() }
                 }
-                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.spoken.text }</p>
-                <p class="sr-only" aria-live="polite" data-testid="told">{ &self.told }</p>
+                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.live_status.text }</p>
+                <p class="sr-only" aria-live="polite" data-testid="told">{ &self.announcement }</p>
                 if let Some(lecture) = session.closing_lecture() {
-                    { closing(lecture, session.public_page(), &self.page()) }
+                    { closing_slide(lecture, session.public_page(), &self.page()) }
                 }
-                { self.overlap() }
-                { self.sheets() }
+                { self.intersection() }
+                { self.dialogs() }
             </div>
         }
     }
 
-    pub(super) fn facts(&self) -> RunFacts {
+    pub(super) fn run_attributes(&self) -> RunAttributes {
         let session = &self.session;
-        let player = session.stage().run();
-        let shown = &session.stage().shown;
-        RunFacts {
-            hash: format!("{:016x}", player.hash()),
+        let run = session.active_run().run();
+        let shown = &session.active_run().panels;
+        RunAttributes {
+            hash: format!("{:016x}", run.hash()),
             step: shown.moment.step.to_string(),
-            at: player.moment().at.0.to_string(),
+            at: run.position().at.0.to_string(),
             end: shown.end.step.to_string(),
-            in_flight: session.stage().dots.len().to_string(),
+            in_flight: session.active_run().in_flight.len().to_string(),
         }
     }
 
     /// Renders the stage, or two stages side by side.
     pub(super) fn stages(&self) -> Html {
         let session = &self.session;
-        let Some(beside) = session.stage().comparison.second() else {
-            return self.stage_of(&session.stage().shown, &self.stage);
+        let Some(second) = session.active_run().comparison.second() else {
+            return self.render_stage(&session.active_run().panels, &self.stage);
         };
-        let column = |side, shown: &Shown, other: &Shown, handle| {
+        let column = |side, shown: &PanelData, other: &PanelData, handle| {
             let (first, second) = (
-                &session.stage().base.broken_rules[..],
-                &beside.stage.base.broken_rules[..],
+                &session.active_run().base.disabled_rules[..],
+                &second.active.base.disabled_rules[..],
             );
-            let (broken, kept) = match side {
+            let (disabled, other_disabled) = match side {
                 Side::First => (first, second),
                 Side::Second => (second, first),
             };
-            let setup = || differences((&shown.spec, broken), (&other.spec, kept), session.lang());
+            let setup = || {
+                describe_differences(
+                    (&shown.spec, disabled),
+                    (&other.spec, other_disabled),
+                    session.lang(),
+                )
+            };
             let name = self.side_name(side).unwrap_or_else(setup);
             let id = match side {
                 Side::First => "side-first",
                 Side::Second => "side-second",
             };
             html! {
-                <OnSide side={Some(side)} key={id}>
+                <SideScope side={Some(side)} key={id}>
                     <section class="side" data-testid={id}>
-                        <Button id="side" class="side-name" wants={Intent::Select(Selection::Nothing)}
-                            hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.stage().comparison.side()}>{ name }</Button>
-                        { self.stage_of(shown, handle) }
+                        <Button id="side" class="side-name" intent={Intent::Select(Selection::Nothing)}
+                            hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.active_run().comparison.side()}>{ name }</Button>
+                        { self.render_stage(shown, handle) }
                     </section>
-                </OnSide>
+                </SideScope>
             }
         };
         html! {
             <div class="sides">
-                <p class="parting" data-testid="parting" hidden={beside.fork.is_none()}>{ self.parting_words() }</p>
-                { column(Side::First, &session.stage().shown, &beside.stage.shown, &self.stage) }
-                { column(Side::Second, &beside.stage.shown, &session.stage().shown, &self.second) }
+                <p class="parting" data-testid="parting" hidden={second.fork.is_none()}>{ self.fork_summary() }</p>
+                { column(Side::First, &session.active_run().panels, &second.active.panels, &self.stage) }
+                { column(Side::Second, &second.active.panels, &session.active_run().panels, &self.second_stage) }
             </div>
         }
     }
 
-    fn stage_of(&self, shown: &Shown, handle: &StageHandle) -> Html {
+    fn render_stage(&self, shown: &PanelData, handle: &StageHandle) -> Html {
         let session = &self.session;
-        let advice = shown
-            .advice
+        let diagnosis = shown
+            .diagnosis
             .as_ref()
-            .filter(|_| !session.lesson().is_secret());
-        let able = advice.map(|advice| advice.can_go_on(shown.stage.up()));
+            .filter(|_| !session.lesson().is_answer_hidden());
+        let live_nodes =
+            diagnosis.map(|diagnosis| diagnosis.serving_nodes(shown.cluster.running_nodes()));
         html! {
-            <StageView {able} stage={shown.stage.clone()} handle={handle.clone()} layout={session.stage().layout} plain={session.stage().mode.intro().is_some()}
-                selection={session.stage().selection} splitting={session.stage().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
-                stands_still={!session.stage().playing} />
+            <StageView {live_nodes} stage={shown.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
+                selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
+                paused={!session.active_run().playing} />
         }
     }
 
-    fn left(&self) -> Html {
+    fn left_panel(&self) -> Html {
         let session = &self.session;
-        let is_here = session.view() == View::Learn;
+        let is_visible = session.view() == View::Learn;
         // Keep the card mounted while a trial is watched, so that the exercise keeps its inputs.
-        let is_kept = is_here || session.stage().learning.beat().is_none();
+        let is_mounted = is_visible || session.active_run().position.step().is_none();
         html! {
             <>
-                <aside class="lesson-card float left" hidden={!is_here} aria-label={t(session.lang(), key!("bar.learn"))}>
-                    if is_kept { { self.card() } }
+                <aside class="lesson-card float left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
+                    if is_mounted { { self.lesson_card() } }
                 </aside>
-                { self.program().unwrap_or_default() }
+                { self.editor().unwrap_or_default() }
                 { self.tools() }
             </>
         }
     }
 
     /// Renders the editor if the run uses a scripted protocol and the view allows editing.
-    fn program(&self) -> Option<Html> {
+    fn editor(&self) -> Option<Html> {
         let session = &self.session;
-        let stage = session.stage();
-        let runs = stage.program().filter(|_| session.view() != View::Learn)?;
+        let stage = session.active_run();
+        let source = stage.program().filter(|_| session.view() != View::Learn)?;
         let draft = stage.editor.draft();
-        let text = draft.map_or(runs, |draft| &draft.text).to_owned();
-        let nodes = stage.shown.stage.nodes.iter();
-        let at = nodes.flat_map(|node| {
-            node.lines
+        let text = draft.map_or(source, |draft| &draft.text).to_owned();
+        let nodes = stage.panels.cluster.nodes.iter();
+        let active_lines = nodes.flat_map(|node| {
+            node.source_lines
                 .iter()
                 .map(|(line, waits)| (node.id, *line, *waits))
         });
-        let shelf = session
-            .offers()
-            .shelves
+        let group = session
+            .presets()
+            .groups
             .iter()
-            .find(|shelf| shelf.protocol == stage.shown.spec.id);
-        let offer = session.offers().of(&stage.base);
-        let about = offer.filter(|offer| offer.id != stage.shown.spec.id);
-        let about = about.map(|offer| said(session.lang(), &offer.about).to_owned());
+            .find(|group| group.protocol == stage.panels.spec.id);
+        let preset = session.presets().find_by_scenario(&stage.base);
+        let about = preset.filter(|preset| preset.id != stage.panels.spec.id);
+        let about =
+            about.map(|preset| localized_text(session.lang(), &preset.description).to_owned());
         Some(html! {
-            <Program {text} exercise={stage.mode.exercise().cloned()} solved={session.solved_exercises().clone()} about={about.map(AttrValue::from)} attack={session.search().verification().status(session.stage())} attacking={session.search().verification().is_running()} watching={session.stage().counterexample().is_some()} mend={session.search().verification().faulty_line(session.stage())} wrong={draft.and_then(|draft| draft.error.clone())} at={at.collect::<Vec<_>>()}
-                examples={shelf.map(|shelf| shelf.stories.clone()).unwrap_or_default()} />
+            <ProgramPanel {text} exercise={stage.mode.exercise().cloned()} solved={session.solved_exercises().clone()} description={about.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+                examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }
 
@@ -225,73 +239,77 @@ impl App {
         match session.view() {
             View::Learn => Html::default(),
             View::Explore => {
-                let stage = session.stage();
+                let stage = session.active_run();
                 let selected_node = match stage.selection {
-                    Selection::Node(node) => stage.shown.stage.nodes.get(node.index()),
+                    Selection::Node(node) => stage.panels.cluster.nodes.get(node.index()),
                     _ => None,
                 };
                 let selected_node_down =
-                    selected_node.is_some_and(|node| node.condition == Condition::Down);
+                    selected_node.is_some_and(|node| node.status == NodeStatus::Down);
                 html! {
                     <>
-                        <Tools pointer={stage.pointer} {selected_node_down} comparing={stage.comparison.second().is_some()}
+                        <Toolbar pointer={stage.pointer} {selected_node_down} comparing={stage.comparison.second().is_some()}
                             settings_open={session.panel() == Some(Panel::Settings)} />
-                        if session.stage().shown.stage.blocktree.is_none() {
-                            { layouts(session.stage().layout, session.stage().shown.stage.has_logs(), session.lang()) }
+                        if session.active_run().panels.cluster.blocktree.is_none() {
+                            { layout_switcher(session.active_run().layout, session.active_run().panels.cluster.has_logs(), session.lang()) }
                         }
                         <div class="faults-here" data-testid="faults-here">
-                            <Faults stage={stage.shown.stage.clone()} pointer={stage.pointer} selected_nodes={stage.selection.nodes()} />
+                            <FaultSummary stage={stage.panels.cluster.clone()} pointer={stage.pointer} selected_nodes={stage.selection.nodes()} />
                         </div>
                     </>
                 }
             }
-            View::Present if session.lesson().is_on_lesson() => {
-                letters(&session.stage().learning, session.lang())
+            View::Present if session.lesson().is_run_unchanged() => {
+                lettered_options(&session.active_run().position, session.lang())
             }
             View::Present => Html::default(),
         }
     }
 
-    fn is_tall(&self) -> bool {
+    fn is_timeline_expanded(&self) -> bool {
         // A phone in landscape is too short for the expanded timeline.
-        const LOW: f64 = 500.0;
+        const MIN_HEIGHT_PX: f64 = 500.0;
         let session = &self.session;
         let height = gloo::utils::window().inner_height().ok();
         let height = height.and_then(|height| height.as_f64());
-        let is_low = height.is_some_and(|height| height < LOW);
+        let is_short = height.is_some_and(|height| height < MIN_HEIGHT_PX);
         // The experiments panel and the editor also need the space.
-        let numbers = matches!(session.panel(), Some(Panel::Numbers(_)));
-        let writes = session.stage().program().is_some();
-        let usual = session.view() == View::Explore && !is_low && !numbers && !writes;
-        session.timeline_expanded().unwrap_or(usual)
+        let has_experiments = matches!(session.panel(), Some(Panel::Experiments(_)));
+        let has_editor = session.active_run().program().is_some();
+        let by_default =
+            session.view() == View::Explore && !is_short && !has_experiments && !has_editor;
+        session.timeline_expanded().unwrap_or(by_default)
     }
 
     /// Renders the open panel, the inspector for the selection, or the received-values matrix.
-    fn right(&self) -> Html {
+    fn right_panel(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();
-        let beside = |panel: &Panel| *panel != Panel::Menu;
-        let panel = session.panel().filter(beside);
+        let is_side_panel = |panel: &Panel| *panel != Panel::Menu;
+        let panel = session.panel().filter(is_side_panel);
         if panel.is_none()
-            && (session.stage().selection == Selection::Nothing
-                || session.stage().pointer.is_partitioning())
+            && (session.active_run().selection == Selection::Nothing
+                || session.active_run().pointer.is_partitioning())
         {
-            let heard = &session.stage().shown.stage.heard;
-            if heard.is_empty() || session.view() == View::Present {
+            let received = &session.active_run().panels.cluster.received_values;
+            if received.is_empty() || session.view() == View::Present {
                 return html! { <aside hidden={true} /> };
             }
             return html! {
                 <aside class="panel float right" data-panel="heard" aria-label={t(lang, key!("heard.title"))}>
-                    <HeardTable heard={heard.clone()} />
+                    <ReceivedMatrix rows={received.clone()} />
                 </aside>
             };
         }
-        let (inside, id) = match panel {
+        let (content, id) = match panel {
             None => (self.inspector(), "inspect"),
             Some(Panel::Settings) => (self.settings(), "settings"),
             Some(Panel::About) => (self.about(), "about"),
-            Some(Panel::Numbers(about)) => (numbers(about, self.is_dark(), self.page()), "numbers"),
-            Some(_) => (self.promises(), "promises"),
+            Some(Panel::Experiments(about)) => (
+                experiments_panel(about, self.is_dark(), self.page()),
+                "numbers",
+            ),
+            Some(_) => (self.properties_panel(), "promises"),
         };
         let close = match panel {
             None => Intent::Select(Selection::Nothing),
@@ -299,86 +317,86 @@ impl App {
         };
         html! {
             <aside class="panel float right" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.right"))}>
-                <Button id="panel-close" class="quiet square close" wants={close} label={t(lang, key!("dialog.close"))}>
-                    { sign(Sign::Close) }
+                <Button id="panel-close" class="quiet square close" intent={close} label={t(lang, key!("dialog.close"))}>
+                    { outline_icon(Icon::Close) }
                 </Button>
-                { inside }
+                { content }
             </aside>
         }
     }
 
     fn inspector(&self) -> Html {
         let session = &self.session;
-        let looked_at = session.stage().focused();
-        let shown = &looked_at.shown;
-        let message = match session.stage().selection {
-            Selection::Message(no) => looked_at.run().message(no),
+        let focused = session.active_run().focused();
+        let shown = &focused.panels;
+        let message = match session.active_run().selection {
+            Selection::Message(number) => focused.run().message(number),
             _ => None,
         };
         let props = InspectorProps {
-            selection: session.stage().selection,
-            stage: shown.stage.clone(),
+            selection: session.active_run().selection,
+            stage: shown.cluster.clone(),
             spec: shown.spec.clone(),
             message,
-            now: session.stage().slow_now,
-            splitting: session.stage().pointer.is_partitioning(),
-            next_value: session.stage().next_value(),
+            now: session.active_run().inspector_time,
+            partitioning: session.active_run().pointer.is_partitioning(),
+            next_value: session.active_run().next_value(),
         };
         html! { <Inspector ..props /> }
     }
 
-    fn promises(&self) -> Html {
+    fn properties_panel(&self) -> Html {
         let session = &self.session;
-        let shown = &session.stage().focused().shown;
+        let shown = &session.active_run().focused().panels;
         html! {
             <>
-                { properties::promises(&shown.promises, session.lang()) }
-                { properties::history(&shown.history, shown.stage.clients.len() > 1, session.lang()) }
+                { properties::property_list(&shown.properties, session.lang()) }
+                { properties::history(&shown.history, shown.cluster.clients.len() > 1, session.lang()) }
             </>
         }
     }
 
     /// Renders a status line for each run, and the playback controls.
-    pub(super) fn verdict_line(&self) -> Html {
+    pub(super) fn status_lines(&self) -> Html {
         let session = &self.session;
-        let wall =
+        let audience_prompt =
             (session.view() == View::Present).then(|| match session.lesson().option_count() {
                 0 => key!("wall.think"),
                 _ => key!("wall.hands"),
             });
-        let line = |shown: &Shown, notice, controls: Html| {
+        let line = |shown: &PanelData, notice, controls: Html| {
             // A blocked or violated status would give away the answer to most questions.
-            let kind = shown.stage.scene.verdict.kind;
-            let tells = matches!(kind, VerdictKind::Blocked | VerdictKind::Broken);
-            let guessed = session.stage().learning.answer.is_some();
-            let waits =
-                session.lesson().is_asking() || session.lesson().is_secret() && !guessed && tells;
+            let kind = shown.cluster.summary.status.kind;
+            let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Broken);
+            let guessed = session.active_run().position.answer.is_some();
+            let awaiting_answer = session.lesson().is_asking()
+                || session.lesson().is_answer_hidden() && !guessed && reveals_answer;
             html! {
-                <Verdict scene={shown.stage.scene.clone()} spec={shown.spec.clone()} {waits}
-                    free={session.view() == View::Explore} {wall} secret={session.lesson().is_secret()} {notice}>
+                <StatusLineView scene={shown.cluster.summary.clone()} spec={shown.spec.clone()} {awaiting_answer}
+                    exploring={session.view() == View::Explore} {audience_prompt} hide_spoilers={session.lesson().is_answer_hidden()} {notice}>
                     { controls }
-                </Verdict>
+                </StatusLineView>
             }
         };
         let controls = html! {
-            <Controls playing={session.stage().playing} asking={session.lesson().is_asking()} view={session.view()}
-                speed={session.pace().speed} automatic_pace={session.pace().automatic} />
+            <PlaybackControls playing={session.active_run().playing} asking={session.lesson().is_asking()} view={session.view()}
+                speed={session.speed_control().speed} automatic_pace={session.speed_control().automatic} />
         };
         let notice = session.toasts().latest().cloned();
-        let lines = match session.stage().comparison.second() {
-            None => line(&session.stage().shown, notice, controls),
-            Some(beside) => html! {
+        let lines = match session.active_run().comparison.second() {
+            None => line(&session.active_run().panels, notice, controls),
+            Some(second) => html! {
                 <>
-                    { line(&session.stage().shown, notice, Html::default()) }
+                    { line(&session.active_run().panels, notice, Html::default()) }
                     { controls }
-                    { line(&beside.stage.shown, None, Html::default()) }
+                    { line(&second.active.panels, None, Html::default()) }
                 </>
             },
         };
         let class = classes!(
             "verdicts",
             session
-                .stage()
+                .active_run()
                 .comparison
                 .second()
                 .is_some()
@@ -387,33 +405,33 @@ impl App {
         html! { <section {class} aria-label={t(session.lang(), key!("verdict.label"))}>{ lines }</section> }
     }
 
-    fn time(&self) -> Html {
+    fn timeline_footer(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();
-        let tall = self.is_tall();
-        let (icon, label) = match tall {
-            true => (Sign::Down, key!("time.less")),
-            false => (Sign::Up, key!("time.more")),
+        let expanded = self.is_timeline_expanded();
+        let (icon, label) = match expanded {
+            true => (Icon::Down, key!("time.less")),
+            false => (Icon::Up, key!("time.more")),
         };
         html! {
             <footer class="time" aria-label={t(lang, key!("panel.time"))}>
                 <span class="clock" data-testid="clock" ref={self.clock.clone()} />
-                { if tall { self.over_the_lines() } else { html! { <div hidden={true} /> } } }
-                <TimelineView handle={self.timeline.clone()} nodes={session.stage().shown.stage.nodes.len()}
-                    clients={session.stage().shown.stage.clients.len()} now={session.stage().shown.moment.at} end={session.stage().shown.end.at}
-                    thin={!tall} />
-                <Button id="pull" class="quiet square" wants={Intent::PullUp(!tall)} label={t(lang, label)} pressed={tall}>
-                    { sign(icon) }
+                { if expanded { self.timeline_header() } else { html! { <div hidden={true} /> } } }
+                <TimelineView handle={self.timeline.clone()} nodes={session.active_run().panels.cluster.nodes.len()}
+                    clients={session.active_run().panels.cluster.clients.len()} now={session.active_run().panels.moment.at} end={session.active_run().panels.end.at}
+                    collapsed={!expanded} />
+                <Button id="pull" class="quiet square" intent={Intent::ExpandTimeline(!expanded)} label={t(lang, label)} pressed={expanded}>
+                    { outline_icon(icon) }
                 </Button>
             </footer>
         }
     }
 
     /// Renders the event counter, the last event, and the undo and redo buttons.
-    fn over_the_lines(&self) -> Html {
+    fn timeline_header(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();
-        let shown = &session.stage().shown;
+        let shown = &session.active_run().panels;
         let count = say!(
             "transport.event",
             n = shown.moment.step,
@@ -422,13 +440,13 @@ impl App {
         let last = shown
             .last_event
             .as_ref()
-            .map(|event| headline(&event.what, lang));
+            .map(|event| render_capitalized(&event.description, lang));
         html! {
             <div class="last">
                 <span data-testid="event-count">{ render(&count, lang) }</span>
                 <span data-testid="last-event">{ last }</span>
-                <Button id="undo" class="quiet small" wants={Intent::Undo}>{ sign(Sign::Undo) }{ t(lang, key!("transport.undo")) }</Button>
-                <Button id="redo" class="quiet small" wants={Intent::Redo}>{ t(lang, key!("transport.redo")) }</Button>
+                <Button id="undo" class="quiet small" intent={Intent::Undo}>{ outline_icon(Icon::Undo) }{ t(lang, key!("transport.undo")) }</Button>
+                <Button id="redo" class="quiet small" intent={Intent::Redo}>{ t(lang, key!("transport.redo")) }</Button>
             </div>
         }
     }

@@ -4,31 +4,35 @@ use std::ops::Index;
 
 use gloo::utils::{document_element, window};
 use quorate_render::export::svg::FONTS;
-use quorate_render::geometry::outline::{Form, Outline};
+use quorate_render::geometry::outline::{MarkerShape, Outline};
 use quorate_render::geometry::{Point, Rect};
-use quorate_render::picture::{Anchor, Ink, Paint, Picture, Shape, TextStyle, Theme};
+use quorate_render::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle, Theme};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 
 /// Resolved colors and font family. A canvas cannot use CSS variables directly.
 #[derive(Clone, Debug, Default)]
 pub struct Palette {
-    colours: Vec<String>,
+    colors: Vec<String>,
     pub font: String,
 }
 
 impl Palette {
-    /// Reads the current theme from the style sheet. `paper` names the CSS variable of the
+    /// Reads the current theme from the style sheet. `background` names the CSS variable of the
     /// background behind the canvas.
-    pub fn read(paper: &str) -> Palette {
+    pub fn read(background: &str) -> Palette {
         // A page that is not displayed has no computed style.
         let Ok(Some(style)) = window().get_computed_style(&document_element()) else {
             return Palette::default();
         };
         let read = |name: &str| style.get_property_value(name).unwrap_or_default();
-        let colour = |&(ink, variable, _): &(Ink, &str, _)| {
+        let color = |&(token, variable, _): &(ColorToken, &str, _)| {
             let name = variable.trim_start_matches("var(").trim_end_matches(')');
-            let name = if ink == Ink::Paper { paper } else { name };
+            let name = if token == ColorToken::Background {
+                background
+            } else {
+                name
+            };
             read(name).trim().to_owned()
         };
         let font = gloo::utils::document()
@@ -38,29 +42,31 @@ impl Palette {
             .filter(|font| !font.is_empty())
             .unwrap_or_else(|| "sans-serif".to_owned());
         Palette {
-            colours: Ink::ALL.iter().map(colour).collect(),
+            colors: ColorToken::ALL.iter().map(color).collect(),
             font,
         }
     }
 
     /// Returns the fixed palette used for exported images.
-    pub fn of(theme: Theme) -> Palette {
-        let colours = Ink::ALL.iter().map(|(ink, ..)| ink.hex(theme).to_owned());
+    pub fn for_export(theme: Theme) -> Palette {
+        let colors = ColorToken::ALL
+            .iter()
+            .map(|(token, ..)| token.hex(theme).to_owned());
         Palette {
-            colours: colours.collect(),
+            colors: colors.collect(),
             font: FONTS.to_owned(),
         }
     }
 }
 
-impl Index<Ink> for Palette {
+impl Index<ColorToken> for Palette {
     type Output = str;
 
-    fn index(&self, ink: Ink) -> &str {
-        // Discriminant 0 is `Ink::None`, which has no entry.
-        let place = (ink as usize).checked_sub(1);
-        let colour = place.and_then(|place| self.colours.get(place));
-        colour.map_or("transparent", String::as_str)
+    fn index(&self, token: ColorToken) -> &str {
+        // Discriminant 0 is `ColorToken::None`, which has no entry.
+        let index = (token as usize).checked_sub(1);
+        let color = index.and_then(|index| self.colors.get(index));
+        color.map_or("transparent", String::as_str)
     }
 }
 
@@ -68,14 +74,14 @@ impl Index<Ink> for Palette {
 pub struct Surface {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
-    font: Font,
+    font: CachedFont,
     width: f64,
     height: f64,
-    ratio: f64,
+    pixel_ratio: f64,
 }
 
 /// Higher ratios cost time with no visible benefit.
-const RATIO_MAX: f64 = 2.5;
+const MAX_PIXEL_RATIO: f64 = 2.5;
 
 impl Surface {
     pub fn new(canvas: HtmlCanvasElement) -> Option<Surface> {
@@ -87,19 +93,20 @@ impl Surface {
             font: None,
             width: 0.0,
             height: 0.0,
-            ratio: 0.0,
+            pixel_ratio: 0.0,
         })
     }
 
     /// Sets the size in CSS pixels. A size change clears the canvas.
-    fn fit(&mut self, width: f64, height: f64) {
-        let ratio = window().device_pixel_ratio().clamp(1.0, RATIO_MAX);
-        if (width, height, ratio) == (self.width, self.height, self.ratio) {
+    fn resize(&mut self, width: f64, height: f64) {
+        let pixel_ratio = window().device_pixel_ratio().clamp(1.0, MAX_PIXEL_RATIO);
+        if (width, height, pixel_ratio) == (self.width, self.height, self.pixel_ratio) {
             return;
         }
-        (self.width, self.height, self.ratio) = (width, height, ratio);
-        self.canvas.set_width((width * ratio).round() as u32);
-        self.canvas.set_height((height * ratio).round() as u32);
+        (self.width, self.height, self.pixel_ratio) = (width, height, pixel_ratio);
+        self.canvas.set_width((width * pixel_ratio).round() as u32);
+        self.canvas
+            .set_height((height * pixel_ratio).round() as u32);
         // Resizing resets the context's state.
         self.font = None;
     }
@@ -107,9 +114,9 @@ impl Surface {
     /// Replaces the contents with `picture`, at `scale` CSS pixels per unit.
     pub fn show(&mut self, picture: &Picture, palette: &Palette, scale: f64) {
         let (w, h) = (picture.width, picture.height);
-        self.fit(w * scale, h * scale);
+        self.resize(w * scale, h * scale);
         let context = &self.context;
-        let scale = scale * self.ratio;
+        let scale = scale * self.pixel_ratio;
         // Canvas calls fail only on invalid numbers, which pictures do not contain.
         context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0).ok();
         context.clear_rect(0.0, 0.0, w + 1.0, h + 1.0);
@@ -119,7 +126,7 @@ impl Surface {
 
 /// Resizes `canvas` to `picture` at `scale` pixels per unit and paints it on an opaque background,
 /// for export.
-pub fn draw(
+pub fn draw_for_export(
     canvas: &HtmlCanvasElement,
     picture: &Picture,
     theme: Theme,
@@ -136,8 +143,8 @@ pub fn draw(
     canvas.set_width((picture.width * scale).round() as u32);
     canvas.set_height((picture.height * scale).round() as u32);
     context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0)?;
-    let palette = Palette::of(theme);
-    context.set_fill_style_str(&palette[Ink::Paper]);
+    let palette = Palette::for_export(theme);
+    context.set_fill_style_str(&palette[ColorToken::Background]);
     context.fill_rect(0.0, 0.0, picture.width, picture.height);
     paint(&context, picture, &palette, &mut None)?;
     Ok(context)
@@ -145,13 +152,13 @@ pub fn draw(
 
 /// The size, boldness and anchor last set on the context. Cached because setting a font costs more
 /// than drawing text.
-type Font = Option<(f64, bool, Anchor)>;
+type CachedFont = Option<(f64, bool, Anchor)>;
 
 fn paint(
     context: &CanvasRenderingContext2d,
     picture: &Picture,
     palette: &Palette,
-    font: &mut Font,
+    font: &mut CachedFont,
 ) -> Result<(), JsValue> {
     context.set_line_join("round");
     context.set_line_cap("butt");
@@ -161,12 +168,16 @@ fn paint(
         context,
         palette,
         font,
-        known: Paint::line(Ink::None, 0.0),
+        current: Paint::line(ColorToken::None, 0.0),
     };
     for shape in &picture.shapes {
         match shape {
-            Shape::Drawn(outline, paint) => brush.draw(outline, *paint)?,
-            Shape::Text { at, text, style } => brush.write(*at, text, *style)?,
+            Shape::Path(outline, paint) => brush.draw_outline(outline, *paint)?,
+            Shape::Text {
+                position,
+                text,
+                style,
+            } => brush.draw_text(*position, text, *style)?,
         }
     }
     Ok(())
@@ -175,63 +186,65 @@ fn paint(
 struct Brush<'a> {
     context: &'a CanvasRenderingContext2d,
     palette: &'a Palette,
-    font: &'a mut Font,
+    font: &'a mut CachedFont,
     /// The context's current settings, tracked to avoid redundant calls into JavaScript.
-    known: Paint,
+    current: Paint,
 }
 
 impl Brush<'_> {
     /// Applies the settings that differ from the current ones.
-    fn take(&mut self, paint: Paint) -> Result<(), JsValue> {
-        let (context, known) = (self.context, &mut self.known);
-        if paint.fill != Ink::None && known.fill != paint.fill {
-            known.fill = paint.fill;
+    fn set_paint(&mut self, paint: Paint) -> Result<(), JsValue> {
+        let (context, current) = (self.context, &mut self.current);
+        if paint.fill != ColorToken::None && current.fill != paint.fill {
+            current.fill = paint.fill;
             context.set_fill_style_str(&self.palette[paint.fill]);
         }
-        if paint.opacity != known.opacity {
-            known.opacity = paint.opacity;
+        if paint.opacity != current.opacity {
+            current.opacity = paint.opacity;
             context.set_global_alpha(paint.opacity);
         }
-        if paint.stroke == Ink::None {
+        if paint.stroke == ColorToken::None {
             return Ok(());
         }
-        if known.stroke != paint.stroke {
-            known.stroke = paint.stroke;
+        if current.stroke != paint.stroke {
+            current.stroke = paint.stroke;
             context.set_stroke_style_str(&self.palette[paint.stroke]);
         }
-        if known.width != paint.width {
-            known.width = paint.width;
-            context.set_line_width(paint.width);
+        if current.stroke_width != paint.stroke_width {
+            current.stroke_width = paint.stroke_width;
+            context.set_line_width(paint.stroke_width);
         }
-        if known.round != paint.round {
-            known.round = paint.round;
-            context.set_line_cap(if paint.round { "round" } else { "butt" });
+        if current.round_caps != paint.round_caps {
+            current.round_caps = paint.round_caps;
+            context.set_line_cap(if paint.round_caps { "round" } else { "butt" });
         }
-        if known.dashes != paint.dashes {
-            known.dashes = paint.dashes;
+        if current.dashes != paint.dashes {
+            current.dashes = paint.dashes;
             let dashes = paint.dashes.iter().copied().map(JsValue::from);
             context.set_line_dash(&dashes.collect::<js_sys::Array>())?;
         }
         Ok(())
     }
 
-    fn draw(&mut self, outline: &Outline, paint: Paint) -> Result<(), JsValue> {
-        self.take(paint)?;
+    fn draw_outline(&mut self, outline: &Outline, paint: Paint) -> Result<(), JsValue> {
+        self.set_paint(paint)?;
         let context = self.context;
-        if let (Outline::Marks(Form::Square, half, places), Ink::None) = (outline, paint.stroke) {
-            for p in places {
+        if let (Outline::Markers(MarkerShape::Square, half, points), ColorToken::None) =
+            (outline, paint.stroke)
+        {
+            for p in points {
                 context.fill_rect(p.x - half, p.y - half, 2.0 * half, 2.0 * half);
             }
             return Ok(());
         }
-        let path = trace(context, outline)?;
-        if paint.fill != Ink::None {
+        let path = build_path(context, outline)?;
+        if paint.fill != ColorToken::None {
             match &path {
                 Some(path) => context.fill_with_path_2d(path),
                 None => context.fill(),
             }
         }
-        if paint.stroke != Ink::None {
+        if paint.stroke != ColorToken::None {
             match &path {
                 Some(path) => context.stroke_with_path(path),
                 None => context.stroke(),
@@ -240,7 +253,7 @@ impl Brush<'_> {
         Ok(())
     }
 
-    fn write(&mut self, at: Point, text: &str, style: TextStyle) -> Result<(), JsValue> {
+    fn draw_text(&mut self, at: Point, text: &str, style: TextStyle) -> Result<(), JsValue> {
         let context = self.context;
         let font = Some((style.size, style.bold, style.anchor));
         if *self.font != font {
@@ -255,13 +268,13 @@ impl Brush<'_> {
             });
         }
         let halo = if style.halo > 0.0 {
-            Ink::Paper
+            ColorToken::Background
         } else {
-            Ink::None
+            ColorToken::None
         };
-        let paint = Paint::fill(style.ink).rim(halo, style.halo);
-        self.take(paint.faint(style.opacity))?;
-        if halo != Ink::None {
+        let paint = Paint::fill(style.color).with_stroke(halo, style.halo);
+        self.set_paint(paint.with_opacity(style.opacity))?;
+        if halo != ColorToken::None {
             context.stroke_text(text, at.x, at.y)?;
         }
         context.fill_text(text, at.x, at.y)
@@ -270,9 +283,12 @@ impl Brush<'_> {
 
 /// Sets the context's current path to `outline`, or returns a `Path2d` if the outline is SVG path
 /// data.
-fn trace(context: &CanvasRenderingContext2d, outline: &Outline) -> Result<Option<Path2d>, JsValue> {
+fn build_path(
+    context: &CanvasRenderingContext2d,
+    outline: &Outline,
+) -> Result<Option<Path2d>, JsValue> {
     const TURN: f64 = std::f64::consts::TAU;
-    let close = |corners: &mut dyn Iterator<Item = Point>| {
+    let add_polygon = |corners: &mut dyn Iterator<Item = Point>| {
         if let Some(first) = corners.next() {
             context.move_to(first.x, first.y);
             corners.for_each(|corner| context.line_to(corner.x, corner.y));
@@ -287,32 +303,32 @@ fn trace(context: &CanvasRenderingContext2d, outline: &Outline) -> Result<Option
                 context.line_to(to.x, to.y);
             }
         }
-        Outline::Curve(way) => {
-            context.move_to(way.a.x, way.a.y);
-            context.quadratic_curve_to(way.c.x, way.c.y, way.b.x, way.b.y);
+        Outline::Curve(curve) => {
+            context.move_to(curve.start.x, curve.start.y);
+            context.quadratic_curve_to(curve.control.x, curve.control.y, curve.end.x, curve.end.y);
         }
-        Outline::Arc(arc) => {
-            context.arc(arc.centre.x, arc.centre.y, arc.r, arc.from, arc.to)?;
+        Outline::CircularArc(arc) => {
+            context.arc(arc.center.x, arc.center.y, arc.r, arc.from, arc.to)?;
         }
         Outline::Circle(at, r) => context.arc(at.x, at.y, *r, 0.0, TURN)?,
-        Outline::Rect(Rect { x, y, w, h }, round) => {
-            context.round_rect_with_f64(*x, *y, *w, *h, *round)?;
+        Outline::Rect(Rect { x, y, w, h }, radius) => {
+            context.round_rect_with_f64(*x, *y, *w, *h, *radius)?;
         }
-        Outline::Polygon(corners) => close(&mut corners.iter().copied()),
-        Outline::Marks(Form::Circle, r, places) => {
-            for p in places {
+        Outline::Polygon(corners) => add_polygon(&mut corners.iter().copied()),
+        Outline::Markers(MarkerShape::Circle, r, points) => {
+            for p in points {
                 // Without this, a line would connect consecutive circles.
                 context.move_to(p.x + r, p.y);
                 context.arc(p.x, p.y, *r, 0.0, TURN)?;
             }
         }
-        Outline::Marks(form, size, places) => {
-            for p in places {
-                close(&mut form.corners(*p, *size));
+        Outline::Markers(shape, size, points) => {
+            for p in points {
+                add_polygon(&mut shape.corners(*p, *size));
             }
         }
         Outline::Icon(..) | Outline::Path(_) => {
-            return Path2d::new_with_path_string(&outline.path()).map(Some);
+            return Path2d::new_with_path_string(&outline.svg_path()).map(Some);
         }
     }
     Ok(None)

@@ -6,7 +6,7 @@ use gloo::timers::callback::Timeout;
 use gloo::utils::{body, document, window};
 use quorate_core::say;
 use quorate_session::files::FilesIntent;
-use quorate_sim::scenario::parse::FILE_MAX;
+use quorate_sim::scenario::parse::MAX_FILE_BYTES;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -17,78 +17,78 @@ use web_sys::{
 use yew::Callback;
 
 /// How long an object URL stays valid for the browser to start the download.
-const KEPT_MS: u32 = 60_000;
+const OBJECT_URL_LIFETIME_MS: u32 = 60_000;
 
 /// Downloads `text` as a file.
-pub fn save_text(name: &str, kind: &str, text: &str) -> Result<(), JsValue> {
-    save_piece(name, kind, &text.into())
+pub fn save_text(name: &str, mime_type: &str, text: &str) -> Result<(), JsValue> {
+    save_blob_part(name, mime_type, &text.into())
 }
 
 /// Downloads `bytes` as a file.
-pub fn save_bytes(name: &str, kind: &str, bytes: &[u8]) -> Result<(), JsValue> {
-    save_piece(name, kind, &js_sys::Uint8Array::from(bytes))
+pub fn save_bytes(name: &str, mime_type: &str, bytes: &[u8]) -> Result<(), JsValue> {
+    save_blob_part(name, mime_type, &js_sys::Uint8Array::from(bytes))
 }
 
-fn save_piece(name: &str, kind: &str, piece: &JsValue) -> Result<(), JsValue> {
-    let pieces = js_sys::Array::of1(piece);
+fn save_blob_part(name: &str, mime_type: &str, part: &JsValue) -> Result<(), JsValue> {
+    let parts = js_sys::Array::of1(part);
     let options = BlobPropertyBag::new();
-    options.set_type(kind);
-    let blob = Blob::new_with_str_sequence_and_options(&pieces, &options)?;
+    options.set_type(mime_type);
+    let blob = Blob::new_with_str_sequence_and_options(&parts, &options)?;
     save(name, &blob)
 }
 
-/// Downloads the canvas as a PNG. Encoding is asynchronous and reports errors through `failed`.
+/// Downloads the canvas as a PNG. Encoding is asynchronous and reports errors through `on_error`.
 pub fn save_canvas(
     name: String,
     canvas: &HtmlCanvasElement,
-    failed: Callback<()>,
+    on_error: Callback<()>,
 ) -> Result<(), JsValue> {
-    let done = Closure::once_into_js(move |blob: JsValue| {
+    let on_blob = Closure::once_into_js(move |blob: JsValue| {
         let saved = blob.dyn_into::<Blob>().map(|blob| save(&name, &blob));
         if !matches!(saved, Ok(Ok(()))) {
-            failed.emit(());
+            on_error.emit(());
         }
     });
-    canvas.to_blob(done.unchecked_ref())
+    canvas.to_blob(on_blob.unchecked_ref())
 }
 
 fn save(name: &str, blob: &Blob) -> Result<(), JsValue> {
-    let address = Url::create_object_url_with_blob(blob)?;
+    let url = Url::create_object_url_with_blob(blob)?;
     let link: HtmlAnchorElement = document().create_element("a")?.dyn_into()?;
-    link.set_href(&address);
+    link.set_href(&url);
     link.set_download(name);
     // Some browsers follow only links that are attached to the document.
     body().append_child(&link)?;
     link.click();
     link.remove();
-    let forget = move || Url::revoke_object_url(&address).unwrap_or_default();
-    Timeout::new(KEPT_MS, forget).forget();
+    let revoke = move || Url::revoke_object_url(&url).unwrap_or_default();
+    Timeout::new(OBJECT_URL_LIFETIME_MS, revoke).forget();
     Ok(())
 }
 
 /// An open file picker. Dropping it removes the listener.
-pub struct Chooser {
+pub struct FilePicker {
     _input: HtmlInputElement,
-    _chosen: EventListener,
+    _listener: EventListener,
 }
 
 /// Opens the file picker. Browsers allow this only right after a user gesture.
-pub fn choose(on_files: Callback<FilesIntent>) -> Result<Chooser, JsValue> {
+pub fn pick_file(on_files: Callback<FilesIntent>) -> Result<FilePicker, JsValue> {
     let input: HtmlInputElement = document().create_element("input")?.dyn_into()?;
     input.set_type("file");
     input.set_accept(".json,application/json");
-    let chosen = {
+    let listener = {
         let input = input.clone();
         EventListener::new(&input.clone(), "change", move |_| {
             if let Some(file) = input.files().and_then(|files| files.get(0)) {
-                take(file, on_files.clone());
+                read_file(file, on_files.clone());
             }
         })
     };
     input.click();
-    Ok(Chooser {
+    Ok(FilePicker {
         _input: input,
-        _chosen: chosen,
+        _listener: listener,
     })
 }
 
@@ -98,36 +98,36 @@ pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
     let url = Url::new_with_base(name, &base).ok();
     let url = url.filter(|url| Url::new(&base).is_ok_and(|base| base.origin() == url.origin()));
     let Some(url) = url else {
-        return on_files.emit(FilesIntent::Refused(say!("file.elsewhere")));
+        return on_files.emit(FilesIntent::Failed(say!("file.elsewhere")));
     };
     spawn_local(async move {
-        let got = async {
+        let download = async {
             // Revalidate, so that authors see their latest edits.
-            let anew = RequestInit::new();
-            anew.set_cache(RequestCache::NoCache);
-            let asked = window().fetch_with_str_and_init(&url.href(), &anew);
-            let response = JsFuture::from(asked).await.ok()?;
+            let options = RequestInit::new();
+            options.set_cache(RequestCache::NoCache);
+            let request = window().fetch_with_str_and_init(&url.href(), &options);
+            let response = JsFuture::from(request).await.ok()?;
             let response: Response = response.dyn_into().ok().filter(Response::ok)?;
             let bytes = JsFuture::from(response.array_buffer().ok()?).await.ok()?;
             Some(js_sys::Uint8Array::new(&bytes).to_vec())
         };
-        on_files.emit(match got.await {
+        on_files.emit(match download.await {
             Some(bytes) => FilesIntent::Read(bytes.into()),
-            None => FilesIntent::Refused(say!("file.not_there", name = url.pathname().as_str())),
+            None => FilesIntent::Failed(say!("file.not_there", name = url.pathname().as_str())),
         });
     });
 }
 
-/// Reads `file`, rejecting it if it exceeds [`FILE_MAX`].
-pub fn take(file: File, on_files: Callback<FilesIntent>) {
-    if file.size() > FILE_MAX as f64 {
-        let why = say!("file.large", most = (FILE_MAX >> 20) as u32);
-        return on_files.emit(FilesIntent::Refused(why));
+/// Reads `file`, rejecting it if it exceeds [`MAX_FILE_BYTES`].
+pub fn read_file(file: File, on_files: Callback<FilesIntent>) {
+    if file.size() > MAX_FILE_BYTES as f64 {
+        let reason = say!("file.large", most = (MAX_FILE_BYTES >> 20) as u32);
+        return on_files.emit(FilesIntent::Failed(reason));
     }
     spawn_local(async move {
         let intent = match read_as_bytes(&gloo::file::File::from(file)).await {
             Ok(bytes) => FilesIntent::Read(bytes.into()),
-            Err(_) => FilesIntent::Refused(say!("file.unreadable")),
+            Err(_) => FilesIntent::Failed(say!("file.unreadable")),
         };
         on_files.emit(intent);
     });

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use gloo::utils::{document_element, window};
 use quorate_core::i18n::Lang;
-use quorate_session::storage::{LANGUAGE, THEME};
+use quorate_session::storage::{LANGUAGE_KEY, THEME_KEY};
 use quorate_session::{Storage, Theme};
 use web_sys::MediaQueryList;
 
@@ -28,17 +28,17 @@ pub fn storage() -> Rc<dyn Storage> {
 
 /// Returns the stored language, or else the browser's first preferred language that is supported.
 pub fn language() -> Lang {
-    let stored = LocalStorage.get(LANGUAGE);
-    let asked = window().navigator().languages();
-    let asked: Vec<String> = asked.iter().filter_map(|tag| tag.as_string()).collect();
-    Lang::from_tags(stored.iter().chain(&asked).map(String::as_str))
+    let stored = LocalStorage.get(LANGUAGE_KEY);
+    let preferred = window().navigator().languages();
+    let preferred: Vec<String> = preferred.iter().filter_map(|tag| tag.as_string()).collect();
+    Lang::from_tags(stored.iter().chain(&preferred).map(String::as_str))
 }
 
 pub fn theme() -> Theme {
-    let stored = LocalStorage.get(THEME);
-    let mut all = Theme::ALL.into_iter();
-    let kept = all.find(|theme| Some(theme.word()) == stored.as_deref());
-    kept.unwrap_or_default()
+    let stored = LocalStorage.get(THEME_KEY);
+    let mut themes = Theme::ALL.into_iter();
+    let saved = themes.find(|theme| Some(theme.id()) == stored.as_deref());
+    saved.unwrap_or_default()
 }
 
 /// Sets the language and theme on the root element, for styles, fonts and screen readers.
@@ -49,16 +49,16 @@ pub fn apply(lang: Lang, theme: Theme) {
             .expect("the attribute name is valid");
     };
     set("lang", lang.tag());
-    set("data-theme", theme.word());
+    set("data-theme", theme.id());
 }
 
-pub const LESS_MOTION: &str = "(prefers-reduced-motion: reduce)";
-pub const DARK: &str = "(prefers-color-scheme: dark)";
+pub const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
+pub const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
 
-pub fn asked(query: &str) -> Option<MediaQueryList> {
+pub fn media_query(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()
 }
 
-pub fn is_asked(query: &str) -> bool {
-    asked(query).is_some_and(|asked| asked.matches())
+pub fn media_matches(query: &str) -> bool {
+    media_query(query).is_some_and(|list| list.matches())
 }

@@ -10,24 +10,24 @@ pub fn fragment() -> String {
 
 /// Returns the page URL without its fragment.
 pub fn page() -> String {
-    let whole = window().location().href().unwrap_or_default();
-    whole.split('#').next().unwrap_or_default().to_owned()
+    let href = window().location().href().unwrap_or_default();
+    href.split('#').next().unwrap_or_default().to_owned()
 }
 
 /// Returns the decoded `name=value` pairs of the query string.
 pub fn query() -> Query {
     let query = window().location().search().unwrap_or_default();
     let parts = query.trim_start_matches('?').split('&');
-    let named = parts.filter_map(|part| part.split_once('='));
-    let read = named.filter_map(|(name, word)| {
-        let word = js_sys::decode_uri_component(word).ok()?;
-        Some((name.to_owned(), String::from(word)))
+    let pairs = parts.filter_map(|part| part.split_once('='));
+    let decoded = pairs.filter_map(|(name, value)| {
+        let value = js_sys::decode_uri_component(value).ok()?;
+        Some((name.to_owned(), String::from(value)))
     });
-    read.collect()
+    decoded.collect()
 }
 
 /// Reloads the page with a new query string.
-pub fn go_to(query: &str) {
+pub fn navigate(query: &str) {
     window().location().set_search(query).unwrap_or_default();
 }
 
@@ -35,12 +35,12 @@ pub fn go_to(query: &str) {
 pub fn clear() {
     let location = window().location();
     if location.hash().is_ok_and(|hash| !hash.is_empty()) {
-        show(&location.pathname().unwrap_or_default());
+        replace(&location.pathname().unwrap_or_default());
     }
 }
 
 /// Replaces the URL without navigating.
-pub fn show(link: &str) {
+pub fn replace(link: &str) {
     if let Ok(history) = window().history() {
         // This can fail for `file:` pages. The link itself is still valid.
         history

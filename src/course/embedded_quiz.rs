@@ -1,30 +1,30 @@
 //! A minimal quiz for embedded mode.
 
-use quorate_session::course::position::Learning;
+use quorate_session::course::position::CoursePosition;
 use yew::prelude::*;
 
 use super::card;
-use crate::context::Page;
-use crate::widgets::rich;
+use crate::context::AppContext;
+use crate::widgets::inline_markup;
 
-pub fn framed(learning: &Learning, page: &Page) -> Html {
-    let Some(beat) = learning.beat() else {
+pub fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Html {
+    let Some(step) = position.step() else {
         return Html::default();
     };
-    let inside = match learning.seen {
-        false => card::options(beat, learning.answer, page.lang),
+    let content = match position.answer_shown {
+        false => card::options(step, position.answer, page.lang),
         true => html! {
             <>
-                { card::outcome(beat, learning.answer, page) }
-                <p data-testid="lesson-happened">{ rich(beat.happened.in_lang(page.lang)) }</p>
-                <p>{ rich(beat.why.in_lang(page.lang)) }</p>
+                { card::outcome(step, position.answer, page) }
+                <p data-testid="lesson-happened">{ inline_markup(step.happened.in_lang(page.lang)) }</p>
+                <p>{ inline_markup(step.explanation.in_lang(page.lang)) }</p>
             </>
         },
     };
     html! {
         <section class="framed" data-testid="framed">
-            <h2 class="ask" data-testid="lesson-ask">{ beat.ask.in_lang(page.lang) }</h2>
-            { inside }
+            <h2 class="ask" data-testid="lesson-ask">{ step.ask.in_lang(page.lang) }</h2>
+            { content }
         </section>
     }
 }

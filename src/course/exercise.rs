@@ -2,37 +2,37 @@
 //! classifying items.
 
 use quorate_core::i18n::render;
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use quorate_core::{key, say};
-use quorate_course::exercise::parameters::{Setting, Trial, Tried};
-use quorate_course::lesson::{Choose, Sort};
+use quorate_course::exercise::parameters::{ParamRange, Trial, TrialResult};
+use quorate_course::lesson::{ClassifyExercise, ParameterExercise};
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
-use crate::widgets::icons::{Sign, sign};
+use crate::context::{Button, use_app_context};
+use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct SettingsProps {
-    pub choose: Choose,
+pub struct ParameterExerciseProps {
+    pub choose: ParameterExercise,
 }
 
 #[component]
-pub fn Settings(props: &SettingsProps) -> Html {
-    let page = use_page();
+pub fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
+    let page = use_app_context();
     let lang = page.lang;
     let choose = &props.choose;
     let values = use_state(|| vec![None; choose.settings.len()]);
-    let tried = use_state(Vec::<Tried>::new);
-    let setting = |(at, setting): (usize, &Setting)| {
+    let results = use_state(Vec::<TrialResult>::new);
+    let setting = |(index, setting): (usize, &ParamRange)| {
         let value = |value: u32| {
-            let (values, tried) = (values.clone(), tried.clone());
-            let pressed = values[at] == Some(value);
+            let (values, results) = (values.clone(), results.clone());
+            let pressed = values[index] == Some(value);
             let onclick = move |_: MouseEvent| {
                 let mut changed = (*values).clone();
-                changed[at] = Some(value);
+                changed[index] = Some(value);
                 values.set(changed);
-                tried.set(Vec::new());
+                results.set(Vec::new());
             };
             html! {
                 <button type="button" key={value} data-testid={format!("{}-{value}", setting.param)}
@@ -40,7 +40,7 @@ pub fn Settings(props: &SettingsProps) -> Html {
             }
         };
         html! {
-            <fieldset key={at} class="values">
+            <fieldset key={index} class="values">
                 <legend>{ setting.name.in_lang(lang) }</legend>
                 { for (setting.min..=setting.max).map(value) }
             </fieldset>
@@ -49,33 +49,33 @@ pub fn Settings(props: &SettingsProps) -> Html {
     let chosen: Option<Vec<u32>> = values.iter().copied().collect();
     let ready = chosen.is_some();
     let onclick = {
-        let (choose, chosen, tried) = (choose.clone(), chosen.clone(), tried.clone());
+        let (choose, chosen, results) = (choose.clone(), chosen.clone(), results.clone());
         move |_: MouseEvent| {
             if let Some(chosen) = &chosen {
-                tried.set(choose.tried(chosen));
+                results.set(choose.run_trials(chosen));
             }
         }
     };
-    let result = |(trial, tried): (&Trial, &Tried)| {
-        let up = tried.up.map(|up| {
-            let share = format!("{}.{:02}", up / 100, up % 100);
-            render(&say!("task.up", share = share.as_str()), lang)
+    let result = |(trial, results): (&Trial, &TrialResult)| {
+        let availability = results.availability.map(|availability| {
+            let percent = format!("{}.{:02}", availability / 100, availability % 100);
+            render(&say!("task.up", share = percent.as_str()), lang)
         });
-        let (class, mark) = match tried.passed {
-            true => ("yes", Sign::Tick),
-            false => ("no", Sign::Close),
+        let (class, icon) = match results.passed {
+            true => ("yes", Icon::Check),
+            false => ("no", Icon::Close),
         };
         html! {
             <li {class}>
-                { sign(mark) }
-                <span>{ trial.text.in_lang(lang) }{ " " }{ up }</span>
-                <Button id="trial-watch" class="link" wants={Intent::Reopen(tried.run.clone())}>{ page.t(key!("task.watch")) }</Button>
+                { outline_icon(icon) }
+                <span>{ trial.text.in_lang(lang) }{ " " }{ availability }</span>
+                <Button id="trial-watch" class="link" intent={Intent::Reopen(results.scenario.clone())}>{ page.t(key!("task.watch")) }</Button>
             </li>
         }
     };
-    let passed = !tried.is_empty() && tried.iter().all(|tried| tried.passed);
-    let said = match (passed, chosen.as_ref() == Some(&choose.best)) {
-        _ if tried.is_empty() => "",
+    let passed = !results.is_empty() && results.iter().all(|results| results.passed);
+    let feedback = match (passed, chosen.as_ref() == Some(&choose.best)) {
+        _ if results.is_empty() => "",
         (false, _) => page.t(key!("task.fails")),
         (true, false) => page.t(key!("task.works")),
         (true, true) => page.t(key!("task.best")),
@@ -88,67 +88,67 @@ pub fn Settings(props: &SettingsProps) -> Html {
                 { page.t(key!("task.begin")) }
             </button>
             <div role="status">
-                <ul class="trials">{ for choose.trials.iter().zip(tried.iter()).map(result) }</ul>
-                <p data-testid="exercise-said" class={passed.then_some("yes")}>{ said }</p>
+                <ul class="trials">{ for choose.trials.iter().zip(results.iter()).map(result) }</ul>
+                <p data-testid="exercise-said" class={passed.then_some("yes")}>{ feedback }</p>
             </div>
         </div>
     }
 }
 
 #[derive(Properties, PartialEq)]
-pub struct SortingProps {
-    pub sort: Sort,
+pub struct ClassifyExerciseProps {
+    pub sort: ClassifyExercise,
 }
 
 /// Asks for the category of each item in turn, with feedback on the previous answer and a final
 /// score.
 #[component]
-pub fn Sorting(props: &SortingProps) -> Html {
-    let page = use_page();
+pub fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
+    let page = use_app_context();
     let lang = page.lang;
     let sort = &props.sort;
     // The 1-based category chosen for each item so far.
     let answers = use_state(Vec::<usize>::new);
-    let right = answers.iter().zip(&sort.things);
-    let right = right.filter(|(answer, thing)| **answer == thing.kind);
-    let right = right.count() as u32;
-    let of = sort.things.len() as u32;
-    let before = answers
+    let correct = answers.iter().zip(&sort.items);
+    let correct = correct.filter(|(answer, item)| **answer == item.kind);
+    let correct = correct.count() as u32;
+    let total = sort.items.len() as u32;
+    let previous = answers
         .last()
-        .zip(sort.things.get(answers.len().wrapping_sub(1)));
-    let before = before.map(|(answer, thing)| {
-        let (class, mark) = match *answer == thing.kind {
-            true => ("yes", Sign::Tick),
-            false => ("no", Sign::Close),
+        .zip(sort.items.get(answers.len().wrapping_sub(1)));
+    let previous = previous.map(|(answer, item)| {
+        let (class, icon) = match *answer == item.kind {
+            true => ("yes", Icon::Check),
+            false => ("no", Icon::Close),
         };
-        let kind = sort.kinds[thing.kind - 1].in_lang(lang);
-        html! { <p class={classes!("before", class)}>{ sign(mark) }<b>{ thing.name.in_lang(lang) }</b><span>{ kind }</span></p> }
+        let category = sort.kinds[item.kind - 1].in_lang(lang);
+        html! { <p class={classes!("before", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
     });
-    let now = match sort.things.get(answers.len()) {
-        Some(thing) => {
-            let kind = |(at, kind): (usize, &Words)| {
+    let current = match sort.items.get(answers.len()) {
+        Some(item) => {
+            let category = |(index, category): (usize, &LocalizedString)| {
                 let answers = answers.clone();
                 let onclick = move |_: MouseEvent| {
-                    let mut all = (*answers).clone();
-                    all.push(at + 1);
-                    answers.set(all);
+                    let mut updated = (*answers).clone();
+                    updated.push(index + 1);
+                    answers.set(updated);
                 };
-                html! { <button type="button" key={at} class="option" data-testid={format!("kind-{}", at + 1)} {onclick}>{ kind.in_lang(lang) }</button> }
+                html! { <button type="button" key={index} class="option" data-testid={format!("kind-{}", index + 1)} {onclick}>{ category.in_lang(lang) }</button> }
             };
             html! {
                 <>
-                    <h2 class="ask" data-testid="sort-thing">{ thing.name.in_lang(lang) }</h2>
-                    <div class="options">{ for sort.kinds.iter().enumerate().map(kind) }</div>
+                    <h2 class="ask" data-testid="sort-thing">{ item.name.in_lang(lang) }</h2>
+                    <div class="options">{ for sort.kinds.iter().enumerate().map(category) }</div>
                 </>
             }
         }
         None => {
             let answers = answers.clone();
             let onclick = move |_: MouseEvent| answers.set(Vec::new());
-            let said = render(&say!("task.sorted", count = right, of = of), lang);
+            let feedback = render(&say!("task.sorted", count = correct, of = total), lang);
             html! {
                 <>
-                    <p data-testid="exercise-said">{ said }</p>
+                    <p data-testid="exercise-said">{ feedback }</p>
                     <button type="button" class="outline" data-testid="sort-again" {onclick}>{ page.t(key!("task.again")) }</button>
                 </>
             }
@@ -157,8 +157,8 @@ pub fn Sorting(props: &SortingProps) -> Html {
     html! {
         <div class="exercise sorting" data-testid="exercise">
             <p>{ sort.text.in_lang(lang) }</p>
-            <div role="status">{ before }</div>
-            { now }
+            <div role="status">{ previous }</div>
+            { current }
         </div>
     }
 }

@@ -2,72 +2,72 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, TextKey, either, render};
+use quorate_core::i18n::{Lang, TextKey, render, with_fallback};
 use quorate_core::ids::Micros;
-use quorate_core::localized::{Say, Words};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::{key, say};
-use quorate_course::lecture::{Lecture, Moment, Shows};
-use quorate_course::lesson::validate::{CARD_MAX, LINE_MAX, NOTES_MAX};
-use quorate_course::lesson::{Beat, Choice};
+use quorate_course::lecture::{Lecture, Slide, SlideContent};
+use quorate_course::lesson::validate::{MAX_CARD_LEN, MAX_LINE_LEN, MAX_NOTES_LEN};
+use quorate_course::lesson::{LessonStep, QuizOption};
 use quorate_session::Intent;
-use quorate_session::course::lecture_store::{Change, LectureIntent, put};
+use quorate_session::course::lecture_store::{LectureEdit, LectureIntent, set_translation};
 use quorate_session::files::FilesIntent;
 use quorate_sim::scenario::file::Caption;
-use quorate_sim::scenario::quiz::OPTIONS_MAX;
+use quorate_sim::scenario::quiz::MAX_OPTIONS;
 use yew::prelude::*;
 
-use super::{called, name_of};
-use crate::context::{Button, Page, use_page};
+use super::{slide_title, step_title};
+use crate::context::{AppContext, Button, use_app_context};
 use crate::dialogs::help::Dialog;
-use crate::widgets::icons::{Sign, sign};
+use crate::widgets::icons::{Icon, outline_icon};
+use crate::widgets::inline_markup;
 use crate::widgets::number_field::NumberField;
-use crate::widgets::rich;
 
 #[derive(Properties, PartialEq)]
-pub struct DeskProps {
+pub struct LectureEditorProps {
     pub open: bool,
     pub lecture: Option<Rc<Lecture>>,
     /// Index of the selected slide.
-    pub moment: usize,
+    pub slide: usize,
     pub can_undo: bool,
     /// The lecture could not be saved to browser storage.
-    pub only_here: bool,
+    pub unsaved: bool,
     /// Why the last file failed to load.
-    pub refused: Option<Say>,
+    pub error: Option<LocalizedMsg>,
 }
 
 /// The editor dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
-pub fn Desk(props: &DeskProps) -> Html {
-    let (page, open) = (&use_page(), props.open);
+pub fn LectureEditor(props: &LectureEditorProps) -> Html {
+    let (page, open) = (&use_app_context(), props.open);
     let lecture = props.lecture.as_ref().filter(|_| open);
-    let moments = lecture.map_or(0, |lecture| lecture.moments.len());
+    let slide_count = lecture.map_or(0, |lecture| lecture.slides.len());
     html! {
-        <Dialog id="lecture-sheet" {open} title={page.t(key!("lecture.title"))} closes={Intent::Lecture(LectureIntent::Open(false))}>
+        <Dialog id="lecture-sheet" {open} title={page.t(key!("lecture.title"))} close_intent={Intent::Lecture(LectureIntent::Open(false))}>
             if open {
                 <div class="desk">
-                    { lecture.filter(|_| moments > 0).map(|lecture| put_together(lecture, props.moment.min(moments - 1), page)) }
-                    if moments == 0 {
+                    { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(lecture, props.slide.min(slide_count - 1), page)) }
+                    if slide_count == 0 {
                         <div class="desk-empty" data-testid="lecture-empty">
-                            <p>{ rich(page.t(key!("lecture.empty"))) }</p>
-                            { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::Keep, "primary large") }
-                            { button(page, "lecture-ready-made", key!("lecture.ready_made"), LectureIntent::Change(Change::ReadyMade), "large") }
+                            <p>{ inline_markup(page.t(key!("lecture.empty"))) }</p>
+                            { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::AddSlide, "primary large") }
+                            { button(page, "lecture-ready-made", key!("lecture.ready_made"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
                         </div>
                     }
-                    { props.refused.as_ref().map(|why| html! {
-                        <p class="files-refused" role="alert" data-testid="lecture-refused">{ render(&say!("file.refused", why = why.clone()), page.lang) }</p>
+                    { props.error.as_ref().map(|reason| html! {
+                        <p class="files-refused" role="alert" data-testid="lecture-refused">{ render(&say!("file.refused", why = reason.clone()), page.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
-                            { button(page, "lecture-undo", key!("transport.undo"), LectureIntent::Change(Change::Undo), "") }
+                            { button(page, "lecture-undo", key!("transport.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
                         }
-                        <span class="soft" role="status">{ page.t(if props.only_here { key!("lecture.only_here") } else { key!("lecture.kept_here") }) }</span>
+                        <span class="soft" role="status">{ page.t(if props.unsaved { key!("lecture.only_here") } else { key!("lecture.kept_here") }) }</span>
                         <span class="push" />
-                        <Button id="lecture-open-file" wants={Intent::Files(FilesIntent::Choose)}>{ page.t(key!("lecture.open_file")) }</Button>
-                        if moments > 0 {
+                        <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ page.t(key!("lecture.open_file")) }</Button>
+                        if slide_count > 0 {
                             { button(page, "lecture-save", key!("lecture.save"), LectureIntent::Save, "") }
-                            { button(page, "lecture-new", key!("lecture.new"), LectureIntent::Change(Change::New), "") }
-                            { button(page, "lecture-delete", key!("lecture.delete"), LectureIntent::Change(Change::Delete), "quiet") }
+                            { button(page, "lecture-new", key!("lecture.new"), LectureIntent::Edit(LectureEdit::New), "") }
+                            { button(page, "lecture-delete", key!("lecture.delete"), LectureIntent::Edit(LectureEdit::Delete), "quiet") }
                         }
                     </footer>
                 </div>
@@ -77,311 +77,318 @@ pub fn Desk(props: &DeskProps) -> Html {
 }
 
 fn button(
-    page: &Page,
+    page: &AppContext,
     id: &'static str,
-    words: TextKey,
-    wants: LectureIntent,
+    label: TextKey,
+    intent: LectureIntent,
     class: &'static str,
 ) -> Html {
-    html! { <Button {id} {class} wants={Intent::Lecture(wants)}>{ page.t(words) }</Button> }
+    html! { <Button {id} {class} intent={Intent::Lecture(intent)}>{ page.t(label) }</Button> }
 }
 
-fn put_together(lecture: &Rc<Lecture>, open: usize, page: &Page) -> Html {
+fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Html {
     let lang = page.lang;
     let on_title = {
         let page = page.clone();
         move |event: Event| {
-            let title = Change::Title(lang, typed(&event));
-            page.want(Intent::Lecture(LectureIntent::Change(title)));
+            let title = LectureEdit::SetTitle(lang, field_value(&event));
+            page.dispatch(Intent::Lecture(LectureIntent::Edit(title)));
         }
     };
     let on_closing = {
         let page = page.clone();
         move |event: Event| {
-            let closing = Change::Closing(lang, typed(&event));
-            page.want(Intent::Lecture(LectureIntent::Change(closing)));
+            let closing = LectureEdit::SetClosing(lang, field_value(&event));
+            page.dispatch(Intent::Lecture(LectureIntent::Edit(closing)));
         }
     };
-    let closing = lecture.closing.iter().map(|words| words.in_lang(lang));
+    let closing = lecture
+        .closing
+        .iter()
+        .map(|localized| localized.in_lang(lang));
     let closing = closing.collect::<Vec<_>>().join("\n");
-    let last = lecture.moments.len() - 1;
-    let row = |(at, moment): (usize, &Moment)| {
-        let change = |change| Intent::Lecture(LectureIntent::Change(change));
-        let name = called(moment, lang);
-        let here = at == open;
+    let last = lecture.slides.len() - 1;
+    let row = |(index, slide): (usize, &Slide)| {
+        let change = |change| Intent::Lecture(LectureIntent::Edit(change));
+        let name = slide_title(slide, lang);
+        let is_selected = index == selected;
         html! {
-            <li key={at} class={here.then_some("here")}>
-                <Button id={format!("own-{}", at + 1)} class="lesson" wants={change(Change::Look(at))} pressed={here}>
-                    <i>{ at + 1 }</i><span>{ name }</span>
+            <li key={index} class={is_selected.then_some("here")}>
+                <Button id={format!("own-{}", index + 1)} class="lesson" intent={change(LectureEdit::SelectSlide(index))} pressed={is_selected}>
+                    <i>{ index + 1 }</i><span>{ name }</span>
                 </Button>
-                if here {
-                    <Button id="own-up" class="quiet square" wants={change(Change::Up(at))} disabled={at == 0} label={page.t(key!("lecture.up"))}>{ sign(Sign::Up) }</Button>
-                    <Button id="own-down" class="quiet square" wants={change(Change::Down(at))} disabled={at == last} label={page.t(key!("lecture.down"))}>{ sign(Sign::Down) }</Button>
-                    <Button id="own-remove" class="quiet square" wants={change(Change::Remove(at))} label={page.t(key!("lecture.remove"))}>{ sign(Sign::Close) }</Button>
+                if is_selected {
+                    <Button id="own-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={page.t(key!("lecture.up"))}>{ outline_icon(Icon::Up) }</Button>
+                    <Button id="own-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={page.t(key!("lecture.down"))}>{ outline_icon(Icon::Down) }</Button>
+                    <Button id="own-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={page.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
                 }
             </li>
         }
     };
-    let form = Form {
+    let form = SlideForm {
         page: page.clone(),
-        at: open,
-        moment: lecture.moments[open].clone(),
+        index: selected,
+        slide: lecture.slides[selected].clone(),
     };
     html! {
         <>
             <div class="desk-head">
-                <input type="text" data-testid="lecture-name" aria-label={page.t(key!("lecture.name"))} maxlength={LINE_MAX.to_string()}
+                <input type="text" data-testid="lecture-name" aria-label={page.t(key!("lecture.name"))} maxlength={MAX_LINE_LEN.to_string()}
                     value={lecture.title.in_lang(lang).to_owned()} onchange={on_title} />
-                <Button id="lecture-present" class="primary large" wants={Intent::Lecture(LectureIntent::Present(0))}>
-                    { sign(Sign::Present) }{ page.t(key!("bar.present")) }
+                <Button id="lecture-present" class="primary large" intent={Intent::Lecture(LectureIntent::Present(0))}>
+                    { outline_icon(Icon::Present) }{ page.t(key!("bar.present")) }
                 </Button>
             </div>
             <div class="desk-moments">
-                <ol>{ for lecture.moments.iter().enumerate().map(row) }</ol>
-                { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::Keep, "") }
+                <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
+                { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::AddSlide, "") }
                 <label class="desk-field">{ page.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
-            <section class="desk-form" key={open} aria-label={render(&say!("speaker.moment", n = (open + 1) as u32, of = (last + 1) as u32), lang)}>
-                { form.draw() }
+            <section class="desk-form" key={selected} aria-label={render(&say!("speaker.moment", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
+                { form.render_fields() }
             </section>
         </>
     }
 }
 
 /// The form for the selected slide.
-struct Form {
-    page: Page,
-    at: usize,
-    moment: Moment,
+struct SlideForm {
+    page: AppContext,
+    index: usize,
+    slide: Slide,
 }
 
-impl Form {
-    fn draw(&self) -> Html {
+impl SlideForm {
+    fn render_fields(&self) -> Html {
         let minutes =
-            self.change(|moment, minutes| moment.minutes = Some(minutes).filter(|n| *n > 0));
-        let notes = self.moment.notes().cloned().unwrap_or_default();
-        let if_asked = self.moment.if_asked.clone().unwrap_or_default();
+            self.edit_slide(|slide, minutes| slide.minutes = Some(minutes).filter(|n| *n > 0));
+        let notes = self.slide.notes().cloned().unwrap_or_default();
+        let if_asked = self.slide.if_asked.clone().unwrap_or_default();
         let lang = self.page.lang;
         html! {
             <>
-                { match &self.moment.beat {
-                    Shows::Own(beat) => html! { <>{ self.own(beat) }{ self.stops() }</> },
-                    Shows::Lesson(place) => html! {
-                        <p>{ place.beat().map(|beat| beat.ask.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
+                { match &self.slide.content {
+                    SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
+                    SlideContent::BuiltIn(place) => html! {
+                        <p>{ place.step().map(|step| step.ask.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
                     },
                 } }
-                { self.lines("own-notes", key!("lecture.notes"), &notes, move |moment, text| {
-                    let mut words = moment.notes().cloned().unwrap_or_default();
-                    put(&mut words, lang, text);
-                    moment.notes = Some(words);
+                { self.text_area("own-notes", key!("lecture.notes"), &notes, move |slide, text| {
+                    let mut localized = slide.notes().cloned().unwrap_or_default();
+                    set_translation(&mut localized, lang, text);
+                    slide.notes = Some(localized);
                 }) }
-                { self.lines("own-if-asked", key!("lecture.if_asked"), &if_asked, move |moment, text| {
-                    put(moment.if_asked.get_or_insert_default(), lang, text);
+                { self.text_area("own-if-asked", key!("lecture.if_asked"), &if_asked, move |slide, text| {
+                    set_translation(slide.if_asked.get_or_insert_default(), lang, text);
                 }) }
                 <div class="desk-numbers">
-                    { self.times() }
+                    { self.time_fields() }
                     <NumberField id="own-minutes" label={self.page.t(key!("lecture.minutes"))} min={0} max={90}
-                        value={self.moment.minutes.unwrap_or(0)} on_change={minutes} />
+                        value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
                 </div>
-                { button(&self.page, "own-present", key!("lecture.from_here"), LectureIntent::Present(self.at), "") }
+                { button(&self.page, "own-present", key!("lecture.from_here"), LectureIntent::Present(self.index), "") }
             </>
         }
     }
 
     /// Renders the fields of a user-defined step: card text, question and options.
-    fn own(&self, beat: &Beat) -> Html {
+    fn custom_step_fields(&self, step: &LessonStep) -> Html {
         let lang = self.page.lang;
-        let name = |words: &Words, text: &str| words.is_empty().then(|| text.to_owned());
-        let run = name_of(
-            &Beat {
-                ask: Words::default(),
-                ..beat.clone()
+        let placeholder =
+            |localized: &LocalizedString, text: &str| localized.is_empty().then(|| text.to_owned());
+        let run = step_title(
+            &LessonStep {
+                ask: LocalizedString::default(),
+                ..step.clone()
             },
             lang,
         );
         html! {
             <>
-                { self.line("own-card", key!("lecture.card"), &beat.card, name(&beat.card, &run), CARD_MAX, move |beat, text| put(&mut beat.card, lang, text)) }
-                { self.line("own-ask", key!("lecture.ask"), &beat.ask, None, LINE_MAX, move |beat, text| put(&mut beat.ask, lang, text)) }
+                { self.text_field("own-card", key!("lecture.card"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
+                { self.text_field("own-ask", key!("lecture.ask"), &step.ask, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.ask, lang, text)) }
                 <fieldset class="desk-options">
                     <legend>{ self.page.t(key!("lecture.options")) }</legend>
-                    { for (0..OPTIONS_MAX).map(|at| self.option(beat, at)) }
+                    { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
                 </fieldset>
             </>
         }
     }
 
-    fn option(&self, beat: &Beat, at: usize) -> Html {
+    fn option(&self, step: &LessonStep, index: usize) -> Html {
         let lang = self.page.lang;
-        let letter = char::from(b'A' + at as u8).to_string();
-        let option = beat.options.get(at);
-        let on_text = self.change_beat(move |beat, event: Event| {
-            let text = typed(&event);
-            match beat.options.get_mut(at) {
-                Some(_) if text.trim().is_empty() => drop(beat.options.remove(at)),
-                Some(option) => put(&mut option.text, lang, text),
+        let letter = char::from(b'A' + index as u8).to_string();
+        let option = step.options.get(index);
+        let on_text = self.edit_step(move |step, event: Event| {
+            let text = field_value(&event);
+            match step.options.get_mut(index) {
+                Some(_) if text.trim().is_empty() => drop(step.options.remove(index)),
+                Some(option) => set_translation(&mut option.text, lang, text),
                 None if text.trim().is_empty() => {}
                 None => {
-                    let mut words = Words::default();
-                    put(&mut words, lang, text);
-                    beat.options.push(Choice {
-                        text: words,
-                        right: false,
-                        holds: None,
+                    let mut localized = LocalizedString::default();
+                    set_translation(&mut localized, lang, text);
+                    step.options.push(QuizOption {
+                        text: localized,
+                        correct: false,
+                        asserts: None,
                     });
                 }
             }
         });
-        let on_right = self.change_beat(move |beat, _: MouseEvent| {
-            for (number, option) in beat.options.iter_mut().enumerate() {
-                option.right = number == at && !option.right;
+        let on_toggle_correct = self.edit_step(move |step, _: MouseEvent| {
+            for (number, option) in step.options.iter_mut().enumerate() {
+                option.correct = number == index && !option.correct;
             }
         });
-        let right = option.is_some_and(|option| option.right);
+        let is_correct = option.is_some_and(|option| option.correct);
         html! {
-            <div key={at} class="desk-option">
-                <input type="text" data-testid={format!("own-option-{}", at + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={LINE_MAX.to_string()}
+            <div key={index} class="desk-option">
+                <input type="text" data-testid={format!("own-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
                     value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
-                <button type="button" class="small" data-testid={format!("own-right-{}", at + 1)} hidden={option.is_none()}
-                    aria-pressed={right.to_string()} onclick={on_right}>{ self.page.t(key!("lecture.right")) }</button>
+                <button type="button" class="small" data-testid={format!("own-right-{}", index + 1)} hidden={option.is_none()}
+                    aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>{ self.page.t(key!("lecture.right")) }</button>
             </div>
         }
     }
 
     /// Renders the timed captions at which playback pauses.
-    fn stops(&self) -> Html {
+    fn caption_fields(&self) -> Html {
         let lang = self.page.lang;
-        let row = |(at, caption): (usize, &Caption)| {
-            let on_time = self.change(move |moment, ms: u32| {
-                moment.captions[at].at = Micros::from_millis(ms.into());
-                moment.captions.sort_by_key(|caption| caption.at);
+        let row = |(index, caption): (usize, &Caption)| {
+            let on_time = self.edit_slide(move |slide, ms: u32| {
+                slide.captions[index].at = Micros::from_millis(ms.into());
+                slide.captions.sort_by_key(|caption| caption.at);
             });
-            let on_text = self.change(move |moment, event: Event| {
-                let caption = &mut moment.captions[at];
-                let words = match lang {
+            let on_text = self.edit_slide(move |slide, event: Event| {
+                let caption = &mut slide.captions[index];
+                let localized = match lang {
                     Lang::En => &mut caption.en,
                     Lang::Zh => &mut caption.zh,
                 };
-                *words = typed(&event).replace('\n', " ");
+                *localized = field_value(&event).replace('\n', " ");
                 if caption.en.is_empty() && caption.zh.is_empty() {
-                    moment.captions.remove(at);
+                    slide.captions.remove(index);
                 }
             });
-            let on_drop =
-                self.change(move |moment, _: MouseEvent| drop(moment.captions.remove(at)));
-            let text = either(lang, &caption.en, &caption.zh).0.to_owned();
+            let on_remove =
+                self.edit_slide(move |slide, _: MouseEvent| drop(slide.captions.remove(index)));
+            let text = with_fallback(lang, &caption.en, &caption.zh).0.to_owned();
             html! {
                 <li key={format!("{} {text}", caption.at.0)}>
-                    <NumberField id={format!("own-stop-{}-at", at + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={LATEST} step={50}
+                    <NumberField id={format!("own-stop-{}-at", index + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
                         value={ms(caption.at)} on_change={on_time} />
-                    <textarea rows="2" data-testid={format!("own-stop-{}", at + 1)} aria-label={self.page.t(key!("lecture.stop"))} maxlength={CARD_MAX.to_string()}
+                    <textarea rows="2" data-testid={format!("own-stop-{}", index + 1)} aria-label={self.page.t(key!("lecture.stop"))} maxlength={MAX_CARD_LEN.to_string()}
                         value={text} onchange={on_text} />
-                    <button type="button" class="quiet square" data-testid={format!("own-stop-{}-drop", at + 1)} aria-label={self.page.t(key!("lecture.stop_drop"))}
-                        title={self.page.t(key!("lecture.stop_drop"))} onclick={on_drop}>{ sign(Sign::Close) }</button>
+                    <button type="button" class="quiet square" data-testid={format!("own-stop-{}-drop", index + 1)} aria-label={self.page.t(key!("lecture.stop_drop"))}
+                        title={self.page.t(key!("lecture.stop_drop"))} onclick={on_remove}>{ outline_icon(Icon::Close) }</button>
                 </li>
             }
         };
-        if self.moment.captions.is_empty() {
+        if self.slide.captions.is_empty() {
             return Html::default();
         }
         html! {
             <fieldset class="desk-stops">
                 <legend>{ self.page.t(key!("lecture.stops")) }</legend>
-                <ol>{ for self.moment.captions.iter().enumerate().map(row) }</ol>
+                <ol>{ for self.slide.captions.iter().enumerate().map(row) }</ol>
             </fieldset>
         }
     }
 
     /// Renders the start and end time fields.
-    fn times(&self) -> Html {
-        let Shows::Own(beat) = &self.moment.beat else {
+    fn time_fields(&self) -> Html {
+        let SlideContent::Custom(step) = &self.slide.content else {
             return Html::default();
         };
-        let begins = self.change(|moment: &mut Moment, at: u32| {
-            moment.step = None;
-            if let Shows::Own(beat) = &mut moment.beat {
-                beat.ask_at = Micros::from_millis(at.into());
-                beat.until = beat.until.max(beat.ask_at);
+        let on_start = self.edit_slide(|slide: &mut Slide, time_ms: u32| {
+            slide.start_event = None;
+            if let SlideContent::Custom(step) = &mut slide.content {
+                step.ask_at = Micros::from_millis(time_ms.into());
+                step.until = step.until.max(step.ask_at);
             }
         });
-        let ends = self.change_beat(|beat, at: u32| {
-            beat.until = Micros::from_millis(at.into()).max(beat.ask_at);
+        let on_end = self.edit_step(|step, time_ms: u32| {
+            step.until = Micros::from_millis(time_ms.into()).max(step.ask_at);
         });
         html! {
             <>
-                <NumberField id="own-begins" label={self.page.t(key!("lecture.begins"))} unit="ms" min={0} max={LATEST} step={100}
-                    value={ms(beat.ask_at)} on_change={begins} />
-                <NumberField id="own-ends" label={self.page.t(key!("lecture.ends"))} hint={self.page.t(key!("lecture.ends_hint"))} unit="ms" min={ms(beat.ask_at)} max={LATEST} step={100}
-                    value={ms(beat.until)} on_change={ends} />
+                <NumberField id="own-begins" label={self.page.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
+                    value={ms(step.ask_at)} on_change={on_start} />
+                <NumberField id="own-ends" label={self.page.t(key!("lecture.ends"))} hint={self.page.t(key!("lecture.ends_hint"))} unit="ms" min={ms(step.ask_at)} max={MAX_TIME_MS} step={100}
+                    value={ms(step.until)} on_change={on_end} />
             </>
         }
     }
 
-    fn line(
+    fn text_field(
         &self,
         id: &'static str,
         label: TextKey,
-        words: &Words,
+        localized: &LocalizedString,
         placeholder: Option<String>,
-        most: usize,
-        change: impl Fn(&mut Beat, String) + 'static,
+        max_length: usize,
+        change: impl Fn(&mut LessonStep, String) + 'static,
     ) -> Html {
-        let onchange = self.change_beat(move |beat, event: Event| change(beat, typed(&event)));
+        let onchange = self.edit_step(move |step, event: Event| change(step, field_value(&event)));
         html! {
             <label class="desk-field">{ self.page.t(label) }
-                <input type="text" data-testid={id} {placeholder} maxlength={most.to_string()} value={words.in_lang(self.page.lang).to_owned()} {onchange} />
+                <input type="text" data-testid={id} {placeholder} maxlength={max_length.to_string()} value={localized.in_lang(self.page.lang).to_owned()} {onchange} />
             </label>
         }
     }
 
-    fn lines(
+    fn text_area(
         &self,
         id: &'static str,
         label: TextKey,
-        words: &Words,
-        change: impl Fn(&mut Moment, String) + 'static,
+        localized: &LocalizedString,
+        change: impl Fn(&mut Slide, String) + 'static,
     ) -> Html {
-        let onchange = self.change(move |moment, event: Event| change(moment, typed(&event)));
+        let onchange =
+            self.edit_slide(move |slide, event: Event| change(slide, field_value(&event)));
         html! {
             <label class="desk-field">{ self.page.t(label) }
-                <textarea data-testid={id} rows="2" maxlength={NOTES_MAX.to_string()} value={words.in_lang(self.page.lang).to_owned()} {onchange} />
+                <textarea data-testid={id} rows="2" maxlength={MAX_NOTES_LEN.to_string()} value={localized.in_lang(self.page.lang).to_owned()} {onchange} />
             </label>
         }
     }
 
-    /// Returns a callback that applies `change` to a copy of the slide and dispatches the result.
-    fn change<T: 'static>(&self, change: impl Fn(&mut Moment, T) + 'static) -> Callback<T> {
-        let (page, at, moment) = (self.page.clone(), self.at, self.moment.clone());
-        Callback::from(move |with| {
-            let mut moment = moment.clone();
-            change(&mut moment, with);
-            let change = Change::Moment(at, Box::new(moment));
-            page.want(Intent::Lecture(LectureIntent::Change(change)));
+    /// Returns a callback that applies `edit_slide` to a copy of the slide and dispatches the result.
+    fn edit_slide<T: 'static>(&self, change: impl Fn(&mut Slide, T) + 'static) -> Callback<T> {
+        let (page, index, slide) = (self.page.clone(), self.index, self.slide.clone());
+        Callback::from(move |value| {
+            let mut slide = slide.clone();
+            change(&mut slide, value);
+            let change = LectureEdit::ReplaceSlide(index, Box::new(slide));
+            page.dispatch(Intent::Lecture(LectureIntent::Edit(change)));
         })
     }
 
-    fn change_beat<T: 'static>(&self, change: impl Fn(&mut Beat, T) + 'static) -> Callback<T> {
-        self.change(move |moment, with| {
-            if let Shows::Own(beat) = &mut moment.beat {
-                change(beat, with);
+    fn edit_step<T: 'static>(&self, change: impl Fn(&mut LessonStep, T) + 'static) -> Callback<T> {
+        self.edit_slide(move |slide, value| {
+            if let SlideContent::Custom(step) = &mut slide.content {
+                change(step, value);
             }
         })
     }
 }
 
 /// One hour: the upper bound of the time fields.
-const LATEST: u32 = 3_600_000;
+const MAX_TIME_MS: u32 = 3_600_000;
 
-fn ms(at: Micros) -> u32 {
-    (at.0 / 1_000) as u32
+fn ms(time: Micros) -> u32 {
+    (time.0 / 1_000) as u32
 }
 
 /// Returns the value of the `<input>` or `<textarea>` that fired `event`.
-fn typed(event: &Event) -> String {
-    let line = event.target_dyn_into::<web_sys::HtmlInputElement>();
-    let lines = event.target_dyn_into::<web_sys::HtmlTextAreaElement>();
-    let typed = line.map(|field| field.value());
-    typed.or_else(|| Some(lines?.value())).unwrap_or_default()
+fn field_value(event: &Event) -> String {
+    let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
+    let text_area = event.target_dyn_into::<web_sys::HtmlTextAreaElement>();
+    let value = input.map(|field| field.value());
+    value
+        .or_else(|| Some(text_area?.value()))
+        .unwrap_or_default()
 }

@@ -9,36 +9,36 @@ pub mod task;
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
-use quorate_course::lecture::Moment;
-use quorate_course::lesson::{self, Beat};
+use quorate_course::lecture::Slide;
+use quorate_course::lesson::{self, LessonStep};
 use quorate_run::PROTOCOLS;
 
-pub use card::Card;
-pub use embedded_quiz::framed;
-pub use lecture_editor::Desk;
-pub use presentation::{MomentList, closing, head, letters};
-pub use task::task_line;
+pub use card::LessonCard;
+pub use embedded_quiz::embedded_quiz;
+pub use lecture_editor::LectureEditor;
+pub use presentation::{SlideList, closing_slide, lettered_options, presentation_header};
+pub use task::challenge_banner;
 
 /// Returns a step's question, falling back to its card text and then to its protocol's name.
-pub fn name_of(beat: &Beat, lang: Lang) -> String {
-    let mut words = [&beat.ask, &beat.card].into_iter();
-    if let Some(words) = words.find(|words| !words.is_empty()) {
-        return words.in_lang(lang).to_owned();
+pub fn step_title(step: &LessonStep, lang: Lang) -> String {
+    let mut text = [&step.ask, &step.card].into_iter();
+    if let Some(text) = text.find(|text| !text.is_empty()) {
+        return text.in_lang(lang).to_owned();
     }
     let mut protocols = PROTOCOLS.iter();
-    let protocol = protocols.find(|(id, ..)| *id == beat.run.protocol);
+    let protocol = protocols.find(|(id, ..)| *id == step.run.protocol);
     protocol.map_or(String::new(), |(_, name, _)| t(lang, *name).to_owned())
 }
 
-pub fn called(moment: &Moment, lang: Lang) -> String {
-    match moment.beat.beat() {
-        _ if moment.overlap => t(lang, key!("overlap.title")).to_owned(),
-        Some(beat) => name_of(beat, lang),
+pub fn slide_title(slide: &Slide, lang: Lang) -> String {
+    match slide.content.step() {
+        _ if slide.overlap => t(lang, key!("overlap.title")).to_owned(),
+        Some(step) => step_title(step, lang),
         None => String::new(),
     }
 }
 
 /// Returns the number of lessons in the course, including planned ones.
-pub fn of_all() -> u32 {
-    (lesson::all().len() + lesson::coming().len()) as u32
+pub fn lesson_count() -> u32 {
+    (lesson::all().len() + lesson::planned().len()) as u32
 }

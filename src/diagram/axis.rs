@@ -3,216 +3,225 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use quorate_core::ids::Micros;
-use quorate_render::diagram::Sheet;
-use quorate_render::diagram::spacetime::{Lines, Size};
-use quorate_render::diagram::timescale::Window;
+use quorate_render::diagram::DiagramSpec;
+use quorate_render::diagram::spacetime::{DiagramSize, Lifelines};
+use quorate_render::diagram::timescale::TimeWindow;
 use quorate_run::Run;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement, WheelEvent};
 use yew::prelude::*;
 
-use super::glide::Glide;
+use super::glide::HorizontalMover;
 use super::handle::DiagramHandle;
-use super::painter::{Parts, Told};
+use super::painter::{DiagramElements, DiagramInfo};
 use crate::browser::canvas::{Palette, Surface};
-use crate::context::use_page;
-use crate::stage::measure::{type_scale, use_size};
+use crate::context::use_app_context;
+use crate::stage::measure::{font_scale, use_size};
 
 /// The longest window chosen automatically, in microseconds. Longer ones are unreadable.
-const READABLE: u64 = 4_000_000;
+const MAX_AUTO_SPAN_US: u64 = 4_000_000;
 
 pub struct TimeAxis {
-    pub size: Size,
+    pub size: DiagramSize,
     /// Width and height in CSS pixels.
-    pub pixels: (f64, f64),
+    pub size_px: (f64, f64),
     /// CSS pixels per diagram unit. Scales with the font size, which is larger in presentation
     /// mode.
-    pub unit: f64,
+    pub scale: f64,
     /// The number of nodes and of clients.
-    pub peers: (usize, usize),
-    pub window: Window,
+    pub lifeline_counts: (usize, usize),
+    pub window: TimeWindow,
     /// The user chose the zoom level. Otherwise it adapts to the run's length.
     zoomed: bool,
     /// The user moved the window. It stops following the cursor until the cursor moves.
-    held: bool,
+    pinned: bool,
     /// The diagram was just opened or the run was replaced, so the window must be chosen again.
-    is_new: bool,
+    needs_fit: bool,
     end: Micros,
-    beginning: Micros,
+    start: Micros,
     pub now: Micros,
 }
 
 impl Default for TimeAxis {
     fn default() -> TimeAxis {
         TimeAxis {
-            size: Size::Small,
-            pixels: (0.0, 0.0),
-            unit: 1.0,
-            peers: (0, 0),
-            window: Window::fitting(Micros::ZERO, Micros::ZERO, READABLE),
+            size: DiagramSize::Small,
+            size_px: (0.0, 0.0),
+            scale: 1.0,
+            lifeline_counts: (0, 0),
+            window: TimeWindow::fit(Micros::ZERO, Micros::ZERO, MAX_AUTO_SPAN_US),
             zoomed: false,
-            held: false,
-            is_new: true,
+            pinned: false,
+            needs_fit: true,
             end: Micros::ZERO,
-            beginning: Micros::ZERO,
+            start: Micros::ZERO,
             now: Micros::ZERO,
         }
     }
 }
 
 impl TimeAxis {
-    pub fn sheet(&self) -> Sheet {
-        Sheet {
+    pub fn sheet(&self) -> DiagramSpec {
+        DiagramSpec {
             size: self.size,
-            room: (self.pixels.0 / self.unit, self.pixels.1 / self.unit),
-            nodes: self.peers.0,
-            clients: self.peers.1,
+            dimensions: (self.size_px.0 / self.scale, self.size_px.1 / self.scale),
+            nodes: self.lifeline_counts.0,
+            clients: self.lifeline_counts.1,
             window: self.window,
         }
     }
 
-    pub fn lines(&self) -> Lines {
-        self.sheet().lines()
+    pub fn lines(&self) -> Lifelines {
+        self.sheet().lifelines()
     }
 
     /// Updates the window for the run's cursor. Returns whether the cursor moved.
-    pub fn turn_to(&mut self, player: &Run) -> bool {
-        let now = player.moment().at;
-        let moves = now != self.now;
-        self.held &= !moves;
+    pub fn follow(&mut self, run: &Run) -> bool {
+        let now = run.position().at;
+        let cursor_moved = now != self.now;
+        self.pinned &= !cursor_moved;
         self.now = now;
-        self.end = player.end().at;
-        self.beginning = player.beginning().at;
-        if self.size == Size::Thin {
-            self.window = Window::fitting(self.beginning, self.end, u64::MAX);
-            return moves;
+        self.end = run.end().at;
+        self.start = run.earliest_position().at;
+        if self.size == DiagramSize::SingleLine {
+            self.window = TimeWindow::fit(self.start, self.end, u64::MAX);
+            return cursor_moved;
         }
-        let fitting = Window::fitting(self.beginning, self.end, READABLE);
-        if std::mem::take(&mut self.is_new) {
+        let fitting = TimeWindow::fit(self.start, self.end, MAX_AUTO_SPAN_US);
+        if std::mem::take(&mut self.needs_fit) {
             self.window = fitting;
         } else if !self.zoomed && fitting.span() != self.window.span() {
-            self.window = Window::new(self.window.from, fitting.span());
+            self.window = TimeWindow::new(self.window.from, fitting.span());
         }
-        if !self.held {
-            self.window = self.window.following(self.now, self.beginning);
+        if !self.pinned {
+            self.window = self.window.following(self.now, self.start);
         }
-        moves
+        cursor_moved
     }
 
     /// Returns the time at `x`, clamped to the window and the run.
     pub fn nearest_time(&self, x: f64) -> Micros {
-        let part = self.lines().part(x).clamp(0.0, 1.0);
-        let time = self.window.time(part);
-        time.min(self.end).max(self.beginning)
+        let fraction = self.lines().fraction_at(x).clamp(0.0, 1.0);
+        let time = self.window.time_at(fraction);
+        time.min(self.end).max(self.start)
     }
 
-    /// Multiplies the window's length by `factor`, keeping the time at x coordinate `around` (or
+    /// Multiplies the window's length by `factor`, keeping the time at x coordinate `anchor` (or
     /// the cursor) fixed.
-    pub fn zoom(&mut self, around: Option<f64>, factor: f64) {
-        let around = around.map_or(self.now, |x| self.window.time(self.lines().part(x)));
-        self.window = self.window.zoomed(around, factor, self.beginning);
+    pub fn zoom(&mut self, anchor: Option<f64>, factor: f64) {
+        let anchor = anchor.map_or(self.now, |x| {
+            self.window.time_at(self.lines().fraction_at(x))
+        });
+        self.window = self.window.zoomed(anchor, factor, self.start);
         self.zoomed = true;
-        self.held = true;
+        self.pinned = true;
     }
 
     /// Shifts the window by a signed fraction of its length.
-    pub fn pan(&mut self, parts: f64) {
-        self.window = self.window.panned(parts, self.beginning);
-        self.held = true;
+    pub fn pan(&mut self, fraction: f64) {
+        self.window = self.window.panned(fraction, self.start);
+        self.pinned = true;
     }
 
     /// Zooms to the whole run.
     pub fn fit(&mut self) {
-        self.window = Window::fitting(self.beginning, self.end, u64::MAX);
+        self.window = TimeWindow::fit(self.start, self.end, u64::MAX);
         self.zoomed = true;
-        self.held = true;
+        self.pinned = true;
     }
 
     /// Discards the user's zoom and pan.
-    pub fn begin_anew(&mut self) {
-        (self.zoomed, self.held, self.is_new) = (false, false, true);
+    pub fn reset(&mut self) {
+        (self.zoomed, self.pinned, self.needs_fit) = (false, false, true);
     }
 }
 
 /// A mounted diagram: its container, the container's children, and data for the surrounding
 /// components.
-pub struct Axis {
+pub struct MountedDiagram {
     pub root: NodeRef,
-    pub inside: Html,
-    pub told: Told,
+    pub children: Html,
+    pub info: DiagramInfo,
 }
 
 #[hook]
-pub fn use_axis(handle: &DiagramHandle, size: Size, nodes: usize, clients: usize) -> Axis {
-    let lang = use_page().lang;
-    let (root, canvas, under) = (use_node_ref(), use_node_ref(), use_node_ref());
-    let (now, tip) = (use_node_ref(), use_node_ref());
-    let pixels = use_size(root.clone());
-    let told = use_state(Told::default);
-    let parts = (root.clone(), canvas.clone(), under.clone());
-    let more = (now.clone(), tip.clone(), told.setter());
+pub fn use_axis(
+    handle: &DiagramHandle,
+    size: DiagramSize,
+    nodes: usize,
+    clients: usize,
+) -> MountedDiagram {
+    let lang = use_app_context().lang;
+    let (root, canvas, highlight) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let (now, tooltip) = (use_node_ref(), use_node_ref());
+    let size_px = use_size(root.clone());
+    let info = use_state(DiagramInfo::default);
+    let parts = (root.clone(), canvas.clone(), highlight.clone());
+    let overlay = (now.clone(), tooltip.clone(), info.setter());
     use_effect_with(handle.clone(), move |handle| {
-        let ((root, canvas, under), (now, tip, set_told)) = (parts, more);
+        let ((root, canvas, highlight), (now, tooltip, set_info)) = (parts, overlay);
         let surface = |canvas: NodeRef| canvas.cast::<HtmlCanvasElement>().and_then(Surface::new);
         let parts = || {
-            Some(Parts {
+            Some(DiagramElements {
                 root: root.cast::<Element>()?,
                 surface: surface(canvas)?,
-                under: surface(under),
-                cursor: now.cast::<HtmlElement>().and_then(Glide::new),
-                tip: tip.cast::<HtmlElement>()?,
+                highlight: surface(highlight),
+                cursor: now.cast::<HtmlElement>().and_then(HorizontalMover::new),
+                tooltip: tooltip.cast::<HtmlElement>()?,
             })
         };
         let parts = parts();
-        let turned = handle.clone();
-        let wheel = parts.as_ref().map(|parts| wheel(&parts.root, turned));
-        handle.tell(|painter| {
-            painter.parts = parts;
+        let wheel_handle = handle.clone();
+        let wheel = parts
+            .as_ref()
+            .map(|parts| wheel_listener(&parts.root, wheel_handle));
+        handle.update_painter(|painter| {
+            painter.elements = parts;
             painter.palette = Palette::read("--panel");
-            painter.axis.begin_anew();
+            painter.axis.reset();
         });
-        handle.on_told(Some(Callback::from(move |told| set_told.set(told))));
+        handle.on_info(Some(Callback::from(move |info| set_info.set(info))));
         let handle = handle.clone();
         move || {
             drop(wheel);
-            handle.on_told(None);
-            handle.tell(|painter| painter.parts = None);
+            handle.on_info(None);
+            handle.update_painter(|painter| painter.elements = None);
         }
     });
-    let shape = (handle.clone(), pixels, size, (nodes, clients), lang);
-    use_effect_with(shape, |(handle, pixels, size, peers, lang)| {
-        handle.tell(|painter| {
+    let deps = (handle.clone(), size_px, size, (nodes, clients), lang);
+    use_effect_with(deps, |(handle, size_px, size, lifeline_counts, lang)| {
+        handle.update_painter(|painter| {
             painter.lang = *lang;
             painter.axis.size = *size;
-            painter.axis.pixels = pixels.unwrap_or_default();
-            let root = painter.parts.as_ref().map(|parts| &parts.root);
-            painter.axis.unit = type_scale(root);
-            painter.axis.peers = *peers;
+            painter.axis.size_px = size_px.unwrap_or_default();
+            let root = painter.elements.as_ref().map(|parts| &parts.root);
+            painter.axis.scale = font_scale(root);
+            painter.axis.lifeline_counts = *lifeline_counts;
         });
     });
-    let inside = html! {
+    let children = html! {
         <>
-            if size == Size::Large {
-                <canvas key="under" aria-hidden="true" ref={under} />
+            if size == DiagramSize::Large {
+                <canvas key="under" aria-hidden="true" ref={highlight} />
             }
             <canvas key="canvas" aria-hidden="true" ref={canvas} />
             <div key="now" class="timeline-now" ref={now}>
                 <div class="timeline-ahead" />
                 <div class="timeline-cursor" />
             </div>
-            <div key="tip" class="timeline-tip" role="tooltip" hidden=true ref={tip} />
+            <div key="tip" class="timeline-tip" role="tooltip" hidden=true ref={tooltip} />
         </>
     };
-    Axis {
+    MountedDiagram {
         root,
-        inside,
-        told: (*told).clone(),
+        children,
+        info: (*info).clone(),
     }
 }
 
 /// Zooms on vertical scrolling and pans on horizontal scrolling. Yew's listeners are passive, so
 /// they could not stop the page from scrolling.
-fn wheel(root: &Element, handle: DiagramHandle) -> EventListener {
+fn wheel_listener(root: &Element, handle: DiagramHandle) -> EventListener {
     let element = root.clone();
     let options = EventListenerOptions::enable_prevent_default();
     EventListener::new_with_options(root, "wheel", options, move |event| {
@@ -220,14 +229,14 @@ fn wheel(root: &Element, handle: DiagramHandle) -> EventListener {
             return;
         };
         event.prevent_default();
-        let (across, along) = (event.delta_x(), event.delta_y());
-        if event.shift_key() || across.abs() > along.abs() {
-            let way = if across == 0.0 { along } else { across };
-            handle.turn(|axis| axis.pan((way / 800.0).clamp(-0.5, 0.5)));
+        let (dx, dy) = (event.delta_x(), event.delta_y());
+        if event.shift_key() || dx.abs() > dy.abs() {
+            let delta = if dx == 0.0 { dy } else { dx };
+            handle.update_axis(|axis| axis.pan((delta / 800.0).clamp(-0.5, 0.5)));
         } else {
-            let pixels = f64::from(event.client_x()) - element.get_bounding_client_rect().left();
-            let factor = libm::exp((along / 400.0).clamp(-0.5, 0.5));
-            handle.turn(|axis| axis.zoom(Some(pixels / axis.unit), factor));
+            let x_px = f64::from(event.client_x()) - element.get_bounding_client_rect().left();
+            let factor = libm::exp((dy / 400.0).clamp(-0.5, 0.5));
+            handle.update_axis(|axis| axis.zoom(Some(x_px / axis.scale), factor));
         }
     })
 }

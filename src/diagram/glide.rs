@@ -8,34 +8,34 @@ use wasm_bindgen::JsCast;
 use web_sys::{Animation, HtmlElement};
 
 /// Wider than any screen. One millisecond of the animation is one pixel.
-const FARTHEST: u32 = 32_768;
+const MAX_OFFSET_PX: u32 = 32_768;
 
-pub struct Glide {
+pub struct HorizontalMover {
     element: HtmlElement,
     animation: Animation,
 }
 
-impl Glide {
+impl HorizontalMover {
     /// Returns `None` if the browser lacks the Web Animations API.
-    pub fn new(element: HtmlElement) -> Option<Glide> {
-        let ends = Array::of2(
+    pub fn new(element: HtmlElement) -> Option<HorizontalMover> {
+        let transforms = Array::of2(
             &"translateX(0)".into(),
-            &format!("translateX({FARTHEST}px)").into(),
+            &format!("translateX({MAX_OFFSET_PX}px)").into(),
         );
-        let frames = Object::new();
-        Reflect::set(&frames, &"transform".into(), &ends).ok()?;
+        let keyframes = Object::new();
+        Reflect::set(&keyframes, &"transform".into(), &transforms).ok()?;
         // web-sys exposes `Element.animate` only as an unstable API.
         let animate: Function = Reflect::get(&element, &"animate".into())
             .ok()?
             .dyn_into()
             .ok()?;
         let animation: Animation = animate
-            .call2(&element, &frames, &FARTHEST.into())
+            .call2(&element, &keyframes, &MAX_OFFSET_PX.into())
             .ok()?
             .dyn_into()
             .ok()?;
         animation.pause().ok()?;
-        Some(Glide { element, animation })
+        Some(HorizontalMover { element, animation })
     }
 
     /// Offsets the element `x` pixels to the right of its layout position.
@@ -43,16 +43,16 @@ impl Glide {
         self.animation.set_current_time(Some(x));
     }
 
-    pub fn show(&self, shown: bool) {
+    pub fn set_visible(&self, visible: bool) {
         // Cannot fail: the class name is valid.
         self.element
             .class_list()
-            .toggle_with_force("away", !shown)
+            .toggle_with_force("away", !visible)
             .ok();
     }
 }
 
-impl Drop for Glide {
+impl Drop for HorizontalMover {
     fn drop(&mut self) {
         self.animation.cancel();
     }

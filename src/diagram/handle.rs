@@ -3,25 +3,25 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use quorate_render::diagram::Found;
-use quorate_render::diagram::timescale::Window;
-use quorate_render::geometry::{Point, at};
-use quorate_render::interaction::hit::Target;
+use quorate_render::diagram::DiagramHit;
+use quorate_render::diagram::timescale::TimeWindow;
+use quorate_render::geometry::{Point, point};
+use quorate_render::interaction::hit::HitTarget;
 use quorate_run::Run;
 use web_sys::{MouseEvent, PointerEvent};
 use yew::Callback;
 
 use super::axis::TimeAxis;
-use super::painter::{Painter, Told};
-use crate::app::web_now;
+use super::painter::{DiagramInfo, DiagramPainter};
+use crate::app::performance_now;
 use crate::browser::canvas::Palette;
 
 #[derive(Default)]
 struct Inner {
-    painter: RefCell<Painter>,
-    told: RefCell<Told>,
-    on_told: RefCell<Option<Callback<Told>>>,
-    on_stale: RefCell<Option<Callback<()>>>,
+    painter: RefCell<DiagramPainter>,
+    info: RefCell<DiagramInfo>,
+    on_info: RefCell<Option<Callback<DiagramInfo>>>,
+    on_repaint: RefCell<Option<Callback<()>>>,
 }
 
 /// A shared handle to a diagram's painter. The root component creates one per diagram.
@@ -36,128 +36,132 @@ impl PartialEq for DiagramHandle {
 
 impl DiagramHandle {
     /// Sets the callback that requests a repaint when something other than the run changes.
-    pub fn on_stale(&self, callback: Callback<()>) {
-        *self.0.on_stale.borrow_mut() = Some(callback);
+    pub fn on_repaint(&self, callback: Callback<()>) {
+        *self.0.on_repaint.borrow_mut() = Some(callback);
     }
 
     /// Sets the callback that receives changed data for the surrounding components.
-    pub(super) fn on_told(&self, callback: Option<Callback<Told>>) {
-        *self.0.on_told.borrow_mut() = callback;
-        *self.0.told.borrow_mut() = Told::default();
+    pub(super) fn on_info(&self, callback: Option<Callback<DiagramInfo>>) {
+        *self.0.on_info.borrow_mut() = callback;
+        *self.0.info.borrow_mut() = DiagramInfo::default();
     }
 
     /// Paints the run at its cursor. Called on every frame, and at least once after playback stops.
-    pub fn paint(&self, player: &Run) {
+    pub fn paint(&self, run: &Run) {
         let mut painter = self.0.painter.borrow_mut();
-        painter.paint(player, web_now);
-        if painter.told == *self.0.told.borrow() {
+        painter.paint(run, performance_now);
+        if painter.info == *self.0.info.borrow() {
             return;
         }
-        let told = painter.told.clone();
-        self.0.told.replace(told.clone());
+        let info = painter.info.clone();
+        self.0.info.replace(info.clone());
         // Release the borrow, because the callback may re-enter this handle.
         drop(painter);
-        if let Some(callback) = self.0.on_told.borrow().clone() {
-            callback.emit(told);
+        if let Some(callback) = self.0.on_info.borrow().clone() {
+            callback.emit(info);
         }
     }
 
     /// Returns the visible time window.
-    pub fn window(&self) -> Window {
-        self.ask(|painter| painter.axis.window)
+    pub fn window(&self) -> TimeWindow {
+        self.with_painter(|painter| painter.axis.window)
     }
 
     pub fn theme_changed(&self) {
-        self.tell(|painter| painter.palette = Palette::read("--panel"));
+        self.update_painter(|painter| painter.palette = Palette::read("--panel"));
     }
 
     /// Clears the selection, filters and zoom, for a new run.
-    pub fn forget(&self) {
-        self.tell(|painter| {
-            painter.chosen = None;
+    pub fn reset(&self) {
+        self.update_painter(|painter| {
+            painter.selected = None;
             painter.hover = None;
-            painter.told = Told::default();
-            painter.axis.begin_anew();
+            painter.info = DiagramInfo::default();
+            painter.axis.reset();
         });
     }
 
     /// Highlights the element that is hovered on the stage.
-    pub fn light(&self, target: Option<Target>) {
-        if self.ask(|painter| painter.lit) != target {
-            self.0.painter.borrow_mut().lit = target;
-            self.point_anew();
+    pub fn highlight(&self, target: Option<HitTarget>) {
+        if self.with_painter(|painter| painter.stage_hover) != target {
+            self.0.painter.borrow_mut().stage_hover = target;
+            self.repaint_highlight();
         }
     }
 
     /// Mutates the painter and requests a repaint.
-    pub(super) fn tell(&self, change: impl FnOnce(&mut Painter)) {
+    pub(super) fn update_painter(&self, change: impl FnOnce(&mut DiagramPainter)) {
         {
             let mut painter = self.0.painter.borrow_mut();
             change(&mut painter);
-            painter.soil();
+            painter.invalidate();
         }
-        self.wake();
+        self.request_repaint();
     }
 
-    fn wake(&self) {
-        if let Some(stale) = self.0.on_stale.borrow().clone() {
-            stale.emit(());
+    fn request_repaint(&self) {
+        if let Some(callback) = self.0.on_repaint.borrow().clone() {
+            callback.emit(());
         }
     }
 
-    pub(super) fn ask<T>(&self, look: impl FnOnce(&Painter) -> T) -> T {
-        look(&self.0.painter.borrow())
+    pub(super) fn with_painter<T>(&self, read: impl FnOnce(&DiagramPainter) -> T) -> T {
+        read(&self.0.painter.borrow())
     }
 
-    pub(super) fn turn(&self, turn: impl FnOnce(&mut TimeAxis)) {
-        self.tell(|painter| turn(&mut painter.axis));
+    pub(super) fn update_axis(&self, change: impl FnOnce(&mut TimeAxis)) {
+        self.update_painter(|painter| change(&mut painter.axis));
     }
 
     /// Records the pointer position and the element under it.
-    pub(super) fn point(&self, pointer: Option<Point>, hover: Option<Found>) {
-        let before = {
+    pub(super) fn set_hover(&self, pointer: Option<Point>, hover: Option<DiagramHit>) {
+        let changed = {
             let mut painter = self.0.painter.borrow_mut();
             let pointer = pointer.filter(|_| hover.is_some());
-            let before = std::mem::replace(&mut painter.pointer, pointer);
-            (before, std::mem::replace(&mut painter.hover, hover)) != (pointer, hover)
+            let changed = std::mem::replace(&mut painter.pointer, pointer);
+            (changed, std::mem::replace(&mut painter.hover, hover)) != (pointer, hover)
         };
-        if before {
-            self.point_anew();
+        if changed {
+            self.repaint_highlight();
         }
     }
 
-    fn point_anew(&self) {
-        self.0.painter.borrow_mut().soil_pointed();
-        self.wake();
+    fn repaint_highlight(&self) {
+        self.0.painter.borrow_mut().invalidate_highlight();
+        self.request_repaint();
     }
 
-    pub(super) fn choose(&self, step: Option<u64>) {
-        self.tell(|painter| painter.chosen = step);
+    pub(super) fn select(&self, step: Option<u64>) {
+        self.update_painter(|painter| painter.selected = step);
     }
 
     /// Returns the pointer position in diagram units.
-    pub(super) fn place(&self, event: &MouseEvent) -> Option<Point> {
-        self.ask(|painter| {
-            let rect = painter.parts.as_ref()?.root.get_bounding_client_rect();
-            let pixels = at(
+    pub(super) fn pointer_position(&self, event: &MouseEvent) -> Option<Point> {
+        self.with_painter(|painter| {
+            let rect = painter.elements.as_ref()?.root.get_bounding_client_rect();
+            let pixels = point(
                 f64::from(event.client_x()) - rect.left(),
                 f64::from(event.client_y()) - rect.top(),
             );
-            Some(pixels.times(1.0 / painter.axis.unit))
+            Some(pixels.times(1.0 / painter.axis.scale))
         })
     }
 
     /// Captures the pointer, so that a drag continues outside the diagram.
-    pub(super) fn hold(&self, event: &PointerEvent) {
-        self.ask(|painter| {
-            if let Some(parts) = &painter.parts {
+    pub(super) fn capture_pointer(&self, event: &PointerEvent) {
+        self.with_painter(|painter| {
+            if let Some(parts) = &painter.elements {
                 // Fails only if the pointer is already gone.
                 parts.root.set_pointer_capture(event.pointer_id()).ok();
             }
         });
     }
 
-    pub(super) fn found(&self, p: Point, reach: f64) -> Option<Found> {
-        self.ask(|painter| painter.diagram.found(&painter.axis.lines(), p, reach))
+    pub(super) fn hit_test(&self, p: Point, tolerance: f64) -> Option<DiagramHit> {
+        self.with_painter(|painter| {
+            painter
+                .diagram
+                .hit_test(&painter.axis.lines(), p, tolerance)
+        })
     }
 }

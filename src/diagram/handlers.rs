@@ -3,197 +3,222 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use quorate_core::ids::Peer;
-use quorate_render::diagram::Found;
-use quorate_render::diagram::spacetime::FOOT;
+use quorate_core::ids::Endpoint;
+use quorate_render::diagram::DiagramHit;
+use quorate_render::diagram::spacetime::FOOTER_HEIGHT;
 use quorate_render::geometry::Point;
-use quorate_render::interaction::hit::Target;
-use quorate_run::view_model::spacetime::Spot;
+use quorate_render::interaction::hit::HitTarget;
+use quorate_run::view_model::spacetime::DiagramEvent;
 use quorate_session::Intent;
 use yew::prelude::*;
 
 use super::axis::TimeAxis;
 use super::handle::DiagramHandle;
-use super::painter::MOUSE;
+use super::painter::MOUSE_TOLERANCE;
 use crate::stage::StageHandle;
 
 /// Hit tolerance for touch and pen input, in diagram units.
-const FINGER: f64 = 15.0;
+const TOUCH_TOLERANCE: f64 = 15.0;
 /// A pointer that moves less than this is a click rather than a drag.
-const STILL: f64 = 4.0;
+const DRAG_THRESHOLD: f64 = 4.0;
 
 #[derive(Default)]
-pub struct Grip {
+pub struct PointerState {
     /// The id and last position of each pressed pointer.
     pointers: Vec<(i32, Point)>,
     /// Where the first pointer was pressed.
-    from: Point,
+    origin: Point,
     moved: bool,
 }
 
 #[derive(Clone)]
-pub struct Handlers {
+pub struct DiagramHandlers {
     pub handle: DiagramHandle,
     pub stage: StageHandle,
-    pub grip: Rc<RefCell<Grip>>,
+    pub pointer_state: Rc<RefCell<PointerState>>,
     pub on_intent: Callback<Intent>,
 }
 
-fn reach(event: &PointerEvent) -> f64 {
+fn tolerance(event: &PointerEvent) -> f64 {
     if event.pointer_type() == "mouse" {
-        MOUSE
+        MOUSE_TOLERANCE
     } else {
-        FINGER
+        TOUCH_TOLERANCE
     }
 }
 
-impl Handlers {
+impl DiagramHandlers {
     pub fn press(&self, event: &PointerEvent) {
         if event.button() != 0 {
             return;
         }
-        let Some(p) = self.handle.place(event) else {
+        let Some(p) = self.handle.pointer_position(event) else {
             return;
         };
-        self.handle.hold(event);
-        let mut grip = self.grip.borrow_mut();
-        if grip.pointers.is_empty() {
-            grip.from = p;
-            grip.moved = false;
+        self.handle.capture_pointer(event);
+        let mut pointer_state = self.pointer_state.borrow_mut();
+        if pointer_state.pointers.is_empty() {
+            pointer_state.origin = p;
+            pointer_state.moved = false;
         }
-        grip.pointers.push((event.pointer_id(), p));
+        pointer_state.pointers.push((event.pointer_id(), p));
     }
 
     pub fn move_to(&self, event: &PointerEvent) {
-        let Some(p) = self.handle.place(event) else {
+        let Some(p) = self.handle.pointer_position(event) else {
             return;
         };
-        let mut grip = self.grip.borrow_mut();
-        let known = grip
+        let mut pointer_state = self.pointer_state.borrow_mut();
+        let index = pointer_state
             .pointers
             .iter()
             .position(|(id, _)| *id == event.pointer_id());
-        let Some(known) = known else {
-            drop(grip);
-            self.hover(p, reach(event));
+        let Some(index) = index else {
+            drop(pointer_state);
+            self.hover(p, tolerance(event));
             return;
         };
-        let before = std::mem::replace(&mut grip.pointers[known].1, p);
-        grip.moved |= grip.from.distance(p) > STILL;
-        if !grip.moved {
+        let before = std::mem::replace(&mut pointer_state.pointers[index].1, p);
+        pointer_state.moved |= pointer_state.origin.distance(p) > DRAG_THRESHOLD;
+        if !pointer_state.moved {
             return;
         }
-        let other = grip
+        let other = pointer_state
             .pointers
             .iter()
-            .map(|(_, at)| *at)
-            .nth(1 - known.min(1));
-        let several = grip.pointers.len() > 1;
-        drop(grip);
-        self.let_go();
-        match other.filter(|_| several) {
+            .map(|(_, position)| *position)
+            .nth(1 - index.min(1));
+        let is_multi_touch = pointer_state.pointers.len() > 1;
+        drop(pointer_state);
+        self.clear_hover();
+        match other.filter(|_| is_multi_touch) {
             // Two fingers pinch to zoom and pan together.
             Some(other) => {
-                let wide = |a: Point| (a.x - other.x).abs().max(20.0);
+                let spread = |a: Point| (a.x - other.x).abs().max(20.0);
                 let middle = f64::midpoint(p.x, other.x);
-                let factor = (wide(before) / wide(p)).clamp(0.5, 2.0);
-                self.handle.turn(|axis| axis.zoom(Some(middle), factor));
+                let factor = (spread(before) / spread(p)).clamp(0.5, 2.0);
+                self.handle
+                    .update_axis(|axis| axis.zoom(Some(middle), factor));
                 self.drag((p.x - before.x) / 2.0);
             }
             None => self.drag(p.x - before.x),
         }
     }
 
-    fn drag(&self, way: f64) {
-        if way != 0.0 {
-            self.handle.turn(|axis| {
+    fn drag(&self, dx: f64) {
+        if dx != 0.0 {
+            self.handle.update_axis(|axis| {
                 let lines = axis.lines();
-                axis.pan(-way / (lines.right - lines.left));
+                axis.pan(-dx / (lines.right - lines.left));
             });
         }
     }
 
     pub fn release(&self, event: &PointerEvent) {
-        let (was_first, moved) = {
-            let mut grip = self.grip.borrow_mut();
-            let before = grip.pointers.len();
-            grip.pointers.retain(|(id, _)| *id != event.pointer_id());
-            (before == 1 && grip.pointers.is_empty(), grip.moved)
+        let (was_only, moved) = {
+            let mut pointer_state = self.pointer_state.borrow_mut();
+            let before = pointer_state.pointers.len();
+            pointer_state
+                .pointers
+                .retain(|(id, _)| *id != event.pointer_id());
+            (
+                before == 1 && pointer_state.pointers.is_empty(),
+                pointer_state.moved,
+            )
         };
-        if !was_first || moved {
+        if !was_only || moved {
             return;
         }
-        let Some(p) = self.handle.place(event) else {
+        let Some(p) = self.handle.pointer_position(event) else {
             return;
         };
-        self.click(p, reach(event));
+        self.click(p, tolerance(event));
     }
 
     pub fn cancel(&self, event: &PointerEvent) {
-        let mut grip = self.grip.borrow_mut();
-        grip.pointers.retain(|(id, _)| *id != event.pointer_id());
+        let mut pointer_state = self.pointer_state.borrow_mut();
+        pointer_state
+            .pointers
+            .retain(|(id, _)| *id != event.pointer_id());
     }
 
     pub fn leave(&self, _: &PointerEvent) {
-        self.let_go();
+        self.clear_hover();
     }
 
     fn click(&self, p: Point, reach: f64) {
-        let foot = self.handle.ask(|painter| painter.axis.sheet().room.1) - FOOT;
-        if p.y > foot {
-            return self.go_to(p);
+        let axis_top = self
+            .handle
+            .with_painter(|painter| painter.axis.sheet().dimensions.1)
+            - FOOTER_HEIGHT;
+        if p.y > axis_top {
+            return self.seek_to(p);
         }
-        let found = self.handle.found(p, reach);
-        self.handle.choose(match found {
-            Some(Found::Event(spot)) => Some(spot.step),
-            Some(Found::Way(way)) => Some(way.taken_in.unwrap_or(way.sent_in)),
+        let hit = self.handle.hit_test(p, reach);
+        self.handle.select(match hit {
+            Some(DiagramHit::Event(event)) => Some(event.step),
+            Some(DiagramHit::Message(edge)) => Some(edge.receive_step.unwrap_or(edge.send_step)),
             _ => None,
         });
-        if let Some(target) = found.and_then(target) {
+        if let Some(target) = hit.and_then(stage_target) {
             self.on_intent.emit(Intent::Select(Some(target).into()));
         }
     }
 
     /// Seeks to the time under a double click.
-    pub fn double(&self, event: &MouseEvent) {
-        if let Some(p) = self.handle.place(event) {
-            self.go_to(p);
+    pub fn double_click(&self, event: &MouseEvent) {
+        if let Some(p) = self.handle.pointer_position(event) {
+            self.seek_to(p);
         }
     }
 
-    fn go_to(&self, p: Point) {
-        let time = self.handle.ask(|painter| painter.axis.nearest_time(p.x));
+    fn seek_to(&self, p: Point) {
+        let time = self
+            .handle
+            .with_painter(|painter| painter.axis.nearest_time(p.x));
         self.on_intent.emit(Intent::GoToTime(time));
     }
 
     fn hover(&self, p: Point, reach: f64) {
-        let found = self.handle.found(p, reach);
-        self.handle.point(Some(p), found);
-        self.stage.light(found.and_then(target));
+        let hit = self.handle.hit_test(p, reach);
+        self.handle.set_hover(Some(p), hit);
+        self.stage.highlight(hit.and_then(stage_target));
     }
 
-    fn let_go(&self) {
-        self.handle.point(None, None);
-        self.stage.light(None);
+    fn clear_hover(&self) {
+        self.handle.set_hover(None, None);
+        self.stage.highlight(None);
     }
 
-    pub fn key(&self, event: &KeyboardEvent) {
+    pub fn key_down(&self, event: &KeyboardEvent) {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
         match event.key().as_str() {
-            "ArrowRight" => self.walk(|spots, chosen, _| beside(spots, chosen, true)),
-            "ArrowLeft" => self.walk(|spots, chosen, _| beside(spots, chosen, false)),
-            "ArrowDown" => self.walk(|spots, chosen, peers| across(spots, chosen, peers, 1)),
-            "ArrowUp" => self.walk(|spots, chosen, peers| across(spots, chosen, peers, -1)),
-            "Enter" => self.go_to_chosen(),
-            "+" | "=" => self.handle.turn(|axis| axis.zoom(None, 0.5)),
-            "-" => self.handle.turn(|axis| axis.zoom(None, 2.0)),
-            "0" => self.handle.turn(TimeAxis::fit),
-            "PageDown" => self.handle.turn(|axis| axis.pan(0.5)),
-            "PageUp" => self.handle.turn(|axis| axis.pan(-0.5)),
-            "Escape" if self.handle.ask(|painter| painter.chosen.is_some()) => {
-                self.handle.choose(None);
+            "ArrowRight" => {
+                self.move_selection(|events, selected, _| along_lifeline(events, selected, true))
+            }
+            "ArrowLeft" => {
+                self.move_selection(|events, selected, _| along_lifeline(events, selected, false))
+            }
+            "ArrowDown" => self.move_selection(|events, selected, peers| {
+                across_lifelines(events, selected, peers, 1)
+            }),
+            "ArrowUp" => self.move_selection(|events, selected, peers| {
+                across_lifelines(events, selected, peers, -1)
+            }),
+            "Enter" => self.seek_to_selected(),
+            "+" | "=" => self.handle.update_axis(|axis| axis.zoom(None, 0.5)),
+            "-" => self.handle.update_axis(|axis| axis.zoom(None, 2.0)),
+            "0" => self.handle.update_axis(TimeAxis::fit),
+            "PageDown" => self.handle.update_axis(|axis| axis.pan(0.5)),
+            "PageUp" => self.handle.update_axis(|axis| axis.pan(-0.5)),
+            "Escape"
+                if self
+                    .handle
+                    .with_painter(|painter| painter.selected.is_some()) =>
+            {
+                self.handle.select(None);
             }
             _ => return,
         }
@@ -203,64 +228,76 @@ impl Handlers {
     }
 
     /// Selects the visible event that `next` picks, given the current selection.
-    fn walk(&self, next: impl FnOnce(&[Spot], Option<&Spot>, &[Peer]) -> Option<Spot>) {
-        let found = self.handle.ask(|painter| {
+    fn move_selection(
+        &self,
+        next: impl FnOnce(&[DiagramEvent], Option<&DiagramEvent>, &[Endpoint]) -> Option<DiagramEvent>,
+    ) {
+        let hit = self.handle.with_painter(|painter| {
             let events = painter.diagram.events.iter();
-            let spots: Vec<Spot> = events.map(|(_, spot)| *spot).collect();
-            let peers: Vec<Peer> = painter.axis.lines().peers().collect();
-            let mut chosen = spots
+            let events: Vec<DiagramEvent> = events.map(|(_, event)| *event).collect();
+            let peers: Vec<Endpoint> = painter.axis.lines().peers().collect();
+            let mut selected = events
                 .iter()
-                .filter(|spot| Some(spot.step) == painter.chosen);
-            next(&spots, chosen.next(), &peers)
+                .filter(|event| Some(event.step) == painter.selected);
+            next(&events, selected.next(), &peers)
         });
-        if let Some(spot) = found {
-            self.handle.choose(Some(spot.step));
+        if let Some(event) = hit {
+            self.handle.select(Some(event.step));
         }
     }
 
-    pub fn go_to_chosen(&self) {
-        if let Some(step) = self.handle.ask(|painter| painter.chosen) {
+    pub fn seek_to_selected(&self) {
+        if let Some(step) = self.handle.with_painter(|painter| painter.selected) {
             self.on_intent.emit(Intent::GoToStep(step + 1));
         }
     }
 }
 
 /// Returns the stage element that corresponds to a diagram element.
-fn target(found: Found) -> Option<Target> {
-    match found {
-        Found::Event(spot) => Some(spot.peer.into()),
-        Found::Line(peer) => Some(peer.into()),
-        Found::Way(way) => Some(Target::Message(way.arrow.message)),
-        Found::Mark(_) => None,
+fn stage_target(hit: DiagramHit) -> Option<HitTarget> {
+    match hit {
+        DiagramHit::Event(event) => Some(event.peer.into()),
+        DiagramHit::Lifeline(peer) => Some(peer.into()),
+        DiagramHit::Message(edge) => Some(HitTarget::Message(edge.arrow.message)),
+        DiagramHit::Marker(_) => None,
     }
 }
 
 /// Returns the next or previous event on the selected event's lifeline, or the first event if none
 /// is selected.
-fn beside(spots: &[Spot], chosen: Option<&Spot>, on: bool) -> Option<Spot> {
-    let Some(chosen) = chosen else {
-        return spots.first().copied();
+fn along_lifeline(
+    events: &[DiagramEvent],
+    selected: Option<&DiagramEvent>,
+    forward: bool,
+) -> Option<DiagramEvent> {
+    let Some(selected) = selected else {
+        return events.first().copied();
     };
-    let mut on_line = spots.iter().filter(|spot| spot.peer == chosen.peer);
-    let next = if on {
-        on_line.find(|spot| spot.step > chosen.step)
+    let mut on_line = events.iter().filter(|event| event.peer == selected.peer);
+    let next = if forward {
+        on_line.find(|event| event.step > selected.step)
     } else {
-        on_line.rfind(|spot| spot.step < chosen.step)
+        on_line.rfind(|event| event.step < selected.step)
     };
     next.copied()
 }
 
-/// Returns the event closest in time on the nearest non-empty lifeline in direction `by`.
-fn across(spots: &[Spot], chosen: Option<&Spot>, peers: &[Peer], by: isize) -> Option<Spot> {
-    let Some(chosen) = chosen else {
-        return spots.first().copied();
+/// Returns the event closest in time on the nearest non-empty lifeline in direction `direction`.
+fn across_lifelines(
+    events: &[DiagramEvent],
+    selected: Option<&DiagramEvent>,
+    peers: &[Endpoint],
+    direction: isize,
+) -> Option<DiagramEvent> {
+    let Some(selected) = selected else {
+        return events.first().copied();
     };
-    let mut line = peers.iter().position(|peer| *peer == chosen.peer)?;
+    let mut line = peers.iter().position(|peer| *peer == selected.peer)?;
     loop {
-        line = line.checked_add_signed(by)?;
+        line = line.checked_add_signed(direction)?;
         let peer = *peers.get(line)?;
-        let there = spots.iter().filter(|spot| spot.peer == peer);
-        let nearest = there.min_by_key(|spot| spot.at.0.abs_diff(chosen.at.0));
+        let on_line = events.iter().filter(|event| event.peer == peer);
+        let nearest = on_line.min_by_key(|event| event.at.0.abs_diff(selected.at.0));
         if nearest.is_some() {
             return nearest.copied();
         }
@@ -270,33 +307,48 @@ fn across(spots: &[Spot], chosen: Option<&Spot>, peers: &[Peer], by: isize) -> O
 #[cfg(test)]
 mod tests {
     use quorate_core::ids::{Micros, NodeId};
-    use quorate_run::view_model::spacetime::Sort;
+    use quorate_run::view_model::spacetime::DiagramEventKind;
 
     use super::*;
 
     #[test]
-    fn keys_walk_along_a_line_and_from_line_to_line() {
+    fn arrow_keys_move_along_and_across_lifelines() {
         let (a, b, c) = (NodeId(0).into(), NodeId(1).into(), NodeId(2).into());
-        let spot = |step, at, peer| Spot {
+        let event = |step, micros, peer| DiagramEvent {
             step,
-            at: Micros(at),
+            at: Micros(micros),
             peer,
-            sort: Sort::Rang,
+            kind: DiagramEventKind::TimerFired,
         };
-        let spots = [
-            spot(1, 10, a),
-            spot(2, 20, c),
-            spot(3, 30, a),
-            spot(4, 90, c),
+        let events = [
+            event(1, 10, a),
+            event(2, 20, c),
+            event(3, 30, a),
+            event(4, 90, c),
         ];
         let peers = [a, b, c];
-        assert_eq!(beside(&spots, None, true), Some(spots[0]));
-        assert_eq!(beside(&spots, Some(&spots[0]), true), Some(spots[2]));
-        assert_eq!(beside(&spots, Some(&spots[2]), true), None);
-        assert_eq!(beside(&spots, Some(&spots[3]), false), Some(spots[1]));
+        assert_eq!(along_lifeline(&events, None, true), Some(events[0]));
+        assert_eq!(
+            along_lifeline(&events, Some(&events[0]), true),
+            Some(events[2])
+        );
+        assert_eq!(along_lifeline(&events, Some(&events[2]), true), None);
+        assert_eq!(
+            along_lifeline(&events, Some(&events[3]), false),
+            Some(events[1])
+        );
         // The middle lifeline has no events and is skipped.
-        assert_eq!(across(&spots, Some(&spots[2]), &peers, 1), Some(spots[1]));
-        assert_eq!(across(&spots, Some(&spots[3]), &peers, -1), Some(spots[2]));
-        assert_eq!(across(&spots, Some(&spots[0]), &peers, -1), None);
+        assert_eq!(
+            across_lifelines(&events, Some(&events[2]), &peers, 1),
+            Some(events[1])
+        );
+        assert_eq!(
+            across_lifelines(&events, Some(&events[3]), &peers, -1),
+            Some(events[2])
+        );
+        assert_eq!(
+            across_lifelines(&events, Some(&events[0]), &peers, -1),
+            None
+        );
     }
 }

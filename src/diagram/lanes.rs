@@ -3,100 +3,105 @@
 
 use quorate_core::i18n::render;
 use quorate_core::key;
-use quorate_render::diagram::Sheet;
-use quorate_render::text_metrics::{shorten, width};
+use quorate_render::diagram::DiagramSpec;
+use quorate_render::text_metrics::{ellipsize, text_width};
 use quorate_run::Run;
-use quorate_run::view_model::{BranchId, Lane, Moment};
+use quorate_run::view_model::{BranchId, BranchSummary, RunPosition};
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use crate::context::{Page, use_page};
-use crate::stage::num;
+use crate::context::{AppContext, use_app_context};
+use crate::stage::format_coord;
 
 #[derive(Clone, PartialEq, Default)]
-pub struct LanesShown {
-    lanes: Vec<Lane>,
+pub struct BranchLanesData {
+    branches: Vec<BranchSummary>,
     current: BranchId,
     /// The geometry of the diagram above.
-    sheet: Sheet,
+    sheet: DiagramSpec,
     /// CSS pixels per diagram unit.
-    unit: f64,
+    scale: f64,
 }
 
-impl LanesShown {
-    pub fn of(player: &Run, sheet: Sheet, unit: f64) -> LanesShown {
-        let lanes = player.lanes();
+impl BranchLanesData {
+    pub fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> BranchLanesData {
+        let branches = run.branch_summaries();
         // A run with one branch shows no lanes.
-        if lanes.len() < 2 {
-            return LanesShown::default();
+        if branches.len() < 2 {
+            return BranchLanesData::default();
         }
-        LanesShown {
-            lanes,
-            current: player.lane(),
+        BranchLanesData {
+            branches,
+            current: run.current_branch_id(),
             sheet,
-            unit,
+            scale,
         }
     }
 }
 
 #[derive(PartialEq, Properties)]
-pub struct LanesProps {
-    pub shown: LanesShown,
+pub struct BranchLanesProps {
+    pub data: BranchLanesData,
 }
 
-const PITCH: f64 = 16.0;
-const TEXT: f64 = 12.0;
+const ROW_HEIGHT: f64 = 16.0;
+const FONT_SIZE: f64 = 12.0;
 
 #[component]
-pub fn Lanes(props: &LanesProps) -> Html {
-    let page = use_page();
-    let shown = &props.shown;
-    if shown.lanes.is_empty() {
+pub fn BranchLanes(props: &BranchLanesProps) -> Html {
+    let page = use_app_context();
+    let data = &props.data;
+    if data.branches.is_empty() {
         return html! { <div class="lanes" hidden=true /> };
     }
-    let (width, _) = shown.sheet.room;
-    let height = PITCH * shown.lanes.len() as f64 + 4.0;
-    let lanes = shown.lanes.iter().enumerate();
+    let (width, _) = data.sheet.dimensions;
+    let height = ROW_HEIGHT * data.branches.len() as f64 + 4.0;
+    let lanes = data.branches.iter().enumerate();
     html! {
         <div class="lanes" data-testid="lane-tree">
-            <svg width={num(width * shown.unit)} height={num(height * shown.unit)}
+            <svg width={format_coord(width * data.scale)} height={format_coord(height * data.scale)}
                 viewBox={format!("0 0 {width:.1} {height:.1}")} role="group"
                 aria-label={page.t(key!("stage.lanes"))}>
-                { for lanes.map(|(row, lane)| one(&page, shown, row, lane)) }
+                { for lanes.map(|(row, lane)| branch_lane(&page, data, row, lane)) }
             </svg>
         </div>
     }
 }
 
-fn one(page: &Page, shown: &LanesShown, row: usize, lane: &Lane) -> Html {
-    let (total, _) = shown.sheet.room;
-    let lines = shown.sheet.lines();
-    let here = lane.id == shown.current;
+fn branch_lane(
+    page: &AppContext,
+    data: &BranchLanesData,
+    row: usize,
+    lane: &BranchSummary,
+) -> Html {
+    let (total_width, _) = data.sheet.dimensions;
+    let lines = data.sheet.lifelines();
+    let is_current = lane.id == data.current;
     let x = |at| {
-        let x = lines.x(shown.sheet.window, at);
+        let x = lines.x(data.sheet.window, at);
         x.clamp(lines.left, lines.right.max(lines.left))
     };
-    let y = |row: usize| PITCH * (row as f64 + 0.5) + 2.0;
-    let from = lane.parent.map_or(lines.left, |(_, parted)| x(parted.at));
+    let y = |row: usize| ROW_HEIGHT * (row as f64 + 0.5) + 2.0;
+    let from = lane.parent.map_or(lines.left, |(_, fork)| x(fork.at));
     // A branch loaded from a link may not have been simulated up to its fork yet.
     let to = x(lane.end.at).max(from);
     let parent_row = lane
         .parent
-        .and_then(|(parent, parted)| row_of(shown, owner(shown, parent, parted)));
+        .and_then(|(parent, fork)| row_of(data, owner(data, parent, fork)));
     // Down from the parent's lane, then to the right.
     let path = match parent_row {
         Some(parent) => format!(
             "M{} {}V{}H{}",
-            num(from),
-            num(y(parent)),
-            num(y(row)),
-            num(to.max(from + 10.0))
+            format_coord(from),
+            format_coord(y(parent)),
+            format_coord(y(row)),
+            format_coord(to.max(from + 10.0))
         ),
         None => format!(
             "M{} {}H{}",
-            num(from),
-            num(y(row)),
-            num(to.max(from + 10.0))
+            format_coord(from),
+            format_coord(y(row)),
+            format_coord(to.max(from + 10.0))
         ),
     };
     let name = lane.name.as_ref().map_or_else(
@@ -104,52 +109,52 @@ fn one(page: &Page, shown: &LanesShown, row: usize, lane: &Lane) -> Html {
         |name| render(name, page.lang),
     );
     // Place the label after the end of the lane, or over it if there is no space.
-    let room = total * 0.45;
-    let words = shorten(&name, TEXT, room);
-    let wide = width(&words, TEXT) + 8.0;
-    let text_x = if to + 8.0 + wide < total {
+    let max_width = total_width * 0.45;
+    let label = ellipsize(&name, FONT_SIZE, max_width);
+    let label_width = text_width(&label, FONT_SIZE) + 8.0;
+    let text_x = if to + 8.0 + label_width < total_width {
         to + 8.0
     } else {
-        total - wide
+        total_width - label_width
     };
-    let go = page.wants::<()>(Intent::Lane(lane.id));
-    let onclick = go.reform(|_: MouseEvent| ());
+    let switch_branch = page.callback::<()>(Intent::SwitchBranch(lane.id));
+    let onclick = switch_branch.reform(|_: MouseEvent| ());
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             event.stop_propagation();
-            go.emit(());
+            switch_branch.emit(());
         }
     };
     html! {
-        <g key={lane.id.0} class={classes!("lane", here.then_some("here"))} role="button" tabindex="0"
+        <g key={lane.id.0} class={classes!("lane", is_current.then_some("here"))} role="button" tabindex="0"
             data-testid={format!("lane-{}", lane.id.0)} aria-label={name}
-            aria-current={here.then_some("true")} {onclick} {onkeydown}>
-            <rect class="lane-hit" x="0" y={num(y(row) - PITCH / 2.0)} width={num(total)}
-                height={num(PITCH)} />
+            aria-current={is_current.then_some("true")} {onclick} {onkeydown}>
+            <rect class="lane-hit" x="0" y={format_coord(y(row) - ROW_HEIGHT / 2.0)} width={format_coord(total_width)}
+                height={format_coord(ROW_HEIGHT)} />
             <path class="lane-line" d={path} />
-            <circle class="lane-end" cx={num(to)} cy={num(y(row))} r={if here { "4.5" } else { "3" }} />
-            <text class="lane-name" x={num(text_x)} y={num(y(row) + 4.0)}>{ words }</text>
+            <circle class="lane-end" cx={format_coord(to)} cy={format_coord(y(row))} r={if is_current { "4.5" } else { "3" }} />
+            <text class="lane-name" x={format_coord(text_x)} y={format_coord(y(row) + 4.0)}>{ label }</text>
         </g>
     }
 }
 
-/// Returns the branch whose lane shows `moment`. Positions before a branch's fork belong to an
+/// Returns the branch whose lane shows `position`. Positions before a branch's fork belong to an
 /// ancestor.
-fn owner(shown: &LanesShown, branch: BranchId, moment: Moment) -> BranchId {
+fn owner(data: &BranchLanesData, branch: BranchId, position: RunPosition) -> BranchId {
     let mut owner = branch;
     // Parents are older than their children, so this terminates. The bound guards against corrupt
     // data.
-    for _ in 0..shown.lanes.len() {
-        let lane = shown.lanes.iter().find(|lane| lane.id == owner);
+    for _ in 0..data.branches.len() {
+        let lane = data.branches.iter().find(|lane| lane.id == owner);
         match lane.and_then(|lane| lane.parent) {
-            Some((parent, parted)) if moment.step < parted.step => owner = parent,
+            Some((parent, fork)) if position.step < fork.step => owner = parent,
             _ => break,
         }
     }
     owner
 }
 
-fn row_of(shown: &LanesShown, branch: BranchId) -> Option<usize> {
-    shown.lanes.iter().position(|lane| lane.id == branch)
+fn row_of(data: &BranchLanesData, branch: BranchId) -> Option<usize> {
+    data.branches.iter().position(|lane| lane.id == branch)
 }

@@ -10,20 +10,20 @@ pub mod painter;
 pub mod recorded_history;
 pub mod timeline;
 
-use quorate_core::i18n::{Lang, TextKey, render, span, t};
+use quorate_core::i18n::{Lang, TextKey, format_duration, render, t};
 use quorate_core::{key, say};
-use quorate_render::diagram::spacetime::Size;
+use quorate_render::diagram::spacetime::DiagramSize;
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
+use crate::context::{Button, use_app_context};
 use crate::stage::StageHandle;
-use crate::widgets::{filled_icons, icon};
-use axis::{Axis, TimeAxis, use_axis};
+use crate::widgets::{filled_icon, filled_icons};
+use axis::{MountedDiagram, TimeAxis, use_axis};
 pub use handle::DiagramHandle;
-use handlers::{Grip, Handlers};
-use painter::{Chosen, Told};
-use recorded_history::RealLanes;
+use handlers::{DiagramHandlers, PointerState};
+use painter::{DiagramInfo, SelectedEvent};
+use recorded_history::RecordedLanes;
 pub use timeline::TimelineView;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -36,77 +36,85 @@ pub struct DiagramProps {
 
 #[component]
 pub fn DiagramView(props: &DiagramProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let lang = page.lang;
-    let grip = use_mut_ref(Grip::default);
+    let pointers = use_mut_ref(PointerState::default);
     let handle = &props.handle;
-    let Axis { root, inside, told } = use_axis(handle, Size::Large, props.nodes, props.clients);
+    let MountedDiagram {
+        root,
+        children: content,
+        info,
+    } = use_axis(handle, DiagramSize::Large, props.nodes, props.clients);
 
-    let handlers = Handlers {
+    let handlers = DiagramHandlers {
         handle: handle.clone(),
         stage: props.stage.clone(),
-        grip,
+        pointer_state: pointers,
         on_intent: page.on_intent,
     };
-    let pointer = |act: fn(&Handlers, &PointerEvent)| {
+    let pointer = |handler: fn(&DiagramHandlers, &PointerEvent)| {
         let handlers = handlers.clone();
-        Callback::from(move |event: PointerEvent| act(&handlers, &event))
+        Callback::from(move |event: PointerEvent| handler(&handlers, &event))
     };
     let onkeydown = {
         let handlers = handlers.clone();
-        Callback::from(move |event: KeyboardEvent| handlers.key(&event))
+        Callback::from(move |event: KeyboardEvent| handlers.key_down(&event))
     };
     let ondblclick = {
         let handlers = handlers.clone();
-        Callback::from(move |event: MouseEvent| handlers.double(&event))
+        Callback::from(move |event: MouseEvent| handlers.double_click(&event))
     };
     html! {
         <section class="diagram" data-testid="diagram" aria-label={t(lang, key!("diagram.title"))}>
-            { head(handle, &told, lang) }
+            { header(handle, &info, lang) }
             <div key="axis" class="timeline-axis diagram-axis" role="application" tabindex="0" data-testid="diagram-axis"
                 aria-label={t(lang, key!("diagram.title"))} aria-describedby="diagram-words" ref={root}
-                {onkeydown} onpointerdown={pointer(Handlers::press)} onpointermove={pointer(Handlers::move_to)}
-                onpointerup={pointer(Handlers::release)} onpointercancel={pointer(Handlers::cancel)}
-                onpointerleave={pointer(Handlers::leave)} {ondblclick}>
-                { inside }
+                {onkeydown} onpointerdown={pointer(DiagramHandlers::press)} onpointermove={pointer(DiagramHandlers::move_to)}
+                onpointerup={pointer(DiagramHandlers::release)} onpointercancel={pointer(DiagramHandlers::cancel)}
+                onpointerleave={pointer(DiagramHandlers::leave)} {ondblclick}>
+                { content }
             </div>
-            <RealLanes key="real" shown={told.real.clone()} />
-            { words(&told, lang, &handlers) }
+            <RecordedLanes key="real" data={info.recorded.clone()} />
+            { selection_summary(&info, lang, &handlers) }
         </section>
     }
 }
 
 /// Renders the title and the filter and zoom controls.
-fn head(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
-    let zoom = |id: &'static str, path, label, act: fn(&mut TimeAxis)| {
+fn header(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
+    let zoom = |id: &'static str, path, label, handler: fn(&mut TimeAxis)| {
         let (label, handle) = (t(lang, label), handle.clone());
         html! {
             <button type="button" class="square" data-testid={id} title={label} aria-label={label}
-                onclick={move |_| handle.turn(act)}>
-                { icon(path) }
+                onclick={move |_| handle.update_axis(handler)}>
+                { filled_icon(path) }
             </button>
         }
     };
-    let fold = {
+    let toggle_background = {
         let handle = handle.clone();
-        move |_| handle.tell(|painter| painter.told.unfolded = !painter.told.unfolded)
+        move |_| {
+            handle.update_painter(|painter| {
+                painter.info.expand_background = !painter.info.expand_background
+            })
+        }
     };
     html! {
         <div key="head" class="diagram-head">
             <h2 class="eyebrow">{ t(lang, key!("diagram.title")) }</h2>
             <div class="diagram-tools" role="toolbar" aria-label={t(lang, key!("diagram.tools"))}>
-                if told.any_background {
+                if info.has_background {
                     <button type="button" class="small" data-testid="diagram-fold"
-                        title={t(lang, key!("diagram.fold_hint"))} aria-pressed={(!told.unfolded).to_string()}
-                        onclick={fold}>
+                        title={t(lang, key!("diagram.fold_hint"))} aria-pressed={(!info.expand_background).to_string()}
+                        onclick={toggle_background}>
                         { t(lang, key!("diagram.fold")) }
                     </button>
                 }
-                { kinds(handle, told, lang) }
+                { kind_filter(handle, info, lang) }
                 { zoom("diagram-out", filled_icons::MINUS, key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
                 { zoom("diagram-in", filled_icons::PLUS, key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
                 { zoom("diagram-fit", filled_icons::WIDE, key!("stage.zoom_fit"), TimeAxis::fit) }
-                <Button id="diagram-close" wants={Intent::Use(Tool::Diagram)} icon={filled_icons::CLOSE}
+                <Button id="diagram-close" intent={Intent::OpenTool(Tool::Diagram)} icon={filled_icons::CLOSE}
                     label={t(lang, key!("diagram.close"))} class="square quiet" />
             </div>
         </div>
@@ -114,19 +122,19 @@ fn head(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
 }
 
 /// Renders the message kind filter.
-fn kinds(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
-    let hidden = &told.hidden;
+fn kind_filter(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
+    let hidden = &info.hidden;
     let label = match hidden.len() as u32 {
         0 => t(lang, key!("diagram.kinds")).to_owned(),
         count => render(&say!("diagram.kinds_hidden", count = count), lang),
     };
-    let choice = |kind: TextKey| {
+    let checkbox = |kind: TextKey| {
         let handle = handle.clone();
-        let hide_or_show = move |_| {
-            handle.tell(|painter| {
-                let hidden = &mut painter.told.hidden;
-                match hidden.iter().position(|known| *known == kind) {
-                    Some(place) => drop(hidden.remove(place)),
+        let toggle = move |_| {
+            handle.update_painter(|painter| {
+                let hidden = &mut painter.info.hidden;
+                match hidden.iter().position(|other| *other == kind) {
+                    Some(index) => drop(hidden.remove(index)),
                     None => hidden.push(kind),
                 }
             });
@@ -134,53 +142,53 @@ fn kinds(handle: &DiagramHandle, told: &Told, lang: Lang) -> Html {
         html! {
             <label key={kind.name()} class="check">
                 <input type="checkbox" data-testid={format!("kind-{kind}")}
-                    checked={!hidden.contains(&kind)} onchange={hide_or_show} />
-                <span>{ outline_of(t(lang, kind)) }</span>
+                    checked={!hidden.contains(&kind)} onchange={toggle} />
+                <span>{ elide_placeholders(t(lang, kind)) }</span>
             </label>
         }
     };
     html! {
         <details class="diagram-kinds" data-testid="diagram-kinds">
             <summary>{ label }</summary>
-            <div class="diagram-kind-list">{ for told.kinds.iter().copied().map(choice) }</div>
+            <div class="diagram-kind-list">{ for info.kinds.iter().copied().map(checkbox) }</div>
         </details>
     }
 }
 
 /// Replaces each placeholder in a message template with an ellipsis.
-fn outline_of(text: &str) -> String {
-    let mut outline = String::new();
+fn elide_placeholders(text: &str) -> String {
+    let mut elided = String::new();
     let mut rest = text;
-    while let Some((before, gap)) = rest.split_once('{') {
-        outline.push_str(before);
-        outline.push('…');
-        rest = gap.split_once('}').map_or("", |(_, after)| after);
+    while let Some((before, placeholder)) = rest.split_once('{') {
+        elided.push_str(before);
+        elided.push('…');
+        rest = placeholder.split_once('}').map_or("", |(_, after)| after);
     }
-    outline.push_str(rest);
-    outline
+    elided.push_str(rest);
+    elided
 }
 
 /// Describes the selected event and its causal past and future, or shows a usage hint.
-fn words(told: &Told, lang: Lang, handlers: &Handlers) -> Html {
+fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers) -> Html {
     let handlers = handlers.clone();
     html! {
         <p key="words" class="diagram-words" id="diagram-words" aria-live="polite"
             data-testid="diagram-words">
-            if let Some(Chosen { event, led, followed }) = &told.chosen {
+            if let Some(SelectedEvent { event, past_count, future_count }) = &info.selected {
                 <>
                     <span class="diagram-event">
-                        { span(event.at, lang) }
+                        { format_duration(event.at, lang) }
                         { " · " }
-                        { render(&event.what, lang) }
+                        { render(&event.description, lang) }
                     </span>
                     <span class="diagram-led">
-                        { render(&say!("diagram.led", count = *led as u32), lang) }
+                        { render(&say!("diagram.led", count = *past_count as u32), lang) }
                     </span>
                     <span class="diagram-followed">
-                        { render(&say!("diagram.followed", count = *followed as u32), lang) }
+                        { render(&say!("diagram.followed", count = *future_count as u32), lang) }
                     </span>
                     <button type="button" class="small" data-testid="diagram-go"
-                        onclick={move |_| handlers.go_to_chosen()}>
+                        onclick={move |_| handlers.seek_to_selected()}>
                         { t(lang, key!("diagram.go")) }
                     </button>
                 </>
@@ -193,15 +201,15 @@ fn words(told: &Told, lang: Lang, handlers: &Handlers) -> Html {
 
 #[cfg(test)]
 mod tests {
-    use super::outline_of;
+    use super::elide_placeholders;
 
     #[test]
-    fn the_gaps_of_a_text_stay_open() {
+    fn placeholders_become_ellipses() {
         assert_eq!(
-            outline_of("vote for me, term {term}"),
+            elide_placeholders("vote for me, term {term}"),
             "vote for me, term …"
         );
-        assert_eq!(outline_of("{ballot}: {what}?"), "…: …?");
-        assert_eq!(outline_of("yes"), "yes");
+        assert_eq!(elide_placeholders("{ballot}: {what}?"), "…: …?");
+        assert_eq!(elide_placeholders("yes"), "yes");
     }
 }

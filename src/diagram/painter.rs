@@ -1,265 +1,283 @@
 //! Paints a space-time diagram on its canvas, throttling redraws during playback.
 
-use quorate_core::i18n::{Lang, TextKey, render, span};
+use quorate_core::i18n::{Lang, TextKey, format_duration, render};
 use quorate_core::say;
-use quorate_render::diagram::spacetime::Size;
-use quorate_render::diagram::timescale::Window;
-use quorate_render::diagram::{Diagram, Found, Wanted};
+use quorate_render::diagram::spacetime::DiagramSize;
+use quorate_render::diagram::timescale::TimeWindow;
+use quorate_render::diagram::{Diagram, DiagramHit, DiagramOptions};
 use quorate_render::geometry::Point;
-use quorate_render::interaction::hit::Target;
+use quorate_render::interaction::hit::HitTarget;
 use quorate_run::Run;
-use quorate_run::view_model::EventLine;
-use quorate_run::view_model::spacetime::{Causes, Spacetime, peer_words};
+use quorate_run::view_model::EventSummary;
+use quorate_run::view_model::spacetime::{CausalCone, Spacetime, peer_label};
 use web_sys::{Element, HtmlElement};
 
 use super::axis::TimeAxis;
-use super::glide::Glide;
-use super::lanes::LanesShown;
-use super::recorded_history::RealShown;
+use super::glide::HorizontalMover;
+use super::lanes::BranchLanesData;
+use super::recorded_history::RecordedLanesData;
 use crate::browser::canvas::{Palette, Surface};
 
 /// Minimum interval between redraws during playback. Only the cursor moves on every frame.
-const PERIOD_MS: f64 = 90.0;
+const REDRAW_INTERVAL_MS: f64 = 90.0;
 /// The interval is also at least this multiple of the last redraw's duration.
-const TIMES_ITS_COST: f64 = 20.0;
-/// Until the cursor has moved this far, little is new and the redraw waits [`NEAR_MS`] longer.
-const NEAR: f64 = 8.0;
-const NEAR_MS: f64 = 600.0;
+const REDRAW_COST_FACTOR: f64 = 20.0;
+/// Until the cursor has moved this far, little is new and the redraw waits [`SMALL_MOVE_DELAY_MS`] longer.
+const SMALL_MOVE_PX: f64 = 8.0;
+const SMALL_MOVE_DELAY_MS: f64 = 600.0;
 /// During playback the cursor moves in steps of this size, which halves the work imperceptibly.
-const STEP: f64 = 1.5;
+const CURSOR_STEP_PX: f64 = 1.5;
 /// Hit tolerance for the mouse, in diagram units.
-pub const MOUSE: f64 = 8.0;
+pub const MOUSE_TOLERANCE: f64 = 8.0;
 
 /// The selected event and the sizes of its causal past and future.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Chosen {
-    pub event: EventLine,
-    pub led: usize,
-    pub followed: usize,
+pub struct SelectedEvent {
+    pub event: EventSummary,
+    pub past_count: usize,
+    pub future_count: usize,
 }
 
 /// Diagram state that the surrounding Yew components display.
 #[derive(Clone, PartialEq, Default)]
-pub struct Told {
-    pub chosen: Option<Chosen>,
+pub struct DiagramInfo {
+    pub selected: Option<SelectedEvent>,
     /// Every non-background message kind seen so far, in order of appearance.
     pub kinds: Vec<TextKey>,
-    pub any_background: bool,
+    pub has_background: bool,
     /// Message kinds that the user has filtered out.
     pub hidden: Vec<TextKey>,
     /// Background messages are drawn individually instead of as counts.
-    pub unfolded: bool,
-    pub lanes: LanesShown,
-    pub real: RealShown,
+    pub expand_background: bool,
+    pub lanes: BranchLanesData,
+    pub recorded: RecordedLanesData,
 }
 
 /// The DOM elements of a mounted diagram.
-pub struct Parts {
+pub struct DiagramElements {
     pub root: Element,
     pub surface: Surface,
     /// A separate layer for highlights, which change with every pointer move.
-    pub under: Option<Surface>,
+    pub highlight: Option<Surface>,
     /// The cursor and the shading over the future.
-    pub cursor: Option<Glide>,
-    pub tip: HtmlElement,
+    pub cursor: Option<HorizontalMover>,
+    pub tooltip: HtmlElement,
 }
 
 /// The inputs of the last redraw.
 #[derive(Clone, Copy, PartialEq)]
-struct Painted {
+struct PaintKey {
     revision: u64,
-    window: Window,
-    look: u64,
+    window: TimeWindow,
+    generation: u64,
 }
 
 #[derive(Default)]
-pub struct Painter {
-    pub parts: Option<Parts>,
+pub struct DiagramPainter {
+    pub elements: Option<DiagramElements>,
     pub axis: TimeAxis,
     pub palette: Palette,
     pub lang: Lang,
-    pub told: Told,
+    pub info: DiagramInfo,
     /// The step number of the selected event.
-    pub chosen: Option<u64>,
-    causes: Option<Causes>,
+    pub selected: Option<u64>,
+    causes: Option<CausalCone>,
     pub diagram: Diagram,
     /// The element hovered in the diagram.
-    pub hover: Option<Found>,
+    pub hover: Option<DiagramHit>,
     pub pointer: Option<Point>,
     /// The element hovered on the stage.
-    pub lit: Option<Target>,
+    pub stage_hover: Option<HitTarget>,
     /// Incremented whenever something other than the run changes.
-    look: u64,
-    painted: Option<Painted>,
-    pointed_is_stale: bool,
+    generation: u64,
+    painted: Option<PaintKey>,
+    highlight_is_stale: bool,
     /// The earliest time of the next redraw during playback.
     due_ms: f64,
     /// The cursor's x position at the last redraw, in pixels.
-    drawn_at: f64,
+    drawn_cursor_px: f64,
     /// The cursor's last x position and visibility.
-    placed: Option<(f64, bool)>,
+    cursor_state: Option<(f64, bool)>,
 }
 
-impl Painter {
+impl DiagramPainter {
     /// Forces a redraw after a change to something other than the run.
-    pub fn soil(&mut self) {
-        self.look += 1;
-        self.placed = None;
+    pub fn invalidate(&mut self) {
+        self.generation += 1;
+        self.cursor_state = None;
     }
 
-    pub fn soil_pointed(&mut self) {
-        self.pointed_is_stale = true;
+    pub fn invalidate_highlight(&mut self) {
+        self.highlight_is_stale = true;
     }
 
     /// Paints the run at its cursor. `clock` returns wall-clock milliseconds.
-    pub fn paint(&mut self, player: &Run, clock: impl Fn() -> f64) {
-        let moves = self.axis.turn_to(player);
-        if self.parts.is_none() || self.axis.pixels.0 == 0.0 {
+    pub fn paint(&mut self, run: &Run, clock: impl Fn() -> f64) {
+        let cursor_moved = self.axis.follow(run);
+        if self.elements.is_none() || self.axis.size_px.0 == 0.0 {
             return;
         }
-        let wanted = Painted {
-            revision: player.revision(),
+        let key = PaintKey {
+            revision: run.revision(),
             window: self.axis.window,
-            look: self.look,
+            generation: self.generation,
         };
-        let only_more = self
-            .painted
-            .is_some_and(|painted| (painted.window, painted.look) == (wanted.window, wanted.look));
-        let began = clock();
-        let cursor = self.axis.lines().x(self.axis.window, self.axis.now) * self.axis.unit;
-        let is_near = (cursor - self.drawn_at).abs() < NEAR;
-        let due_ms = self.due_ms + if is_near { NEAR_MS } else { 0.0 };
-        let soon_enough = moves && only_more && began < due_ms;
-        if self.painted != Some(wanted) && !soon_enough {
-            self.painted = Some(wanted);
-            self.draw(player);
-            let cost = clock() - began;
-            self.due_ms = began + PERIOD_MS.max(cost * TIMES_ITS_COST);
-            self.drawn_at = cursor;
-            self.pointed_is_stale = true;
+        let only_run_changed = self.painted.is_some_and(|painted| {
+            (painted.window, painted.generation) == (key.window, key.generation)
+        });
+        let start_ms = clock();
+        let cursor = self.axis.lines().x(self.axis.window, self.axis.now) * self.axis.scale;
+        let is_near = (cursor - self.drawn_cursor_px).abs() < SMALL_MOVE_PX;
+        let due_ms = self.due_ms + if is_near { SMALL_MOVE_DELAY_MS } else { 0.0 };
+        let is_throttled = cursor_moved && only_run_changed && start_ms < due_ms;
+        if self.painted != Some(key) && !is_throttled {
+            self.painted = Some(key);
+            self.draw(run);
+            let cost = clock() - start_ms;
+            self.due_ms = start_ms + REDRAW_INTERVAL_MS.max(cost * REDRAW_COST_FACTOR);
+            self.drawn_cursor_px = cursor;
+            self.highlight_is_stale = true;
         }
-        if std::mem::take(&mut self.pointed_is_stale) {
-            self.point_out(player);
+        if std::mem::take(&mut self.highlight_is_stale) {
+            self.paint_highlight(run);
         }
-        self.place_cursor(moves);
+        self.place_cursor(cursor_moved);
     }
 
-    fn draw(&mut self, player: &Run) {
-        self.causes = self.chosen.and_then(|step| player.causes(step));
+    fn draw(&mut self, run: &Run) {
+        self.causes = self.selected.and_then(|step| run.causal_cone(step));
         let sheet = self.axis.sheet();
-        let Window { from, to } = sheet.window;
+        let TimeWindow { from, to } = sheet.window;
         let content = match sheet.size {
-            Size::Thin => Spacetime {
-                timeline: player.timeline(from, to),
+            DiagramSize::SingleLine => Spacetime {
+                timeline: run.timeline(from, to),
                 ..Spacetime::default()
             },
-            Size::Small | Size::Large => player.spacetime(from, to),
+            DiagramSize::Small | DiagramSize::Large => run.spacetime(from, to),
         };
-        if sheet.size == Size::Large {
-            self.told.real = RealShown::of(player, sheet, self.axis.unit);
-            for way in &content.ways {
-                self.told.any_background |= way.arrow.background;
-                if !way.arrow.background && !self.told.kinds.contains(&way.kind) {
-                    self.told.kinds.push(way.kind);
+        if sheet.size == DiagramSize::Large {
+            self.info.recorded = RecordedLanesData::new(run, sheet, self.axis.scale);
+            for edge in &content.edges {
+                self.info.has_background |= edge.arrow.background;
+                if !edge.arrow.background && !self.info.kinds.contains(&edge.kind) {
+                    self.info.kinds.push(edge.kind);
                 }
             }
-            self.told.chosen = self.causes.as_ref().and_then(|causes| {
-                Some(Chosen {
-                    event: player.event(causes.step)?,
-                    led: causes.led,
-                    followed: causes.followed,
+            self.info.selected = self.causes.as_ref().and_then(|causes| {
+                Some(SelectedEvent {
+                    event: run.event(causes.step)?,
+                    past_count: causes.past_count,
+                    future_count: causes.future_count,
                 })
             });
         } else {
-            self.told.lanes = LanesShown::of(player, sheet, self.axis.unit);
+            self.info.lanes = BranchLanesData::new(run, sheet, self.axis.scale);
         }
-        let wanted = Wanted {
+        let options = DiagramOptions {
             lang: self.lang,
-            folded: sheet.size == Size::Large && !self.told.unfolded,
-            hidden: &self.told.hidden,
-            causes: self.causes.as_ref(),
+            collapse_background: sheet.size == DiagramSize::Large && !self.info.expand_background,
+            hidden_kinds: &self.info.hidden,
+            causality: self.causes.as_ref(),
         };
-        self.diagram = Diagram::new(content, &sheet, wanted, &player.labels());
+        self.diagram = Diagram::new(content, &sheet, options, &run.labels());
         // Markers are identified by index, which the redraw has invalidated.
-        if let Some(Found::Mark(_)) = self.hover {
-            let mark = self.pointer.and_then(|p| self.diagram.mark_at(p, MOUSE));
-            self.hover = mark.map(Found::Mark);
+        if let Some(DiagramHit::Marker(_)) = self.hover {
+            let mark = self
+                .pointer
+                .and_then(|p| self.diagram.marker_at(p, MOUSE_TOLERANCE));
+            self.hover = mark.map(DiagramHit::Marker);
         }
-        if let Some(parts) = &mut self.parts {
+        if let Some(elements) = &mut self.elements {
             let picture = &self.diagram.picture;
-            parts.surface.show(picture, &self.palette, self.axis.unit);
+            elements
+                .surface
+                .show(picture, &self.palette, self.axis.scale);
             // Exposed for tests and benchmarks.
-            let count = self.diagram.ways.len().to_string();
-            parts.root.set_attribute("data-shown", &count).ok();
+            let count = self.diagram.arrows.len().to_string();
+            elements.root.set_attribute("data-shown", &count).ok();
         }
     }
 
-    fn place_cursor(&mut self, moves: bool) {
+    fn place_cursor(&mut self, cursor_moved: bool) {
         let lines = self.axis.lines();
         let x = lines.x(self.axis.window, self.axis.now);
-        let shown = (lines.left - 1.0..=lines.right + 1.0).contains(&x);
-        let step = if moves { STEP } else { 0.0 };
-        let near = |(at, was): (f64, bool)| (x - at).abs() * self.axis.unit <= step && was == shown;
-        if self.placed.is_some_and(near) {
+        let visible = (lines.left - 1.0..=lines.right + 1.0).contains(&x);
+        let step = if cursor_moved { CURSOR_STEP_PX } else { 0.0 };
+        let is_unchanged = |(last_x, was_visible): (f64, bool)| {
+            (x - last_x).abs() * self.axis.scale <= step && was_visible == visible
+        };
+        if self.cursor_state.is_some_and(is_unchanged) {
             return;
         }
-        if let Some(cursor) = self.parts.as_ref().and_then(|parts| parts.cursor.as_ref()) {
-            cursor.move_to(x.clamp(lines.left, lines.right.max(lines.left)) * self.axis.unit);
-            if self.placed.map(|(_, was)| was) != Some(shown) {
-                cursor.show(shown);
+        if let Some(cursor) = self
+            .elements
+            .as_ref()
+            .and_then(|elements| elements.cursor.as_ref())
+        {
+            cursor.move_to(x.clamp(lines.left, lines.right.max(lines.left)) * self.axis.scale);
+            if self.cursor_state.map(|(_, was_visible)| was_visible) != Some(visible) {
+                cursor.set_visible(visible);
             }
         }
-        self.placed = Some((x, shown));
+        self.cursor_state = Some((x, visible));
     }
 
     /// Paints the hover highlight and updates the tooltip.
-    fn point_out(&mut self, player: &Run) {
-        let words = self.pointer.and_then(|_| self.words(player));
-        let Some(parts) = &mut self.parts else { return };
-        if let Some(under) = &mut parts.under {
-            let pointed = self
+    fn paint_highlight(&mut self, run: &Run) {
+        let text = self.pointer.and_then(|_| self.tooltip_text(run));
+        let Some(elements) = &mut self.elements else {
+            return;
+        };
+        if let Some(highlight) = &mut elements.highlight {
+            let picture = self
                 .diagram
-                .pointed(&self.axis.sheet(), self.hover, self.lit);
-            under.show(&pointed, &self.palette, self.axis.unit);
+                .highlight(&self.axis.sheet(), self.hover, self.stage_hover);
+            highlight.show(&picture, &self.palette, self.axis.scale);
         }
-        parts.tip.set_hidden(words.is_none());
-        if let (Some(words), Some(pointer)) = (words, self.pointer) {
-            parts.tip.set_text_content(Some(&words));
-            let half = f64::from(parts.tip.offset_width()) / 2.0;
-            let place = pointer.times(self.axis.unit);
-            let left = place.x.clamp(half, (self.axis.pixels.0 - half).max(half));
-            let style = parts.tip.style();
-            for (name, pixels) in [("left", left), ("top", place.y)] {
+        elements.tooltip.set_hidden(text.is_none());
+        if let (Some(text), Some(pointer)) = (text, self.pointer) {
+            elements.tooltip.set_text_content(Some(&text));
+            let half = f64::from(elements.tooltip.offset_width()) / 2.0;
+            let position = pointer.times(self.axis.scale);
+            let left = position
+                .x
+                .clamp(half, (self.axis.size_px.0 - half).max(half));
+            let style = elements.tooltip.style();
+            for (name, pixels) in [("left", left), ("top", position.y)] {
                 style.set_property(name, &format!("{pixels:.0}px")).ok();
             }
         }
     }
 
-    fn words(&self, player: &Run) -> Option<String> {
+    fn tooltip_text(&self, run: &Run) -> Option<String> {
         let lang = self.lang;
-        let (at, what) = match self.hover? {
-            Found::Event(spot) => {
-                let event = player.event(spot.step)?;
-                (event.at, event.what)
+        let (at, description) = match self.hover? {
+            DiagramHit::Event(spot) => {
+                let event = run.event(spot.step)?;
+                (event.at, event.description)
             }
-            Found::Mark(mark) => {
-                let (_, mark) = self.diagram.marks.get(mark)?;
-                (mark.moment.at, mark.what.clone())
+            DiagramHit::Marker(mark) => {
+                let (_, mark) = self.diagram.markers.get(mark)?;
+                (mark.position.at, mark.description.clone())
             }
-            Found::Way(way) => {
-                let message = player.message(way.arrow.message)?;
-                let say = say!(
+            DiagramHit::Message(edge) => {
+                let message = run.message(edge.arrow.message)?;
+                let label = say!(
                     "diagram.way",
-                    what = message.face.label,
-                    from = peer_words(message.key.from),
-                    to = peer_words(message.key.to),
-                    sent = message.sent,
+                    what = message.view.label,
+                    from = peer_label(message.key.from),
+                    to = peer_label(message.key.to),
+                    sent = message.sent_at,
                     due = message.due
                 );
-                return Some(render(&say, lang));
+                return Some(render(&label, lang));
             }
-            Found::Line(_) => return None,
+            DiagramHit::Lifeline(_) => return None,
         };
-        Some(format!("{} · {}", span(at, lang), render(&what, lang)))
+        Some(format!(
+            "{} · {}",
+            format_duration(at, lang),
+            render(&description, lang)
+        ))
     }
 }

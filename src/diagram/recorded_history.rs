@@ -1,117 +1,120 @@
 //! Shows the client history recorded from real servers under the diagram of the same scenario, on
 //! the same time axis.
 
-use quorate_core::i18n::{Lang, command, render};
+use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::op::Command;
 use quorate_core::say;
-use quorate_course::real_systems::{Operation, Outcome, Recorded};
-use quorate_render::diagram::Sheet;
-use quorate_render::text_metrics::width;
+use quorate_course::real_systems::{RecordedHistory, RecordedOp, RecordedOutcome};
+use quorate_render::diagram::DiagramSpec;
+use quorate_render::text_metrics::text_width;
 use quorate_run::Run;
 use yew::prelude::*;
 
-use crate::context::use_page;
-use crate::stage::num;
+use crate::context::use_app_context;
+use crate::stage::format_coord;
 
-const PITCH: f64 = 20.0;
-const TEXT: f64 = 12.0;
+const ROW_HEIGHT: f64 = 20.0;
+const FONT_SIZE: f64 = 12.0;
 
 #[derive(Clone, PartialEq, Default)]
-pub struct RealShown {
-    recorded: Option<&'static Recorded>,
+pub struct RecordedLanesData {
+    recorded: Option<&'static RecordedHistory>,
     /// The geometry of the diagram above.
-    sheet: Sheet,
+    sheet: DiagramSpec,
     /// CSS pixels per diagram unit.
-    unit: f64,
+    scale: f64,
 }
 
-impl RealShown {
-    pub fn of(player: &Run, sheet: Sheet, unit: f64) -> RealShown {
-        RealShown {
-            recorded: Recorded::of(&player.scenario()),
+impl RecordedLanesData {
+    pub fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> RecordedLanesData {
+        RecordedLanesData {
+            recorded: RecordedHistory::for_scenario(&run.scenario()),
             sheet,
-            unit,
+            scale,
         }
     }
 }
 
 #[derive(PartialEq, Properties)]
-pub struct RealProps {
-    pub shown: RealShown,
+pub struct RecordedLanesProps {
+    pub data: RecordedLanesData,
 }
 
 /// Renders one muted lane per client.
 #[component]
-pub fn RealLanes(props: &RealProps) -> Html {
-    let lang = use_page().lang;
-    let RealShown {
+pub fn RecordedLanes(props: &RecordedLanesProps) -> Html {
+    let lang = use_app_context().lang;
+    let RecordedLanesData {
         recorded,
         sheet,
-        unit,
-    } = &props.shown;
+        scale,
+    } = &props.data;
     let Some(recorded) = recorded else {
         return html! {};
     };
-    let told = say!(
+    let caption = say!(
         "diagram.real",
-        with = recorded.with.as_str(),
-        on = recorded.on.as_str()
+        with = recorded.setup.as_str(),
+        on = recorded.date.as_str()
     );
-    let lines = sheet.lines();
-    let mut clients: Vec<_> = recorded.saw.iter().map(|it| it.client).collect();
+    let lines = sheet.lifelines();
+    let mut clients: Vec<_> = recorded.operations.iter().map(|op| op.client).collect();
     clients.sort();
     clients.dedup();
-    let (wide, high) = (sheet.room.0, PITCH * clients.len() as f64 + 2.0);
+    let (total_width, total_height) = (sheet.dimensions.0, ROW_HEIGHT * clients.len() as f64 + 2.0);
     let lane = |(row, client)| {
-        let y = PITCH * (row as f64 + 0.5);
+        let y = ROW_HEIGHT * (row as f64 + 0.5);
         // A label is omitted if it would reach the client's next operation.
-        let own = recorded.saw.iter().filter(|it| it.client == client);
-        let own: Vec<&Operation> = own.collect();
+        let operations = recorded.operations.iter().filter(|op| op.client == client);
+        let operations: Vec<&RecordedOp> = operations.collect();
         let x = |at| lines.x(sheet.window, at).clamp(lines.left, lines.right);
-        let begins = own.iter().skip(1).map(|next| x(next.call));
-        let begins = begins.chain([lines.right]);
-        let is_seen = |it: &Operation| {
-            lines.x(sheet.window, it.back) > lines.left
-                && lines.x(sheet.window, it.call) < lines.right
+        let next_starts = operations.iter().skip(1).map(|next| x(next.called_at));
+        let next_starts = next_starts.chain([lines.right]);
+        let is_visible = |op: &RecordedOp| {
+            lines.x(sheet.window, op.returned_at) > lines.left
+                && lines.x(sheet.window, op.called_at) < lines.right
         };
-        let seen = own.iter().zip(begins).filter(|(it, _)| is_seen(it));
-        let bars = seen.map(|(it, next)| {
-            let (from, to) = (x(it.call), x(it.back).max(x(it.call) + 4.0));
-            let words = words(it, lang);
-            let fits = to + 6.0 + width(&words, TEXT) < next;
-            let class = match it.outcome {
-                Outcome::Done => "done",
-                Outcome::Failed => "failed",
+        let visible = operations
+            .iter()
+            .zip(next_starts)
+            .filter(|(op, _)| is_visible(op));
+        let bars = visible.map(|(op, next)| {
+            let (from, to) = (x(op.called_at), x(op.returned_at).max(x(op.called_at) + 4.0));
+            let label = operation_label(op, lang);
+            let fits = to + 6.0 + text_width(&label, FONT_SIZE) < next;
+            let class = match op.outcome {
+                RecordedOutcome::Done => "done",
+                RecordedOutcome::Failed => "failed",
             };
             html! {
                 <g {class}>
-                    <title>{ words.clone() }</title>
-                    <rect x={num(from)} y={num(y - 4.0)} width={num(to - from)} height="8" rx="3" />
-                    if fits { <text x={num(to + 5.0)} y={num(y + 4.0)}>{ words }</text> }
+                    <title>{ label.clone() }</title>
+                    <rect x={format_coord(from)} y={format_coord(y - 4.0)} width={format_coord(to - from)} height="8" rx="3" />
+                    if fits { <text x={format_coord(to + 5.0)} y={format_coord(y + 4.0)}>{ label }</text> }
                 </g>
             }
         });
         html! {
             <g>
-                <line x1={num(lines.left)} x2={num(lines.right)} y1={num(y)} y2={num(y)} />
-                <text class="whose" x={num(lines.left - 12.0)} y={num(y + 4.0)} text-anchor="end">{ client.letter() }</text>
+                <line x1={format_coord(lines.left)} x2={format_coord(lines.right)} y1={format_coord(y)} y2={format_coord(y)} />
+                <text class="whose" x={format_coord(lines.left - 12.0)} y={format_coord(y + 4.0)} text-anchor="end">{ client.letter() }</text>
                 { for bars }
             </g>
         }
     };
     html! {
         <figure class="real" data-testid="real">
-            <figcaption title={stretched(recorded, lang)}>{ render(&told, lang) }</figcaption>
-            <svg width={num(wide * unit)} height={num(high * unit)} viewBox={format!("0 0 {wide:.1} {high:.1}")}
-                role="img" aria-label={render(&told, lang)}>
+            <figcaption title={time_scale_note(recorded, lang)}>{ render(&caption, lang) }</figcaption>
+            <svg width={format_coord(total_width * scale)} height={format_coord(total_height * scale)} viewBox={format!("0 0 {total_width:.1} {total_height:.1}")}
+                role="img" aria-label={render(&caption, lang)}>
                 { for clients.iter().copied().enumerate().map(lane) }
             </svg>
         </figure>
     }
 }
 
-fn stretched(recorded: &Recorded, lang: Lang) -> String {
-    let stretch = format!("{}", recorded.stretch);
+fn time_scale_note(recorded: &RecordedHistory, lang: Lang) -> String {
+    let stretch = format!("{}", recorded.time_scale);
     render(
         &say!("diagram.real.stretch", stretch = stretch.as_str()),
         lang,
@@ -119,12 +122,12 @@ fn stretched(recorded: &Recorded, lang: Lang) -> String {
 }
 
 /// Formats an operation and its result, such as `x = 7 ✓`, `x → 4` or `x = 7 ✕`.
-fn words(operation: &Operation, lang: Lang) -> String {
-    let asked = command(operation.command, lang);
+fn operation_label(operation: &RecordedOp, lang: Lang) -> String {
+    let request = format_command(operation.command, lang);
     match (operation.outcome, operation.command, operation.value) {
-        (Outcome::Failed, ..) => format!("{asked} ✕"),
-        (_, Command::Read { .. }, Some(value)) => format!("{asked} → {value}"),
-        (_, Command::Read { .. }, None) => format!("{asked} → –"),
-        _ => format!("{asked} ✓"),
+        (RecordedOutcome::Failed, ..) => format!("{request} ✕"),
+        (_, Command::Read { .. }, Some(value)) => format!("{request} → {value}"),
+        (_, Command::Read { .. }, None) => format!("{request} → –"),
+        _ => format!("{request} ✓"),
     }
 }

@@ -1,19 +1,19 @@
 //! The timeline: a time slider drawn as a small space-time diagram.
 
-use quorate_core::i18n::{span, t};
+use quorate_core::i18n::{format_duration, t};
 use quorate_core::ids::Micros;
 use quorate_core::key;
-use quorate_render::diagram::Found;
-use quorate_render::diagram::spacetime::Size;
+use quorate_render::diagram::DiagramHit;
+use quorate_render::diagram::spacetime::DiagramSize;
 use quorate_render::geometry::Point;
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
 
-use super::axis::{Axis, TimeAxis, use_axis};
+use super::axis::{MountedDiagram, TimeAxis, use_axis};
 use super::handle::DiagramHandle;
-use super::lanes::Lanes;
-use super::painter::MOUSE;
-use crate::context::{Button, use_page};
+use super::lanes::BranchLanes;
+use super::painter::MOUSE_TOLERANCE;
+use crate::context::{Button, use_app_context};
 use crate::widgets::filled_icons;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -26,35 +26,43 @@ pub struct TimelineProps {
     pub end: Micros,
     /// Collapse to a single line that shows only requests, decisions and violations.
     #[prop_or_default]
-    pub thin: bool,
+    pub collapsed: bool,
 }
 
 #[component]
 pub fn TimelineView(props: &TimelineProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let lang = page.lang;
     let handle = &props.handle;
-    let size = if props.thin { Size::Thin } else { Size::Small };
-    let Axis { root, inside, told } = use_axis(handle, size, props.nodes, props.clients);
-    let handlers = Handlers {
+    let size = if props.collapsed {
+        DiagramSize::SingleLine
+    } else {
+        DiagramSize::Small
+    };
+    let MountedDiagram {
+        root,
+        children: content,
+        info,
+    } = use_axis(handle, size, props.nodes, props.clients);
+    let handlers = TimelineHandlers {
         handle: handle.clone(),
         scrub: use_mut_ref(|| None::<bool>),
         on_intent: page.on_intent,
     };
-    let pointer = |act: fn(&Handlers, &PointerEvent)| {
+    let pointer = |handler: fn(&TimelineHandlers, &PointerEvent)| {
         let handlers = handlers.clone();
-        Callback::from(move |event: PointerEvent| act(&handlers, &event))
+        Callback::from(move |event: PointerEvent| handler(&handlers, &event))
     };
     let onkeydown = {
         let (handlers, now) = (handlers.clone(), props.now);
-        Callback::from(move |event: KeyboardEvent| handlers.key(&event, now))
+        Callback::from(move |event: KeyboardEvent| handlers.key_down(&event, now))
     };
-    let zoom = |id: &'static str, sign: &'static str, label, act: fn(&mut TimeAxis)| {
+    let zoom = |id: &'static str, symbol: &'static str, label, handler: fn(&mut TimeAxis)| {
         let (label, handle) = (t(lang, label), handle.clone());
         html! {
             <button key={id} type="button" aria-label={label} title={label} data-testid={id}
-                onclick={move |_| handle.turn(act)}>
-                { sign }
+                onclick={move |_| handle.update_axis(handler)}>
+                { symbol }
             </button>
         }
     };
@@ -63,23 +71,23 @@ pub fn TimelineView(props: &TimelineProps) -> Html {
             <div key="axis" class="timeline-axis" role="slider" tabindex="0" data-testid="timeline"
                 aria-label={t(lang, key!("stage.time"))} aria-orientation="horizontal" aria-valuemin="0"
                 aria-valuemax={millis(props.end)} aria-valuenow={millis(props.now)}
-                aria-valuetext={span(props.now, lang)} ref={root} {onkeydown}
-                onpointerdown={pointer(Handlers::press)} onpointermove={pointer(Handlers::move_to)}
-                onpointerup={pointer(Handlers::release)} onpointercancel={pointer(Handlers::release)}
-                onpointerleave={pointer(Handlers::leave)}>
-                { inside }
+                aria-valuetext={format_duration(props.now, lang)} ref={root} {onkeydown}
+                onpointerdown={pointer(TimelineHandlers::press)} onpointermove={pointer(TimelineHandlers::move_to)}
+                onpointerup={pointer(TimelineHandlers::release)} onpointercancel={pointer(TimelineHandlers::release)}
+                onpointerleave={pointer(TimelineHandlers::leave)}>
+                { content }
             </div>
             <div key="tools" class="timeline-tools">
                 { zoom("zoom-out", "−", key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
                 { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
                 // For narrow windows, where these do not fit in the playback controls.
-                <Button key="diagram" id="diagram-narrow" wants={Intent::Use(Tool::Diagram)}
+                <Button key="diagram" id="diagram-narrow" intent={Intent::OpenTool(Tool::Diagram)}
                     icon={filled_icons::DIAGRAM} label={t(lang, key!("transport.diagram"))} class="narrow-only" />
-                <Button key="branches" id="branches-narrow" wants={Intent::Use(Tool::Branches)}
+                <Button key="branches" id="branches-narrow" intent={Intent::OpenTool(Tool::Branches)}
                     icon={filled_icons::BRANCHES} label={t(lang, key!("transport.branches"))} class="narrow-only" />
             </div>
-            <Lanes key="lanes" shown={told.lanes} />
+            <BranchLanes key="lanes" data={info.lanes} />
         </div>
     }
 }
@@ -90,24 +98,29 @@ fn millis(at: Micros) -> String {
 
 /// Pointer and keyboard handlers that seek through the run.
 #[derive(Clone)]
-struct Handlers {
+struct TimelineHandlers {
     handle: DiagramHandle,
     /// `Some(moved)` while the pointer is down.
     scrub: std::rc::Rc<std::cell::RefCell<Option<bool>>>,
     on_intent: Callback<Intent>,
 }
 
-impl Handlers {
-    fn go_to(&self, p: Point) {
-        let time = self.handle.ask(|painter| painter.axis.nearest_time(p.x));
+impl TimelineHandlers {
+    fn seek_to(&self, p: Point) {
+        let time = self
+            .handle
+            .with_painter(|painter| painter.axis.nearest_time(p.x));
         self.on_intent.emit(Intent::GoToTime(time));
     }
 
     /// Returns the marker at `p` and the step number of its event.
-    fn mark(&self, p: Point) -> Option<(Found, u64)> {
-        self.handle.ask(|painter| {
-            let mark = painter.diagram.mark_at(p, MOUSE)?;
-            Some((Found::Mark(mark), painter.diagram.marks[mark].1.moment.step))
+    fn marker_at(&self, p: Point) -> Option<(DiagramHit, u64)> {
+        self.handle.with_painter(|painter| {
+            let marker = painter.diagram.marker_at(p, MOUSE_TOLERANCE)?;
+            Some((
+                DiagramHit::Marker(marker),
+                painter.diagram.markers[marker].1.position.step,
+            ))
         })
     }
 
@@ -115,55 +128,55 @@ impl Handlers {
         if !event.is_primary() || event.button() != 0 {
             return;
         }
-        let Some(p) = self.handle.place(event) else {
+        let Some(p) = self.handle.pointer_position(event) else {
             return;
         };
-        self.handle.hold(event);
+        self.handle.capture_pointer(event);
         *self.scrub.borrow_mut() = Some(false);
         self.on_intent.emit(Intent::Play(false));
-        if self.mark(p).is_none() {
-            self.go_to(p);
+        if self.marker_at(p).is_none() {
+            self.seek_to(p);
         }
     }
 
     fn move_to(&self, event: &PointerEvent) {
-        let Some(p) = self.handle.place(event) else {
+        let Some(p) = self.handle.pointer_position(event) else {
             return;
         };
         if self.scrub.borrow().is_none() {
-            let mark = self.mark(p).map(|(found, _)| found);
-            return self.handle.point(Some(p), mark);
+            let marker = self.marker_at(p).map(|(hit, _)| hit);
+            return self.handle.set_hover(Some(p), marker);
         }
         *self.scrub.borrow_mut() = Some(true);
-        self.go_to(p);
+        self.seek_to(p);
     }
 
     fn release(&self, event: &PointerEvent) {
         let moved = self.scrub.borrow_mut().take();
         // Clicking a marker seeks to its exact event, not just its time.
         if moved == Some(false)
-            && let Some(p) = self.handle.place(event)
-            && let Some((_, step)) = self.mark(p)
+            && let Some(p) = self.handle.pointer_position(event)
+            && let Some((_, step)) = self.marker_at(p)
         {
             self.on_intent.emit(Intent::GoToStep(step));
         }
     }
 
     fn leave(&self, _: &PointerEvent) {
-        self.handle.point(None, None);
+        self.handle.set_hover(None, None);
     }
 
-    fn key(&self, event: &KeyboardEvent, now: Micros) {
+    fn key_down(&self, event: &KeyboardEvent, now: Micros) {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
         let span = self.handle.window().span();
-        let on = |part: u64| Intent::GoToTime(now.plus(Micros(span / part)));
-        let back = |part: u64| Intent::GoToTime(now.minus(Micros(span / part)));
+        let forward = |divisor: u64| Intent::GoToTime(now.saturating_add(Micros(span / divisor)));
+        let back = |divisor: u64| Intent::GoToTime(now.saturating_sub(Micros(span / divisor)));
         let intent = match event.key().as_str() {
-            "ArrowRight" | "ArrowUp" => on(100),
+            "ArrowRight" | "ArrowUp" => forward(100),
             "ArrowLeft" | "ArrowDown" => back(100),
-            "PageUp" => on(8),
+            "PageUp" => forward(8),
             "PageDown" => back(8),
             "Home" => Intent::GoToStart,
             "End" => Intent::GoToEnd,

@@ -6,150 +6,152 @@ use std::rc::Rc;
 use gloo::utils::window;
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::{key, say};
-use quorate_course::experiments::{Knob, QUESTIONS, Question};
+use quorate_course::experiments::{EXPERIMENTS, Experiment, Slider};
 use quorate_render::export::svg;
 use quorate_render::picture::Theme;
-use quorate_render::plot::{Answers, NARROW, WIDE, format_measured, words};
-use quorate_run::sweep::{Summary, Sweep};
+use quorate_render::plot::{
+    DESKTOP_WIDTH, ExperimentPlot, PHONE_WIDTH, format_measured, format_value,
+};
+use quorate_run::sweep::{Sweep, SweepSummary};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 use quorate_session::Intent;
 use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use crate::browser::file_io::save_text;
-use crate::context::Page;
-use crate::search::worker_handle::Line;
-use crate::widgets::chosen_option;
+use crate::context::AppContext;
+use crate::search::worker_handle::WorkerHandle;
+use crate::widgets::selected_index;
 
 /// Runs per x value.
 const SEEDS: u32 = 1_000;
 
 /// Renders the panel, starting with the experiment at index `about`.
-pub fn numbers(about: usize, dark: bool, page: Page) -> Html {
-    html! { <Desk key={about} {page} {about} {dark} /> }
+pub fn experiments_panel(initial_experiment: usize, dark: bool, page: AppContext) -> Html {
+    html! { <ExperimentPanel key={initial_experiment} {page} {initial_experiment} {dark} /> }
 }
 
 #[derive(Clone, PartialEq, Properties)]
-struct DeskProps {
-    page: Page,
-    about: usize,
+struct ExperimentPanelProps {
+    page: AppContext,
+    initial_experiment: usize,
     dark: bool,
 }
 
 enum Msg {
-    Ask(usize),
+    SelectExperiment(usize),
     /// Sets the parameter at the given index.
-    Turn(usize, u32),
-    Look(u32),
+    SetParameter(usize, u32),
+    SelectX(u32),
     /// The pointer's x position in client coordinates.
-    Point(i32),
+    PointerMoved(i32),
     /// Opens the run with this seed on the stage.
-    Watch(u64),
-    Begin,
-    Pause,
+    OpenRun(u64),
+    Start,
+    TogglePause,
     Stop,
-    Word(FromWorker),
+    Worker(FromWorker),
 }
 
-struct Desk {
-    question: usize,
+struct ExperimentPanel {
+    experiment: usize,
     /// The value of each of the experiment's parameters.
-    set: Vec<u32>,
-    here: u32,
-    summaries: Vec<Summary>,
+    parameters: Vec<u32>,
+    selected_x: u32,
+    summaries: Vec<SweepSummary>,
     runs: u32,
     /// Present while a sweep is running. The job is sent once the worker reports that it is ready.
-    line: Option<Line>,
+    worker: Option<WorkerHandle>,
     paused: bool,
-    failed: Option<String>,
+    error: Option<String>,
     figure: NodeRef,
 }
 
-impl Component for Desk {
+impl Component for ExperimentPanel {
     type Message = Msg;
-    type Properties = DeskProps;
+    type Properties = ExperimentPanelProps;
 
-    fn create(ctx: &Context<Desk>) -> Desk {
-        Desk::about(ctx.props().about)
+    fn create(ctx: &Context<ExperimentPanel>) -> ExperimentPanel {
+        ExperimentPanel::new(ctx.props().initial_experiment)
     }
 
-    fn update(&mut self, ctx: &Context<Desk>, msg: Msg) -> bool {
+    fn update(&mut self, ctx: &Context<ExperimentPanel>, msg: Msg) -> bool {
         match msg {
-            Msg::Ask(question) => *self = Desk::about(question),
-            Msg::Turn(knob, value) => {
-                self.set[knob] = value;
-                let range = (self.question().range)(&self.set);
-                self.here = self.here.min(range[range.len() - 1]);
-                (self.summaries, self.runs, self.failed) = (Vec::new(), 0, None);
+            Msg::SelectExperiment(question) => *self = ExperimentPanel::new(question),
+            Msg::SetParameter(parameter, value) => {
+                self.parameters[parameter] = value;
+                let range = (self.experiment().x_values)(&self.parameters);
+                self.selected_x = self.selected_x.min(range[range.len() - 1]);
+                (self.summaries, self.runs, self.error) = (Vec::new(), 0, None);
                 // Restart a running sweep with the new parameters.
-                if self.line.take().is_some() {
-                    self.begin(ctx);
+                if self.worker.take().is_some() {
+                    self.start_sweep(ctx);
                 }
             }
-            Msg::Look(here) => self.here = here,
-            Msg::Point(x) => {
+            Msg::SelectX(selected_x) => self.selected_x = selected_x,
+            Msg::PointerMoved(x) => {
                 let Some(figure) = self.figure.cast::<Element>() else {
                     return false;
                 };
-                let frame = figure.get_bounding_client_rect();
-                let part = (f64::from(x) - frame.left()) / frame.width();
-                let here = self.answers(ctx, width()).nearest(part);
-                return std::mem::replace(&mut self.here, here) != here;
+                let bounds = figure.get_bounding_client_rect();
+                let fraction = (f64::from(x) - bounds.left()) / bounds.width();
+                let selected_x = self.plot_data(ctx, plot_width()).nearest_x(fraction);
+                return std::mem::replace(&mut self.selected_x, selected_x) != selected_x;
             }
-            Msg::Watch(seed) => {
-                if let Ok(run) = self.sweep(self.here).scenario(seed) {
-                    ctx.props().page.want(Intent::Reopen(Rc::new(run)));
+            Msg::OpenRun(seed) => {
+                if let Ok(run) = self.sweep(self.selected_x).scenario(seed) {
+                    ctx.props().page.dispatch(Intent::Reopen(Rc::new(run)));
                 }
                 return false;
             }
-            Msg::Begin => self.begin(ctx),
-            Msg::Pause => {
+            Msg::Start => self.start_sweep(ctx),
+            Msg::TogglePause => {
                 self.paused = !self.paused;
-                let word = match self.paused {
+                let message = match self.paused {
                     true => ToWorker::Pause,
-                    false => ToWorker::GoOn,
+                    false => ToWorker::Resume,
                 };
-                if let Some(line) = &self.line {
-                    line.say(&word);
+                if let Some(worker) = &self.worker {
+                    worker.send(&message);
                 }
             }
-            Msg::Stop => self.line = None,
-            Msg::Word(word) => self.hear(word),
+            Msg::Stop => self.worker = None,
+            Msg::Worker(message) => self.on_worker_message(message),
         }
         true
     }
 
-    fn view(&self, ctx: &Context<Desk>) -> Html {
+    fn view(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().page.lang;
         let theme = match ctx.props().dark {
             true => Theme::Dark,
             false => Theme::Light,
         };
-        let picture = svg::write(&self.answers(ctx, width()).picture(), theme);
+        let picture = svg::to_svg(&self.plot_data(ctx, plot_width()).picture(), theme);
         let link = ctx.link();
-        let knobs = self.question().knobs.iter().enumerate();
+        let specs = self.experiment().sliders.iter().enumerate();
         html! {
             <div class="numbers">
                 <select data-testid="numbers-question" aria-label={t(lang, key!("numbers.title"))}
-                    onchange={link.callback(|event: Event| Msg::Ask(chosen_option(&event)))}>
-                    { for QUESTIONS.iter().enumerate().map(|(at, one)| html! {
-                        <option key={one.id} selected={at == self.question}>{ t(lang, one.asks) }</option>
+                    onchange={link.callback(|event: Event| Msg::SelectExperiment(selected_index(&event)))}>
+                    { for EXPERIMENTS.iter().enumerate().map(|(index, experiment)| html! {
+                        <option key={experiment.id} selected={index == self.experiment}>{ t(lang, experiment.question) }</option>
                     }) }
                 </select>
                 <figure ref={self.figure.clone()} data-testid="numbers-picture" title={t(lang, key!("numbers.point"))}
-                    onpointermove={link.callback(|event: PointerEvent| Msg::Point(event.client_x()))}
-                    onclick={link.callback(|_| Msg::Watch(1))}>
+                    onpointermove={link.callback(|event: PointerEvent| Msg::PointerMoved(event.client_x()))}
+                    onclick={link.callback(|_| Msg::OpenRun(1))}>
                     { Html::from_html_unchecked(picture.into()) }
                 </figure>
                 <div class="sliders">
-                    { for knobs.map(|(at, knob)| self.slider(ctx, at, knob)) }
-                    { self.across(ctx) }
+                    { for specs.map(|(index, parameter)| self.slider(ctx, index, parameter)) }
+                    { self.x_slider(ctx) }
                 </div>
-                <div class="runs">{ self.running(ctx) }{ self.to_watch(ctx) }</div>
+                <div class="runs">{ self.sweep_controls(ctx) }{ self.sample_run_links(ctx) }</div>
                 <details class="fold">
                     <summary>{ t(lang, key!("numbers.table")) }</summary>
-                    { table(&self.answers(ctx, WIDE)) }
-                    { self.to_save(ctx) }
+                    { table(&self.plot_data(ctx, DESKTOP_WIDTH)) }
+                    { self.download_buttons(ctx) }
                 </details>
             </div>
         }
@@ -157,119 +159,119 @@ impl Component for Desk {
 }
 
 /// Returns the plot width. It is narrower on phones, to keep the labels legible.
-fn width() -> f64 {
-    const PHONE: f64 = 700.0;
+fn plot_width() -> f64 {
+    const PHONE_WIDTH_PX: f64 = 700.0;
     let inner = window().inner_width().ok().and_then(|width| width.as_f64());
     match inner {
-        Some(inner) if inner < PHONE => NARROW,
-        _ => WIDE,
+        Some(inner) if inner < PHONE_WIDTH_PX => PHONE_WIDTH,
+        _ => DESKTOP_WIDTH,
     }
 }
 
-impl Desk {
-    fn about(question: usize) -> Desk {
-        let question = question.min(QUESTIONS.len() - 1);
-        let knobs = QUESTIONS[question].knobs.iter();
-        let set: Vec<u32> = knobs.map(|knob| knob.usual).collect();
-        let range = (QUESTIONS[question].range)(&set);
-        Desk {
-            question,
-            here: range[range.len().min(3) - 1],
-            set,
+impl ExperimentPanel {
+    fn new(question: usize) -> ExperimentPanel {
+        let experiment = question.min(EXPERIMENTS.len() - 1);
+        let specs = EXPERIMENTS[experiment].sliders.iter();
+        let parameters: Vec<u32> = specs.map(|parameter| parameter.default).collect();
+        let range = (EXPERIMENTS[experiment].x_values)(&parameters);
+        ExperimentPanel {
+            experiment,
+            selected_x: range[range.len().min(3) - 1],
+            parameters,
             summaries: Vec::new(),
             runs: 0,
-            line: None,
+            worker: None,
             paused: false,
-            failed: None,
+            error: None,
             figure: NodeRef::default(),
         }
     }
 
-    fn question(&self) -> &'static Question {
-        &QUESTIONS[self.question]
+    fn experiment(&self) -> &'static Experiment {
+        &EXPERIMENTS[self.experiment]
     }
 
-    fn answers(&self, ctx: &Context<Desk>, width: f64) -> Answers<'_> {
-        Answers {
-            question: self.question(),
-            set: &self.set,
+    fn plot_data(&self, ctx: &Context<ExperimentPanel>, width: f64) -> ExperimentPlot<'_> {
+        ExperimentPlot {
+            experiment: self.experiment(),
+            slider_values: &self.parameters,
             summaries: &self.summaries,
-            here: self.here,
+            selected_x: self.selected_x,
             width,
             lang: ctx.props().page.lang,
         }
     }
 
-    fn sweep(&self, across: u32) -> Sweep {
-        (self.question().runs.sweep)(&self.set, across)
+    fn sweep(&self, x: u32) -> Sweep {
+        (self.experiment().simulation.sweep)(&self.parameters, x)
     }
 
     /// Starts the sweep in a dedicated worker, so that rendering is not blocked.
-    fn begin(&mut self, ctx: &Context<Desk>) {
-        (self.summaries, self.runs, self.paused, self.failed) = (Vec::new(), 0, false, None);
-        match Line::open(ctx.link().callback(Msg::Word)) {
-            Ok(line) => self.line = Some(line),
-            Err(why) => self.fail(format!("{why:?}")),
+    fn start_sweep(&mut self, ctx: &Context<ExperimentPanel>) {
+        (self.summaries, self.runs, self.paused, self.error) = (Vec::new(), 0, false, None);
+        match WorkerHandle::spawn(ctx.link().callback(Msg::Worker)) {
+            Ok(worker) => self.worker = Some(worker),
+            Err(error) => self.fail(format!("{error:?}")),
         }
     }
 
-    fn hear(&mut self, word: FromWorker) {
-        match (word, &self.line) {
-            (FromWorker::Ready, Some(line)) => {
-                let all = (self.question().range)(&self.set).into_iter();
-                let all = all.map(|across| self.sweep(across).sent()).collect();
-                line.say(&ToWorker::Sweep(all, SEEDS));
+    fn on_worker_message(&mut self, message: FromWorker) {
+        match (message, &self.worker) {
+            (FromWorker::Ready, Some(worker)) => {
+                let sweeps = (self.experiment().x_values)(&self.parameters).into_iter();
+                let sweeps = sweeps.map(|x| self.sweep(x).encode()).collect();
+                worker.send(&ToWorker::Sweep(sweeps, SEEDS));
             }
-            (FromWorker::Swept(summaries, runs), Some(_)) => {
+            (FromWorker::SweepProgress(summaries, runs), Some(_)) => {
                 (self.summaries, self.runs) = (summaries, runs);
                 if runs >= SEEDS {
-                    self.line = None;
+                    self.worker = None;
                 }
             }
-            (FromWorker::Failed(why), _) => self.fail(why),
+            (FromWorker::Failed(error), _) => self.fail(error),
             _ => {}
         }
     }
 
-    fn fail(&mut self, why: String) {
-        (self.line, self.failed) = (None, Some(why));
+    fn fail(&mut self, error: String) {
+        (self.worker, self.error) = (None, Some(error));
     }
 
-    fn slider(&self, ctx: &Context<Desk>, at: usize, knob: &Knob) -> Html {
-        let name = t(ctx.props().page.lang, knob.name);
-        let of = Slider {
-            id: knob.id,
+    fn slider(&self, ctx: &Context<ExperimentPanel>, index: usize, parameter: &Slider) -> Html {
+        let name = t(ctx.props().page.lang, parameter.name);
+        let slider = SliderView {
+            id: parameter.id,
             name,
-            range: &[knob.from, knob.from + 1, knob.to],
-            value: self.set[at],
+            range: &[parameter.min, parameter.min + 1, parameter.max],
+            value: self.parameters[index],
         };
-        of.draw(ctx, move |value| Msg::Turn(at, value))
+        slider.draw(ctx, move |value| Msg::SetParameter(index, value))
     }
 
     /// Renders the slider for the x value, and the values at that point for screen readers.
-    fn across(&self, ctx: &Context<Desk>) -> Html {
-        let (lang, question) = (ctx.props().page.lang, self.question());
-        let range = (question.range)(&self.set);
-        let rows = self.answers(ctx, WIDE).rows();
-        let row = rows.into_iter().find(|row| row.at == self.here);
-        let slider = Slider {
+    fn x_slider(&self, ctx: &Context<ExperimentPanel>) -> Html {
+        let (lang, question) = (ctx.props().page.lang, self.experiment());
+        let range = (question.x_values)(&self.parameters);
+        let rows = self.plot_data(ctx, DESKTOP_WIDTH).rows();
+        let row = rows.into_iter().find(|row| row.x == self.selected_x);
+        let slider = SliderView {
             id: "across",
-            name: t(lang, question.across),
+            name: t(lang, question.x_label),
             range: &range,
-            value: self.here,
+            value: self.selected_x,
         };
         let field =
             |name, value: String| html! { <div><dt>{ t(lang, name) }</dt><dd>{ value }</dd></div> };
         let curves = |values: Vec<f64>| {
             let curves = question.curves.iter().zip(values);
-            curves.map(|(curve, value)| field(curve.name, words(value, question.unit)))
+            curves.map(|(curve, value)| field(curve.name, format_value(value, question.unit)))
         };
         html! {
             <>
-                { slider.draw(ctx, Msg::Look) }
+                { slider.draw(ctx, Msg::SelectX) }
                 { row.map(|row| html! {
                     <dl class="sr-only" data-testid="numbers-here">
-                        { row.measured.map(|it| field(key!("numbers.measured"), format_measured(it, question.unit))) }
+                        { row.measured.map(|measured| field(key!("numbers.measured"), format_measured(measured, question.unit))) }
                         { for curves(row.curves) }
                     </dl>
                 }) }
@@ -277,23 +279,23 @@ impl Desk {
         }
     }
 
-    fn running(&self, ctx: &Context<Desk>) -> Html {
+    fn sweep_controls(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().page.lang;
         let link = ctx.link();
-        if self.line.is_none() {
-            let why = self.failed.as_ref().map(|why| {
-                let why = say!("numbers.failed", why = why.as_str());
-                html! { <p role="alert" class="refused">{ render(&why, lang) }</p> }
+        if self.worker.is_none() {
+            let error = self.error.as_ref().map(|error| {
+                let error = say!("numbers.failed", why = error.as_str());
+                html! { <p role="alert" class="refused">{ render(&error, lang) }</p> }
             });
             return html! {
                 <>
-                    { why }
+                    { error }
                     <button type="button" class="primary" data-testid="numbers-begin" hidden={self.runs >= SEEDS}
-                        onclick={link.callback(|_| Msg::Begin)}>{ t(lang, key!("numbers.begin")) }</button>
+                        onclick={link.callback(|_| Msg::Start)}>{ t(lang, key!("numbers.begin")) }</button>
                 </>
             };
         }
-        let going = say!("numbers.going", count = self.runs, of = SEEDS);
+        let progress = say!("numbers.going", count = self.runs, of = SEEDS);
         let pause = if self.paused {
             key!("hunt.go_on")
         } else {
@@ -301,21 +303,21 @@ impl Desk {
         };
         html! {
             <div class="actions" data-testid="numbers-going">
-                <progress max={SEEDS.to_string()} value={self.runs.to_string()} aria-label={render(&going, lang)} />
-                <span role="status">{ render(&going, lang) }</span>
-                <button type="button" onclick={link.callback(|_| Msg::Pause)}>{ t(lang, pause) }</button>
+                <progress max={SEEDS.to_string()} value={self.runs.to_string()} aria-label={render(&progress, lang)} />
+                <span role="status">{ render(&progress, lang) }</span>
+                <button type="button" onclick={link.callback(|_| Msg::TogglePause)}>{ t(lang, pause) }</button>
                 <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("hunt.stop")) }</button>
             </div>
         }
     }
 
     /// Renders links to sample runs for the selected x value.
-    fn to_watch(&self, ctx: &Context<Desk>) -> Html {
-        let range = (self.question().range)(&self.set);
-        let place = range.iter().position(|across| *across == self.here);
-        let summary = place.and_then(|place| self.summaries.get(place));
+    fn sample_run_links(&self, ctx: &Context<ExperimentPanel>) -> Html {
+        let range = (self.experiment().x_values)(&self.parameters);
+        let index = range.iter().position(|x| *x == self.selected_x);
+        let summary = index.and_then(|index| self.summaries.get(index));
         let slow = summary.and_then(|summary| summary.slowest_seed);
-        let odd = summary.and_then(|summary| summary.odd_seed);
+        let odd = summary.and_then(|summary| summary.anomalous_seed);
         let seeds = [
             ("watch-one", key!("numbers.watch"), Some(1)),
             ("watch-slow", key!("numbers.watch_slow"), slow),
@@ -323,7 +325,7 @@ impl Desk {
         ];
         let watch = |(id, name, seed): (&'static str, TextKey, Option<u64>)| {
             let seed = seed?;
-            let onclick = ctx.link().callback(move |_| Msg::Watch(seed));
+            let onclick = ctx.link().callback(move |_| Msg::OpenRun(seed));
             let name = t(ctx.props().page.lang, name);
             Some(
                 html! { <button type="button" key={id} class="link" data-testid={id} {onclick}>{ name }</button> },
@@ -332,11 +334,11 @@ impl Desk {
         html! { <p class="watch">{ for seeds.into_iter().filter_map(watch) }</p> }
     }
 
-    fn to_save(&self, ctx: &Context<Desk>) -> Html {
+    fn download_buttons(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().page.lang;
-        let answers = self.answers(ctx, WIDE);
-        let name = |end| format!("quorate-{}.{end}", self.question().id);
-        let picture = svg::write(&answers.picture(), Theme::Light);
+        let answers = self.plot_data(ctx, DESKTOP_WIDTH);
+        let name = |extension| format!("quorate-{}.{extension}", self.experiment().id);
+        let picture = svg::to_svg(&answers.picture(), Theme::Light);
         let save_picture = save(name("svg"), "image/svg+xml", picture);
         let save_table = save(name("csv"), "text/csv", answers.csv());
         html! {
@@ -348,7 +350,7 @@ impl Desk {
     }
 }
 
-struct Slider<'a> {
+struct SliderView<'a> {
     id: &'static str,
     name: &'a str,
     /// Only the first two values, which give the step, and the last are used.
@@ -356,9 +358,13 @@ struct Slider<'a> {
     value: u32,
 }
 
-impl Slider<'_> {
+impl SliderView<'_> {
     /// Renders the slider. The plot updates while it is dragged, and the stage when it is released.
-    fn draw(&self, ctx: &Context<Desk>, turn: impl Fn(u32) -> Msg + 'static) -> Html {
+    fn draw(
+        &self,
+        ctx: &Context<ExperimentPanel>,
+        on_input: impl Fn(u32) -> Msg + 'static,
+    ) -> Html {
         let (first, last) = (self.range[0], self.range[self.range.len() - 1]);
         let step = self.range.get(1).map_or(1, |second| second - first);
         let value = |event: InputEvent| {
@@ -370,36 +376,36 @@ impl Slider<'_> {
                 <span>{ self.name }</span><b>{ self.value }</b>
                 <input type="range" data-testid={format!("numbers-{}", self.id)} min={first.to_string()} max={last.to_string()}
                     step={step.to_string()} value={self.value.to_string()}
-                    oninput={ctx.link().callback(move |event| turn(value(event)))}
-                    onchange={ctx.link().callback(|_| Msg::Watch(1))} />
+                    oninput={ctx.link().callback(move |event| on_input(value(event)))}
+                    onchange={ctx.link().callback(|_| Msg::OpenRun(1))} />
             </label>
         }
     }
 }
 
-fn table(answers: &Answers<'_>) -> Html {
-    let (question, lang) = (answers.question, answers.lang);
+fn table(answers: &ExperimentPlot<'_>) -> Html {
+    let (question, lang) = (answers.experiment, answers.lang);
     html! {
         <table>
             <thead><tr>
-                <th>{ t(lang, question.across) }</th>
+                <th>{ t(lang, question.x_label) }</th>
                 { for question.curves.iter().map(|curve| html! { <th>{ t(lang, curve.name) }</th> }) }
                 <th>{ t(lang, key!("numbers.measured")) }</th>
             </tr></thead>
             <tbody>{ for answers.rows().into_iter().map(|row| html! {
-                <tr key={row.at}>
-                    <th>{ row.at }</th>
-                    { for row.curves.iter().map(|value| html! { <td>{ words(*value, question.unit) }</td> }) }
-                    <td>{ row.measured.map(|it| words(it.value, question.unit)) }</td>
+                <tr key={row.x}>
+                    <th>{ row.x }</th>
+                    { for row.curves.iter().map(|value| html! { <td>{ format_value(*value, question.unit) }</td> }) }
+                    <td>{ row.measured.map(|measured| format_value(measured.value, question.unit)) }</td>
                 </tr>
             }) }</tbody>
         </table>
     }
 }
 
-fn save(name: String, kind: &'static str, text: String) -> Callback<MouseEvent> {
+fn save(name: String, mime_type: &'static str, text: String) -> Callback<MouseEvent> {
     Callback::from(move |_| {
         // The browser reports failed downloads itself.
-        save_text(&name, kind, &text).ok();
+        save_text(&name, mime_type, &text).ok();
     })
 }

@@ -4,13 +4,13 @@ use gloo::utils::document;
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_session::Intent;
-use quorate_session::input::keys::SHEET;
+use quorate_session::input::keys::SHORTCUTS;
 use wasm_bindgen::JsCast as _;
 use web_sys::{HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
-use crate::widgets::{filled_icons, rich};
+use crate::context::{Button, use_app_context};
+use crate::widgets::{filled_icons, inline_markup};
 
 #[derive(PartialEq, Properties)]
 pub struct DialogProps {
@@ -18,14 +18,14 @@ pub struct DialogProps {
     pub open: bool,
     pub title: AttrValue,
     /// Dispatched to close the dialog.
-    pub closes: Intent,
+    pub close_intent: Intent,
     pub children: Html,
 }
 
 /// A native modal `<dialog>`. The browser traps the focus and closes it on Escape.
 #[component]
 pub fn Dialog(props: &DialogProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let node = use_node_ref();
     use_effect_with((props.open, node.clone()), |(open, node)| {
         if let Some(dialog) = node.cast::<HtmlDialogElement>() {
@@ -43,11 +43,11 @@ pub fn Dialog(props: &DialogProps) -> Html {
     // may also close the dialog with only a `close` event. If the app closed it, `open` is already
     // false.
     let onclose = {
-        let (open, closes) = (props.open, props.closes.clone());
+        let (open, close_intent) = (props.open, props.close_intent.clone());
         move |_: Event| {
             if open {
-                leave_field();
-                page.want(closes.clone());
+                commit_focused_field();
+                page.dispatch(close_intent.clone());
             }
         }
     };
@@ -56,7 +56,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
             oncancel={onclose.clone()} {onclose}>
             <div class="dialog-head">
                 <h2 id={title_id}>{ &props.title }</h2>
-                <Button id="close-dialog" wants={props.closes.clone()} icon={filled_icons::CLOSE} {label}
+                <Button id="close-dialog" intent={props.close_intent.clone()} icon={filled_icons::CLOSE} {label}
                     class="quiet square" />
             </div>
             { props.children.clone() }
@@ -65,7 +65,7 @@ pub fn Dialog(props: &DialogProps) -> Html {
 }
 
 /// Blurs the focused field, so that its `change` event fires before it is removed.
-fn leave_field() {
+fn commit_focused_field() {
     let active = document().active_element();
     if let Some(field) = active.and_then(|active| active.dyn_into::<HtmlElement>().ok()) {
         field.blur().unwrap_or_default();
@@ -73,19 +73,19 @@ fn leave_field() {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct HelpSheetProps {
+pub struct HelpDialogProps {
     pub open: bool,
 }
 
 #[component]
-pub fn HelpSheet(props: &HelpSheetProps) -> Html {
-    let (open, lang) = (props.open, use_page().lang);
+pub fn HelpDialog(props: &HelpDialogProps) -> Html {
+    let (open, lang) = (props.open, use_app_context().lang);
     html! {
-        <Dialog id="help-sheet" {open} title={t(lang, key!("help.title"))} closes={Intent::CloseHelp}>
+        <Dialog id="help-sheet" {open} title={t(lang, key!("help.title"))} close_intent={Intent::CloseHelp}>
           if open {
-            <p>{ rich(t(lang, key!("help.mouse"))) }</p>
+            <p>{ inline_markup(t(lang, key!("help.mouse"))) }</p>
             <dl class="keys">
-                for (keys, text) in SHEET {
+                for (keys, text) in SHORTCUTS {
                     <div key={text.name()} class="field">
                         <dt>
                             for key in *keys {

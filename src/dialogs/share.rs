@@ -2,146 +2,146 @@
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::{key, say};
-use quorate_render::export::options::What;
-use quorate_render::qr::{self, Code};
+use quorate_render::export::options::ExportKind;
+use quorate_render::qr::{self, QrPath};
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
-use quorate_session::share::{Copied, ShareIntent, Sharing, is_for_phones};
+use quorate_session::share::{CopyStatus, ShareIntent, ShareState, is_reachable_url};
 use yew::prelude::*;
 
 use super::help::Dialog;
-use crate::context::{Button, Page, use_page};
-use crate::widgets::{Switch, rich};
+use crate::context::{AppContext, Button, use_app_context};
+use crate::widgets::{Switch, inline_markup};
 
 #[derive(PartialEq, Properties)]
-pub struct ShareSheetProps {
+pub struct ShareDialogProps {
     /// `None` while the dialog is closed.
-    pub sharing: Option<Sharing>,
+    pub sharing: Option<ShareState>,
 }
 
 /// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
-pub fn ShareSheet(props: &ShareSheetProps) -> Html {
-    let (page, sharing) = (&use_page(), props.sharing.as_ref());
+pub fn ShareDialog(props: &ShareDialogProps) -> Html {
+    let (page, sharing) = (&use_app_context(), props.sharing.as_ref());
     let (title, body) = match sharing {
-        Some(sharing) if sharing.slides => (key!("slides.title"), slides(page, sharing)),
+        Some(sharing) if sharing.for_slides => (key!("slides.title"), slide_options(page, sharing)),
         Some(sharing) => (key!("share.title"), body(page, sharing)),
         None => (key!("share.title"), Html::default()),
     };
     html! {
-        <Dialog id="share-sheet" open={sharing.is_some()} title={page.t(title)} closes={Intent::Share(ShareIntent::Close)}>
+        <Dialog id="share-sheet" open={sharing.is_some()} title={page.t(title)} close_intent={Intent::Share(ShareIntent::Close)}>
             { body }
         </Dialog>
     }
 }
 
 /// Renders the ways to put a run into web, office or printed slides.
-fn slides(page: &Page, sharing: &Sharing) -> Html {
-    let button = |id: &'static str, class: &'static str, words, wants| {
-        html! { <Button {id} {class} {wants}>{ page.t(words) }</Button> }
+fn slide_options(page: &AppContext, sharing: &ShareState) -> Html {
+    let button = |id: &'static str, class: &'static str, label, wants| {
+        html! { <Button {id} {class} intent={wants}>{ page.t(label) }</Button> }
     };
-    let make = |id, words, what| button(id, "", words, Intent::Files(FilesIntent::Make(what)));
-    let share = |id, class, words, intent| button(id, class, words, Intent::Share(intent));
+    let export = |id, label, kind| button(id, "", label, Intent::Files(FilesIntent::Export(kind)));
+    let share = |id, class, label, intent| button(id, class, label, Intent::Share(intent));
     html! {
         <div class="slides">
-            <p>{ rich(page.t(key!("slides.web"))) }</p>
-            <div class="share-row">{ share("share-frame", "primary", key!("share.frame"), ShareIntent::CopyFrame) }</div>
-            <p>{ rich(page.t(key!("slides.office"))) }</p>
+            <p>{ inline_markup(page.t(key!("slides.web"))) }</p>
+            <div class="share-row">{ share("share-frame", "primary", key!("share.frame"), ShareIntent::CopyEmbedCode) }</div>
+            <p>{ inline_markup(page.t(key!("slides.office"))) }</p>
             <div class="share-row">
-                { make("slides-film", key!("slides.film"), What::Film) }
+                { export("slides-film", key!("slides.film"), ExportKind::Gif) }
                 { share("share-copy", "", key!("share.copy"), ShareIntent::Copy) }
             </div>
-            <p>{ rich(page.t(key!("slides.paper"))) }</p>
-            <div class="share-row">{ make("slides-picture", key!("slides.picture"), What::Stage) }</div>
-            { one_file().map(|address| html! {
+            <p>{ inline_markup(page.t(key!("slides.paper"))) }</p>
+            <div class="share-row">{ export("slides-picture", key!("slides.picture"), ExportKind::Stage) }</div>
+            { single_file_url().map(|url| html! {
                 <>
-                    <p>{ rich(page.t(key!("slides.offline"))) }</p>
-                    <a class="download" href={address} download="quorate.html">{ page.t(key!("bar.one_file")) }</a>
+                    <p>{ inline_markup(page.t(key!("slides.offline"))) }</p>
+                    <a class="download" href={url} download="quorate.html">{ page.t(key!("bar.one_file")) }</a>
                 </>
             }) }
-            <p class="share-said" role="status" data-testid="share-said">{ said(sharing.copied).map(|key| page.t(key)) }</p>
+            <p class="share-said" role="status" data-testid="share-said">{ copy_status(sharing.copy_status).map(|key| page.t(key)) }</p>
         </div>
     }
 }
 
 /// Returns the URL of the single-file build, if the host provides one.
-pub fn one_file() -> Option<String> {
+pub fn single_file_url() -> Option<String> {
     let link = gloo::utils::document().get_element_by_id("one-file")?;
     link.get_attribute("href")
 }
 
-fn said(copied: Copied) -> Option<TextKey> {
+fn copy_status(copied: CopyStatus) -> Option<TextKey> {
     match copied {
-        Copied::NotYet => None,
-        Copied::Done => Some(key!("share.copied")),
-        Copied::Refused => Some(key!("share.copy_by_hand")),
+        CopyStatus::NotCopied => None,
+        CopyStatus::Copied => Some(key!("share.copied")),
+        CopyStatus::Failed => Some(key!("share.copy_by_hand")),
     }
 }
 
-fn body(page: &Page, sharing: &Sharing) -> Html {
+fn body(page: &AppContext, sharing: &ShareState) -> Html {
     let lang = page.lang;
     let link = sharing.link();
-    let code = qr::code(&link);
-    let (large, size) = match sharing.large {
+    let code = qr::encode(&link);
+    let (large, size) = match sharing.qr_enlarged {
         true => (Some("large"), key!("share.small")),
         false => (None, key!("share.large")),
     };
-    let said = said(sharing.copied).unwrap_or(key!("share.what"));
-    let choice = |id: &'static str, on: bool, intent: fn(bool) -> ShareIntent, words: String| {
+    let status = copy_status(sharing.copy_status).unwrap_or(key!("share.what"));
+    let option = |id: &'static str, on: bool, intent: fn(bool) -> ShareIntent, label: String| {
         html! {
-            <Switch {id} {on} onchange={page.wants(Intent::Share(intent(!on)))}>{ words }</Switch>
+            <Switch {id} {on} onchange={page.callback(Intent::Share(intent(!on)))}>{ label }</Switch>
         }
     };
-    let branches = say!("share.with_branches", n = sharing.branches as u32);
-    let spoken = say!("share.with_lang", name = lang.name());
+    let branches = say!("share.with_branches", n = sharing.branch_count as u32);
+    let language = say!("share.with_lang", name = lang.native_name());
     html! {
         <div class={classes!("sharing", large)}>
             if let Some(code) = &code {
-                { picture(code, &link, lang) }
+                { qr_code(code, &link, lang) }
             } else {
                 { too_long(sharing, &link, lang) }
             }
             <div class="share-side">
                 { link_field(&link, lang) }
                 <div class="share-row">
-                    <Button id="share-copy" wants={Intent::Share(ShareIntent::Copy)} class="primary">
+                    <Button id="share-copy" intent={Intent::Share(ShareIntent::Copy)} class="primary">
                         { t(lang, key!("share.copy")) }
                     </Button>
-                    <Button id="share-frame" wants={Intent::Share(ShareIntent::CopyFrame)} hint={page.t(key!("share.frame_hint"))}>
+                    <Button id="share-frame" intent={Intent::Share(ShareIntent::CopyEmbedCode)} hint={page.t(key!("share.frame_hint"))}>
                         { t(lang, key!("share.frame")) }
                     </Button>
                     if code.is_some() {
-                        <Button id="share-large" wants={Intent::Share(ShareIntent::Large(!sharing.large))}
-                            pressed={sharing.large}>
+                        <Button id="share-large" intent={Intent::Share(ShareIntent::EnlargeQrCode(!sharing.qr_enlarged))}
+                            pressed={sharing.qr_enlarged}>
                             { t(lang, size) }
                         </Button>
                     }
                 </div>
-                <p class="share-said" role="status" data-testid="share-said">{ t(lang, said) }</p>
-                if !is_for_phones(&link) {
-                    <p class="share-far" data-testid="share-far">{ rich(t(lang, key!("share.far"))) }</p>
+                <p class="share-said" role="status" data-testid="share-said">{ t(lang, status) }</p>
+                if !is_reachable_url(&link) {
+                    <p class="share-far" data-testid="share-far">{ inline_markup(t(lang, key!("share.far"))) }</p>
                 }
-                if !is_for_phones(&sharing.own_page) {
-                    { public_address(page, &link) }
+                if !is_reachable_url(&sharing.own_page) {
+                    { public_url_field(page, &link) }
                 }
                 <fieldset class="share-choices">
                     <legend>{ t(lang, key!("share.with")) }</legend>
-                    if sharing.branches > 1 {
-                        { choice(
+                    if sharing.branch_count > 1 {
+                        { option(
                             "share-branches",
                             sharing.with_branches,
-                            ShareIntent::Branches,
+                            ShareIntent::IncludeBranches,
                             render(&branches, lang),
                         ) }
                     }
-                    if sharing.has_words() {
-                        { choice("share-words", sharing.with_words, ShareIntent::Words, page.t(key!("share.with_words")).to_owned()) }
+                    if sharing.has_narration() {
+                        { option("share-words", sharing.with_narration, ShareIntent::IncludeNarration, page.t(key!("share.with_words")).to_owned()) }
                     }
-                    { choice("share-lang", sharing.with_lang, ShareIntent::Lang, render(&spoken, lang)) }
-                    { choice(
+                    { option("share-lang", sharing.with_lang, ShareIntent::IncludeLang, render(&language, lang)) }
+                    { option(
                         "share-layout",
                         sharing.with_layout,
-                        ShareIntent::Layout,
+                        ShareIntent::IncludeLayout,
                         page.t(key!("share.with_layout")).to_owned(),
                     ) }
                 </fieldset>
@@ -151,16 +151,16 @@ fn body(page: &Page, sharing: &Sharing) -> Html {
 }
 
 /// Renders a field for the app's public URL, for users whose own copy is unreachable from phones.
-fn public_address(page: &Page, link: &str) -> Html {
-    let known =
-        is_for_phones(link).then(|| link.split(['?', '#']).next().unwrap_or_default().to_owned());
+fn public_url_field(page: &AppContext, link: &str) -> Html {
+    let current = is_reachable_url(link)
+        .then(|| link.split(['?', '#']).next().unwrap_or_default().to_owned());
     let onchange = page.on_intent.reform(|event: Event| {
         let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-        Intent::Share(ShareIntent::Public(input.value()))
+        Intent::Share(ShareIntent::SetPublicUrl(input.value()))
     });
     html! {
         <label class="desk-field">{ page.t(key!("share.public")) }
-            <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={known} {onchange} />
+            <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current} {onchange} />
         </label>
     }
 }
@@ -178,31 +178,31 @@ fn link_field(link: &str, lang: Lang) -> Html {
 }
 
 /// Renders a QR code, black on white in every theme, as scanners expect.
-pub fn picture(code: &Code, link: &str, lang: Lang) -> Html {
+pub fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
     let side = code.side.to_string();
     html! {
         <svg class="share-code" viewBox={format!("0 0 {side} {side}")} role="img"
             aria-label={t(lang, key!("share.code"))} data-testid="share-code"
             data-letters={link.len().to_string()} shape-rendering="crispEdges">
             <rect width={side.clone()} height={side} fill="#fff" />
-            <path d={code.dark.clone()} fill="#000" />
+            <path d={code.path.clone()} fill="#000" />
         </svg>
     }
 }
 
 /// Explains that the link is too long for a QR code, and offers to omit the branches.
-fn too_long(sharing: &Sharing, link: &str, lang: Lang) -> Html {
-    let (count, most) = (link.len() as u32, qr::LETTERS_MAX as u32);
-    let why = if sharing.opens() {
-        say!("share.no_code", n = count, most = most)
+fn too_long(sharing: &ShareState, link: &str, lang: Lang) -> Html {
+    let (count, max) = (link.len() as u32, qr::MAX_BYTES as u32);
+    let reason = if sharing.is_within_limit() {
+        say!("share.no_code", n = count, most = max)
     } else {
         say!("share.no_link", n = count)
     };
     html! {
         <div class="share-none" role="note" data-testid="share-none">
-            <p>{ render(&why, lang) }</p>
-            if sharing.branches > 1 && sharing.with_branches {
-                <Button id="share-lighter" wants={Intent::Share(ShareIntent::Branches(false))}>
+            <p>{ render(&reason, lang) }</p>
+            if sharing.branch_count > 1 && sharing.with_branches {
+                <Button id="share-lighter" intent={Intent::Share(ShareIntent::IncludeBranches(false))}>
                     { t(lang, key!("share.lighter")) }
                 </Button>
             }

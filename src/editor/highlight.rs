@@ -2,14 +2,14 @@
 //! edited.
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum TokenClass {
     Plain,
     Keyword,
     /// The name in a `def` or `class` statement.
-    Name,
+    Definition,
     /// A name that is special in scripted protocols, such as `nodes` or `ask`.
-    Ours,
-    Text,
+    Builtin,
+    StringLiteral,
     Comment,
 }
 
@@ -19,91 +19,101 @@ const KEYWORDS: [&str; 24] = [
     "global",
 ];
 
-pub const OURS: [&str; 10] = [
+pub const BUILTINS: [&str; 10] = [
     "nodes", "others", "majority", "ask", "sleep", "random", "decide", "lead", "self", "print",
 ];
 
 /// Splits a program into lines of classified tokens.
-pub fn lines(text: &str) -> Vec<Vec<(Kind, &str)>> {
+pub fn tokenize(text: &str) -> Vec<Vec<(TokenClass, &str)>> {
     // The delimiter of an unterminated triple-quoted string.
-    let mut open = None;
+    let mut open_quotes = None;
     text.split('\n')
-        .map(|line| parts(line, &mut open))
+        .map(|line| tokenize_line(line, &mut open_quotes))
         .collect()
 }
 
-fn parts<'a>(line: &'a str, open: &mut Option<&'static str>) -> Vec<(Kind, &'a str)> {
-    let mut parts: Vec<(Kind, &str)> = Vec::new();
+fn tokenize_line<'a>(
+    line: &'a str,
+    open_quotes: &mut Option<&'static str>,
+) -> Vec<(TokenClass, &'a str)> {
+    let mut tokens: Vec<(TokenClass, &str)> = Vec::new();
     let mut rest = line;
     while !rest.is_empty() {
-        let defines = matches!(
-            parts.iter().rev().find(|it| !it.1.trim().is_empty()),
-            Some((Kind::Keyword, "def" | "class"))
+        let is_definition = matches!(
+            tokens.iter().rev().find(|token| !token.1.trim().is_empty()),
+            Some((TokenClass::Keyword, "def" | "class"))
         );
-        let (kind, length) = next(rest, defines, open);
-        let (part, after) = rest.split_at(length);
-        match parts.last_mut() {
+        let (kind, length) = next_token(rest, is_definition, open_quotes);
+        let (token, after) = rest.split_at(length);
+        match tokens.last_mut() {
             // Merge adjacent plain tokens.
-            Some((Kind::Plain, last)) if kind == Kind::Plain => {
+            Some((TokenClass::Plain, last)) if kind == TokenClass::Plain => {
                 let from = line.len() - rest.len() - last.len();
                 *last = &line[from..line.len() - after.len()];
             }
-            _ => parts.push((kind, part)),
+            _ => tokens.push((kind, token)),
         }
         rest = after;
     }
-    parts
+    tokens
 }
 
 /// Returns the class and byte length of the first token in `rest`.
-fn next(rest: &str, defines: bool, open: &mut Option<&'static str>) -> (Kind, usize) {
-    if let Some(quotes) = *open {
+fn next_token(
+    rest: &str,
+    is_definition: bool,
+    open_quotes: &mut Option<&'static str>,
+) -> (TokenClass, usize) {
+    if let Some(quotes) = *open_quotes {
         return match rest.find(quotes) {
             Some(end) => {
-                *open = None;
-                (Kind::Text, end + quotes.len())
+                *open_quotes = None;
+                (TokenClass::StringLiteral, end + quotes.len())
             }
-            None => (Kind::Text, rest.len()),
+            None => (TokenClass::StringLiteral, rest.len()),
         };
     }
     if rest.starts_with('#') {
-        return (Kind::Comment, rest.len());
+        return (TokenClass::Comment, rest.len());
     }
     for quotes in ["\"\"\"", "'''"] {
-        if let Some(inside) = rest.strip_prefix(quotes) {
-            let end = inside.find(quotes);
+        if let Some(content) = rest.strip_prefix(quotes) {
+            let end = content.find(quotes);
             if end.is_none() {
-                *open = Some(quotes);
+                *open_quotes = Some(quotes);
             }
-            return (Kind::Text, end.map_or(rest.len(), |end| end + 6));
+            return (
+                TokenClass::StringLiteral,
+                end.map_or(rest.len(), |end| end + 6),
+            );
         }
     }
     let first = rest.chars().next().unwrap_or_default();
     if matches!(first, '"' | '\'') {
-        return (Kind::Text, quoted(rest, first));
+        return (TokenClass::StringLiteral, string_literal_len(rest, first));
     }
     let is_word = |c: char| c.is_alphanumeric() || c == '_';
     if !is_word(first) {
-        return (Kind::Plain, first.len_utf8());
+        return (TokenClass::Plain, first.len_utf8());
     }
     let length = rest.find(|c| !is_word(c)).unwrap_or(rest.len());
     let kind = match &rest[..length] {
-        word if KEYWORDS.contains(&word) => Kind::Keyword,
-        _ if defines => Kind::Name,
-        word if OURS.contains(&word) => Kind::Ours,
-        _ => Kind::Plain,
+        word if KEYWORDS.contains(&word) => TokenClass::Keyword,
+        _ if is_definition => TokenClass::Definition,
+        word if BUILTINS.contains(&word) => TokenClass::Builtin,
+        _ => TokenClass::Plain,
     };
     (kind, length)
 }
 
 /// Returns the byte length of a string literal. An unterminated one extends to the end of the line.
-fn quoted(rest: &str, quote: char) -> usize {
+fn string_literal_len(rest: &str, quote: char) -> usize {
     let mut is_escaped = false;
-    for (at, c) in rest.char_indices().skip(1) {
+    for (index, c) in rest.char_indices().skip(1) {
         match c {
             _ if is_escaped => is_escaped = false,
             '\\' => is_escaped = true,
-            c if c == quote => return at + 1,
+            c if c == quote => return index + 1,
             _ => {}
         }
     }
@@ -115,25 +125,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_have_their_colours_and_nothing_is_lost() {
+    fn tokens_are_classified_and_cover_the_input() {
         let program = "def store(self, x):  # keeps\n    return ask(nodes).f('a # \\'b', \"\"\"one\ntwo\"\"\" + 领导";
-        let lines = lines(program);
+        let lines = tokenize(program);
         let joined: Vec<String> = lines
             .iter()
-            .map(|parts| parts.iter().map(|part| part.1).collect())
+            .map(|line| line.iter().map(|token| token.1).collect())
             .collect();
         assert_eq!(joined.join("\n"), program);
-        let all: Vec<_> = lines.concat();
-        for part in [
-            (Kind::Keyword, "def"),
-            (Kind::Name, "store"),
-            (Kind::Ours, "self"),
-            (Kind::Comment, "# keeps"),
-            (Kind::Text, "'a # \\'b'"),
-            (Kind::Text, "two\"\"\""),
-            (Kind::Plain, " + 领导"),
+        let tokens: Vec<_> = lines.concat();
+        for token in [
+            (TokenClass::Keyword, "def"),
+            (TokenClass::Definition, "store"),
+            (TokenClass::Builtin, "self"),
+            (TokenClass::Comment, "# keeps"),
+            (TokenClass::StringLiteral, "'a # \\'b'"),
+            (TokenClass::StringLiteral, "two\"\"\""),
+            (TokenClass::Plain, " + 领导"),
         ] {
-            assert!(all.contains(&part), "{part:?} is not in {all:?}");
+            assert!(tokens.contains(&token), "{token:?} is not in {tokens:?}");
         }
     }
 }

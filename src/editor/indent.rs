@@ -5,70 +5,81 @@
 pub struct Edit {
     pub from: usize,
     pub to: usize,
-    pub with: String,
+    pub replacement: String,
     /// Select the new text instead of placing the cursor after it.
     pub select: bool,
 }
 
-const STEP: usize = 4;
-const BLANK: u16 = b' ' as u16;
-const LINE: u16 = b'\n' as u16;
+const INDENT_WIDTH: usize = 4;
+const SPACE: u16 = b' ' as u16;
+const NEWLINE: u16 = b'\n' as u16;
 
 /// Returns the edit for a key press with the given selection, or `None` to keep the browser's
 /// default behavior.
-pub fn typed(key: &str, shift: bool, text: &str, (from, to): (usize, usize)) -> Option<Edit> {
+pub fn edit_for_key(
+    key: &str,
+    shift: bool,
+    text: &str,
+    (from, to): (usize, usize),
+) -> Option<Edit> {
     let text: Vec<u16> = text.encode_utf16().collect();
     let (from, to) = (from.min(text.len()), to.min(text.len()));
-    let begins = text[..from].iter().rposition(|c| *c == LINE);
-    let begins = begins.map_or(0, |at| at + 1);
-    let before = &text[begins..from];
-    let indent = before.iter().take_while(|c| **c == BLANK).count();
-    let insert = |from, with: String| Edit {
+    let line_start = text[..from].iter().rposition(|c| *c == NEWLINE);
+    let line_start = line_start.map_or(0, |index| index + 1);
+    let before = &text[line_start..from];
+    let indent = before.iter().take_while(|c| **c == SPACE).count();
+    let insert = |from, replacement: String| Edit {
         from,
         to,
-        with,
+        replacement,
         select: false,
     };
     match key {
         "Enter" => {
-            let last = before.iter().rev().find(|c| **c != BLANK);
-            let deeper = matches!(last, Some(c) if *c == u16::from(b':') || *c == '：' as u16);
-            let blanks = indent + if deeper { STEP } else { 0 };
-            Some(insert(from, format!("\n{}", " ".repeat(blanks))))
+            let last = before.iter().rev().find(|c| **c != SPACE);
+            let opens_block = matches!(last, Some(c) if *c == u16::from(b':') || *c == '：' as u16);
+            let spaces = indent + if opens_block { INDENT_WIDTH } else { 0 };
+            Some(insert(from, format!("\n{}", " ".repeat(spaces))))
         }
-        "Tab" if shift || text[from..to].contains(&LINE) => {
-            let lines = String::from_utf16_lossy(&text[begins..to]);
-            let moved = lines.split('\n').map(|line| match shift {
-                true => {
-                    line[line.bytes().take(STEP).take_while(|c| *c == b' ').count()..].to_owned()
-                }
+        "Tab" if shift || text[from..to].contains(&NEWLINE) => {
+            let lines = String::from_utf16_lossy(&text[line_start..to]);
+            let reindented = lines.split('\n').map(|line| match shift {
+                true => line[line
+                    .bytes()
+                    .take(INDENT_WIDTH)
+                    .take_while(|c| *c == b' ')
+                    .count()..]
+                    .to_owned(),
                 false if line.is_empty() => String::new(),
-                false => format!("{}{line}", " ".repeat(STEP)),
+                false => format!("{}{line}", " ".repeat(INDENT_WIDTH)),
             });
-            let with = moved.collect::<Vec<_>>().join("\n");
+            let replacement = reindented.collect::<Vec<_>>().join("\n");
             let select = lines.contains('\n');
             Some(Edit {
                 select,
-                ..insert(begins, with)
+                ..insert(line_start, replacement)
             })
         }
-        "Tab" => Some(insert(from, " ".repeat(STEP - before.len() % STEP))),
+        "Tab" => Some(insert(
+            from,
+            " ".repeat(INDENT_WIDTH - before.len() % INDENT_WIDTH),
+        )),
         "Backspace" if from == to && indent > 0 && indent == before.len() => {
-            let back = (indent - 1) % STEP + 1;
-            Some(insert(from - back, String::new()))
+            let removed = (indent - 1) % INDENT_WIDTH + 1;
+            Some(insert(from - removed, String::new()))
         }
         _ => None,
     }
 }
 
 /// Returns the offsets of a 1-based line, excluding its indentation.
-pub fn place_of(line: u32, text: &str) -> (usize, usize) {
+pub fn line_range(line: u32, text: &str) -> (usize, usize) {
     let length = |text: &str| text.encode_utf16().count();
     let before = text.split_inclusive('\n').take(line as usize - 1);
-    let begins = before.map(length).sum::<usize>();
+    let line_start = before.map(length).sum::<usize>();
     let line = text.split('\n').nth(line as usize - 1).unwrap_or_default();
-    let blanks = line.len() - line.trim_start().len();
-    (begins + blanks, begins + length(line))
+    let spaces = line.len() - line.trim_start().len();
+    (line_start + spaces, line_start + length(line))
 }
 
 #[cfg(test)]
@@ -76,7 +87,7 @@ mod tests {
     use super::*;
 
     /// Returns `program` after pressing `key`. Brackets in `program` mark the selection.
-    fn after(key: &str, shift: bool, program: &str) -> String {
+    fn press(key: &str, shift: bool, program: &str) -> String {
         let from = program
             .find('[')
             .expect("the input marks the selection start");
@@ -85,29 +96,34 @@ mod tests {
             .expect("the input marks the selection end")
             - 1;
         let text = program.replace(['[', ']'], "");
-        let edit = typed(key, shift, &text, (from, to)).expect("the key produces an edit");
-        format!("{}{}{}", &text[..edit.from], edit.with, &text[edit.to..])
+        let edit = edit_for_key(key, shift, &text, (from, to)).expect("the key produces an edit");
+        format!(
+            "{}{}{}",
+            &text[..edit.from],
+            edit.replacement,
+            &text[edit.to..]
+        )
     }
 
     #[test]
     fn lines_are_indented_by_four() {
-        assert_eq!(after("Enter", false, "if a:[]"), "if a:\n    ");
+        assert_eq!(press("Enter", false, "if a:[]"), "if a:\n    ");
         assert_eq!(
-            after("Enter", false, "    b = 1[]\nc"),
+            press("Enter", false, "    b = 1[]\nc"),
             "    b = 1\n    \nc"
         );
-        assert_eq!(after("Tab", false, "ab[]"), "ab  ");
-        assert_eq!(after("Tab", false, "a\nb[b\n\nc]c"), "a\n    bb\n\n    cc");
-        assert_eq!(after("Tab", true, "a\n      b[b\n  c]c"), "a\n  bb\ncc");
-        assert_eq!(after("Backspace", false, "a\n      []b"), "a\n    b");
-        assert_eq!(typed("Backspace", false, "ab", (2, 2)), None);
-        assert_eq!(typed("x", false, "ab", (2, 2)), None);
+        assert_eq!(press("Tab", false, "ab[]"), "ab  ");
+        assert_eq!(press("Tab", false, "a\nb[b\n\nc]c"), "a\n    bb\n\n    cc");
+        assert_eq!(press("Tab", true, "a\n      b[b\n  c]c"), "a\n  bb\ncc");
+        assert_eq!(press("Backspace", false, "a\n      []b"), "a\n    b");
+        assert_eq!(edit_for_key("Backspace", false, "ab", (2, 2)), None);
+        assert_eq!(edit_for_key("x", false, "ab", (2, 2)), None);
     }
 
     #[test]
-    fn a_line_has_its_place() {
+    fn line_range_counts_utf16_and_skips_indentation() {
         let program = "# 一\n  return 1\n";
-        assert_eq!(place_of(1, program), (0, 3));
-        assert_eq!(place_of(2, program), (6, 14));
+        assert_eq!(line_range(1, program), (0, 3));
+        assert_eq!(line_range(2, program), (6, 14));
     }
 }

@@ -10,44 +10,44 @@ use std::rc::Rc;
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_course::exercise::coding;
 use quorate_session::Intent;
-use quorate_session::active_run::presets::{Offer, said};
+use quorate_session::active_run::presets::{Preset, localized_text};
 use quorate_session::course::coding::{Exercise, ExerciseIntent};
-use quorate_session::course::progress::Progress;
-use quorate_session::program::lacks;
-use quorate_session::search::HuntIntent;
+use quorate_session::course::progress::CompletedSet;
+use quorate_session::program::missing_handler_warning;
+use quorate_session::search::SearchIntent;
 use yew::prelude::*;
 
-use crate::context::{Button, Page, use_page};
-use crate::widgets::{chosen_option, rich};
+use crate::context::{AppContext, Button, use_app_context};
+use crate::widgets::{inline_markup, selected_index};
 use text_area::{Editor, go_to_line};
 
 #[derive(Properties, PartialEq)]
-pub struct ProgramProps {
+pub struct ProgramPanelProps {
     pub text: AttrValue,
     /// The program's error and its line.
-    pub wrong: Option<(u32, Say)>,
+    pub error: Option<(u32, LocalizedMsg)>,
     /// Each node's current line, and whether the node is blocked there.
-    pub at: Vec<(NodeId, u32, bool)>,
-    pub examples: Vec<Offer>,
+    pub active_lines: Vec<(NodeId, u32, bool)>,
+    pub examples: Vec<Preset>,
     pub exercise: Option<Exercise>,
     /// The completed exercises.
-    pub solved: Progress,
+    pub solved: CompletedSet,
     /// The description of a built-in example.
-    pub about: Option<AttrValue>,
+    pub description: Option<AttrValue>,
     /// The status of the counterexample searches on this program.
-    pub attack: Option<Say>,
-    pub attacking: bool,
+    pub verification_status: Option<LocalizedMsg>,
+    pub verifying: bool,
     /// A counterexample is being replayed on the stage.
-    pub watching: bool,
+    pub replaying: bool,
     /// The line that the counterexample is attributed to.
-    pub mend: Option<u32>,
+    pub faulty_line: Option<u32>,
 }
 
 /// Names with a special meaning in scripted protocols, and their help texts.
-const WORDS: [(&str, TextKey); 15] = [
+const BUILTIN_HELP: [(&str, TextKey); 15] = [
     ("ask", key!("own.word.ask")),
     ("nodes", key!("own.word.nodes")),
     ("others", key!("own.word.others")),
@@ -66,8 +66,8 @@ const WORDS: [(&str, TextKey); 15] = [
 ];
 
 #[component]
-pub fn Program(props: &ProgramProps) -> Html {
-    let page = use_page();
+pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
+    let page = use_app_context();
     let lang = page.lang;
     let word = use_state_eq(String::new);
     // Narrow windows show either the program or the stage.
@@ -78,37 +78,40 @@ pub fn Program(props: &ProgramProps) -> Html {
         let onclick = Callback::from(move |_: MouseEvent| is_open.set(open));
         html! { <button type="button" data-testid={id} aria-pressed={pressed} {onclick}>{ page.t(key) }</button> }
     };
-    let on_write = page
+    let on_input = page
         .on_intent
-        .reform(|text: String| Intent::Write(text.into()));
+        .reform(|text: String| Intent::EditProgram(text.into()));
     let on_word = {
         let word = word.clone();
-        Callback::from(move |found| word.set(found))
+        Callback::from(move |new_word| word.set(new_word))
     };
-    let (wants, does) = match (props.attacking, &props.exercise) {
-        (true, _) => (HuntIntent::Stop, key!("own.stop")),
-        (false, Some(_)) => (HuntIntent::Attack, key!("own.check")),
-        (false, None) => (HuntIntent::Attack, key!("own.break")),
+    let (intent, label) = match (props.verifying, &props.exercise) {
+        (true, _) => (SearchIntent::Stop, key!("own.stop")),
+        (false, Some(_)) => (SearchIntent::VerifyProgram, key!("own.check")),
+        (false, None) => (SearchIntent::VerifyProgram, key!("own.break")),
     };
     // Switch to the stage when there is a counterexample to watch.
     {
         let is_open = is_open.setter();
-        use_effect_with(props.watching || props.mend.is_some(), move |watching| {
-            if *watching {
-                is_open.set(false);
-            }
-        });
+        use_effect_with(
+            props.replaying || props.faulty_line.is_some(),
+            move |replaying| {
+                if *replaying {
+                    is_open.set(false);
+                }
+            },
+        );
     }
-    let means = WORDS.iter().find(|(known, _)| *known == *word);
-    let says = match (&props.wrong, means) {
-        (Some((line, why)), _) => {
-            let line = quorate_core::say!("own.fault", line = *line, why = why.clone());
-            html! { <p class="says wrong" data-testid="program-says">{ rich(&render(&line, lang)) }</p> }
+    let help = BUILTIN_HELP.iter().find(|(name, _)| *name == *word);
+    let status = match (&props.error, help) {
+        (Some((line, reason)), _) => {
+            let line = quorate_core::say!("own.fault", line = *line, why = reason.clone());
+            html! { <p class="says wrong" data-testid="program-says">{ inline_markup(&render(&line, lang)) }</p> }
         }
-        (None, _) if props.attack.is_some() => html! {
+        (None, _) if props.verification_status.is_some() => html! {
             <p class="says" data-testid="program-says">
-                { props.attack.as_ref().map(|say| rich(&render(say, lang))) }
-                if let Some(line) = props.mend {
+                { props.verification_status.as_ref().map(|message| inline_markup(&render(message, lang))) }
+                if let Some(line) = props.faulty_line {
                     { " " }
                     <button type="button" class="link" data-testid="program-mend" onclick={move |_: MouseEvent| go_to_line(line)}>
                         { page.t(key!("own.mend")) }
@@ -117,20 +120,20 @@ pub fn Program(props: &ProgramProps) -> Html {
             </p>
         },
         (None, Some((word, key))) => html! {
-            <p class="says" data-testid="program-says"><code>{ *word }</code>{ " " }{ rich(page.t(*key)) }</p>
+            <p class="says" data-testid="program-says"><code>{ *word }</code>{ " " }{ inline_markup(page.t(*key)) }</p>
         },
         (None, None) => {
-            let about = lacks(&props.text).map(|key| page.t(key));
-            let about = about.or(props.about.as_deref());
+            let description = missing_handler_warning(&props.text).map(|key| page.t(key));
+            let description = description.or(props.description.as_deref());
             html! {
                 <div class="says" data-testid="program-says">
-                    { rich(about.unwrap_or(page.t(key!("own.type")))) }{ " " }
+                    { inline_markup(description.unwrap_or(page.t(key!("own.type")))) }{ " " }
                     <details class="words">
                         <summary>{ page.t(key!("own.words")) }</summary>
                         <dl>
-                            for (word, means) in WORDS {
+                            for (word, help) in BUILTIN_HELP {
                                 <dt key={word}><code>{ word }</code></dt>
-                                <dd>{ rich(page.t(means)) }</dd>
+                                <dd>{ inline_markup(page.t(help)) }</dd>
                             }
                         </dl>
                     </details>
@@ -145,25 +148,28 @@ pub fn Program(props: &ProgramProps) -> Html {
                 { tab(false, key!("own.stage"), "tab-stage") }
             </div>
             <div class="examples">
-                { examples(&props.examples, &page) }
-                { tasks(&props.solved, &page) }
-                <Button id="program-break" class={classes!((!props.attacking).then_some("primary"))} disabled={props.wrong.is_some()}
-                    wants={Intent::Hunt(wants)}>{ page.t(does) }</Button>
+                { example_picker(&props.examples, &page) }
+                { exercise_picker(&props.solved, &page) }
+                <Button id="program-break" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
+                    intent={Intent::Search(intent)}>{ page.t(label) }</Button>
             </div>
             { props.exercise.as_ref().map(|exercise| exercise::card(exercise, &page)) }
             <Editor text={props.text.clone()} label={page.t(key!("own.param.program"))}
-                wrong={props.wrong.as_ref().map(|(line, _)| *line)} at={props.at.clone()} {on_write} {on_word} />
-            <div role="status">{ says }</div>
+                error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
+            <div role="status">{ status }</div>
         </aside>
     }
 }
 
 /// Renders the example picker. Each example comes with a run that demonstrates it.
-fn examples(examples: &[Offer], page: &Page) -> Html {
-    let scenarios: Vec<_> = examples.iter().map(|it| it.scenario.clone()).collect();
+fn example_picker(examples: &[Preset], page: &AppContext) -> Html {
+    let scenarios: Vec<_> = examples
+        .iter()
+        .map(|example| example.scenario.clone())
+        .collect();
     let onchange = page.on_intent.reform(move |event: Event| {
-        let chosen = chosen_option(&event).checked_sub(1);
-        match chosen.and_then(|at| scenarios.get(at)) {
+        let chosen = selected_index(&event).checked_sub(1);
+        match chosen.and_then(|index| scenarios.get(index)) {
             Some(scenario) => Intent::Reopen(Rc::clone(scenario)),
             None => Intent::Panel(None),
         }
@@ -172,26 +178,26 @@ fn examples(examples: &[Offer], page: &Page) -> Html {
         <select data-testid="program-examples" aria-label={page.t(key!("own.examples"))} data-at="0" {onchange}>
             <option selected={true}>{ page.t(key!("own.examples")) }</option>
             for example in examples {
-                <option key={example.id}>{ said(page.lang, &example.name).to_owned() }</option>
+                <option key={example.id}>{ localized_text(page.lang, &example.name).to_owned() }</option>
             }
         </select>
     }
 }
 
 /// Renders the exercise picker, with completed exercises checked.
-fn tasks(solved: &Progress, page: &Page) -> Html {
+fn exercise_picker(solved: &CompletedSet, page: &AppContext) -> Html {
     let onchange =
         page.on_intent
-            .reform(|event: Event| match chosen_option(&event).checked_sub(1) {
-                Some(number) => Intent::Exercise(ExerciseIntent::Begin(number)),
+            .reform(|event: Event| match selected_index(&event).checked_sub(1) {
+                Some(number) => Intent::Exercise(ExerciseIntent::Start(number)),
                 None => Intent::Panel(None),
             });
     html! {
         <select data-testid="program-tasks" aria-label={page.t(key!("own.tasks"))} data-at="0" {onchange}>
             <option selected={true}>{ page.t(key!("own.tasks")) }</option>
-            for (at, task) in coding::all().iter().enumerate() {
-                <option key={at}>
-                    { at + 1 }{ if solved.has(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(page.lang) }
+            for (index, task) in coding::all().iter().enumerate() {
+                <option key={index}>
+                    { index + 1 }{ if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(page.lang) }
                 </option>
             }
         </select>

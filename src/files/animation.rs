@@ -6,13 +6,13 @@ use std::rc::Rc;
 
 use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
-use quorate_core::i18n::{Lang, either, render, t};
+use quorate_core::i18n::{Lang, render, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::{key, say};
-use quorate_render::export::animation::{Film, Shot, shots};
-use quorate_render::export::options::Setting;
-use quorate_render::export::stage::{self, Kind};
-use quorate_run::probe::{Advice, Occasion, advice_on};
+use quorate_render::export::animation::{FrameTiming, GifEncoder, schedule_frames};
+use quorate_render::export::options::ExportContext;
+use quorate_render::export::stage::{self, FrameKind};
+use quorate_run::probe::{Diagnosis, ProbeCacheKey, diagnose};
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use quorate_sim::scenario::Scenario;
@@ -23,75 +23,76 @@ use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 use super::export::Export;
-use crate::browser::canvas::draw;
+use crate::browser::canvas::draw_for_export;
 use crate::browser::file_io;
-use crate::context::use_page;
+use crate::context::use_app_context;
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct FilmButtonProps {
+pub struct GifButtonProps {
     pub export: Rc<Export>,
 }
 
-struct Job {
+struct GifJob {
     scenario: Scenario,
-    shots: Vec<Shot>,
+    frames: Vec<FrameTiming>,
     captions: Rc<[Caption]>,
-    setting: Setting,
+    settings: ExportContext,
 }
 
 #[component]
-pub fn FilmButton(props: &FilmButtonProps) -> Html {
-    let page = use_page();
+pub fn GifButton(props: &GifButtonProps) -> Html {
+    let page = use_app_context();
     let lang = page.lang;
-    let done = use_state(|| None::<(usize, usize)>);
-    let stop = use_memo((), |()| Cell::new(false));
+    let progress = use_state(|| None::<(usize, usize)>);
+    let cancelled = use_memo((), |()| Cell::new(false));
     {
-        let stop = stop.clone();
-        use_effect_with((), move |()| move || stop.set(true));
+        let cancelled = cancelled.clone();
+        use_effect_with((), move |()| move || cancelled.set(true));
     }
-    let make = {
-        let (export, done, stop) = (props.export.clone(), done.setter(), stop.clone());
+    let start = {
+        let (export, progress, cancelled) =
+            (props.export.clone(), progress.setter(), cancelled.clone());
         move |_: MouseEvent| {
-            let captions = if export.choice.tells {
+            let captions = if export.options.narrate {
                 export.captions.clone()
             } else {
                 [].into()
             };
-            let stops: Vec<Micros> = captions.iter().map(|caption| caption.at).collect();
-            let job = Job {
+            let pauses: Vec<Micros> = captions.iter().map(|caption| caption.at).collect();
+            let job = GifJob {
                 scenario: export.scenario.clone(),
-                shots: shots(export.span, export.choice.seconds, &stops),
+                frames: schedule_frames(export.span, export.options.seconds, &pauses),
                 captions,
-                setting: export.setting,
+                settings: export.settings,
             };
             let name = export.file_name("gif");
-            stop.set(false);
-            let (done, stop, page) = (done.clone(), stop.clone(), page.clone());
+            cancelled.set(false);
+            let (progress, cancelled, page) = (progress.clone(), cancelled.clone(), page.clone());
             spawn_local(async move {
-                let film = film(&job, &stop, &done).await;
-                done.set(None);
-                let saved = film
-                    .map(|film| film.map(|film| file_io::save_bytes(&name, "image/gif", &film)));
+                let gif = encode_gif(&job, &cancelled, &progress).await;
+                progress.set(None);
+                let saved =
+                    gif.map(|gif| gif.map(|gif| file_io::save_bytes(&name, "image/gif", &gif)));
                 if !matches!(saved, Ok(None | Some(Ok(())))) {
-                    page.want(Intent::Files(FilesIntent::Refused(say!("file.unsaved"))));
+                    page.dispatch(Intent::Files(FilesIntent::Failed(say!("file.unsaved"))));
                 }
             });
         }
     };
     html! {
         <div class="files-buttons">
-            if let Some((done, all)) = *done {
+            if let Some((progress, total)) = *progress {
                 <>
                     <button key="stop" type="button" data-testid="stop-film"
-                        onclick={move |_| stop.set(true)}>
+                        onclick={move |_| cancelled.set(true)}>
                         { t(lang, key!("export.film.stop")) }
                     </button>
                     <p class="files-progress" role="status" data-testid="film-progress">
-                        { render(&say!("export.film.done", done = done as u32, all = all as u32), lang) }
+                        { render(&say!("export.film.done", done = progress as u32, all = total as u32), lang) }
                     </p>
                 </>
             } else {
-                <button key="make" type="button" class="primary" data-testid="save-export" onclick={make}>
+                <button key="make" type="button" class="primary" data-testid="save-export" onclick={start}>
                     { t(lang, key!("export.film.make")) }
                 </button>
             }
@@ -99,61 +100,73 @@ pub fn FilmButton(props: &FilmButtonProps) -> Html {
     }
 }
 
-fn words(said: &Caption, lang: Lang) -> &str {
-    either(lang, &said.en, &said.zh).0
+fn caption_text(caption: &Caption, lang: Lang) -> &str {
+    with_fallback(lang, &caption.en, &caption.zh).0
 }
 
-/// Encodes the GIF, or returns `None` if `stop` is set. Reports (finished, total) frames through
-/// `done`.
-async fn film(
-    job: &Job,
-    stop: &Rc<Cell<bool>>,
-    done: &UseStateSetter<Option<(usize, usize)>>,
+/// Encodes the GIF, or returns `None` if `cancelled` is set. Reports (finished, total) frames through
+/// `progress`.
+async fn encode_gif(
+    job: &GifJob,
+    cancelled: &Rc<Cell<bool>>,
+    progress: &UseStateSetter<Option<(usize, usize)>>,
 ) -> Result<Option<Vec<u8>>, JsValue> {
-    let wrong = |why: &dyn std::fmt::Display| JsValue::from_str(&why.to_string());
-    let mut player = quorate_run::open(&job.scenario).map_err(|why| wrong(&why.key))?;
+    let to_js_error = |error: &dyn std::fmt::Display| JsValue::from_str(&error.to_string());
+    let mut run = quorate_run::open(&job.scenario).map_err(|error| to_js_error(&error.key))?;
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.dyn_into()?;
-    let Setting {
+    let ExportContext {
         lang,
         theme,
         layout,
-        asks,
+        pending_quiz_at,
         ..
-    } = job.setting;
-    let mut film: Option<Film> = None;
-    let mut known: Option<(Occasion, Advice)> = None;
-    for (number, shot) in job.shots.iter().enumerate() {
-        done.set(Some((number, job.shots.len())));
+    } = job.settings;
+    let mut encoder: Option<GifEncoder> = None;
+    let mut cached: Option<(ProbeCacheKey, Diagnosis)> = None;
+    for (number, frame) in job.frames.iter().enumerate() {
+        progress.set(Some((number, job.frames.len())));
         // Yield, so that the page can render and handle the stop button.
         TimeoutFuture::new(0).await;
-        if stop.get() {
+        if cancelled.get() {
             return Ok(None);
         }
-        player.advance_to(shot.at);
-        let occasion = player.occasion();
-        let advice = match known.take() {
-            Some((of, advice)) if of == occasion => advice,
-            _ => advice_on(&player),
+        run.advance_to(frame.at);
+        let cache_key = run.probe_cache_key();
+        let diagnosis = match cached.take() {
+            Some((cached_key, diagnosis)) if cached_key == cache_key => diagnosis,
+            _ => diagnose(&run),
         };
-        let said = job.captions.iter().rev().find(|said| said.at <= shot.at);
-        let said = said.map_or("", |said| words(said, lang));
-        let kind = match job.captions.iter().all(|said| words(said, lang).is_empty()) {
-            true => Kind::Film,
-            false => Kind::Told(said),
+        let caption = job
+            .captions
+            .iter()
+            .rev()
+            .find(|caption| caption.at <= frame.at);
+        let caption = caption.map_or("", |caption| caption_text(caption, lang));
+        let kind = match job
+            .captions
+            .iter()
+            .all(|caption| caption_text(caption, lang).is_empty())
+        {
+            true => FrameKind::Animated,
+            false => FrameKind::Captioned(caption),
         };
-        let picture = stage::picture(&player, &advice, layout, lang, kind, asks);
-        known = Some((occasion, advice));
+        let picture = stage::picture(&run, &diagnosis, layout, lang, kind, pending_quiz_at);
+        cached = Some((cache_key, diagnosis));
         let (width, height) = (picture.width as u16, picture.height as u16);
-        let painted = draw(&canvas, &picture, theme, 1.0)?;
-        let image = painted.get_image_data(0.0, 0.0, picture.width, picture.height)?;
+        let context = draw_for_export(&canvas, &picture, theme, 1.0)?;
+        let image = context.get_image_data(0.0, 0.0, picture.width, picture.height)?;
         let pixels = image.data().0;
-        if film.is_none() {
-            film = Some(Film::new(width, height, theme).map_err(|why| wrong(&why))?);
+        if encoder.is_none() {
+            encoder =
+                Some(GifEncoder::new(width, height, theme).map_err(|error| to_js_error(&error))?);
         }
-        if let Some(film) = &mut film {
-            film.add(&pixels, shot.cs).map_err(|why| wrong(&why))?;
+        if let Some(encoder) = &mut encoder {
+            encoder
+                .add_frame(&pixels, frame.duration_cs)
+                .map_err(|error| to_js_error(&error))?;
         }
     }
-    film.map(|film| film.finish().map_err(|why| wrong(&why)))
+    encoder
+        .map(|encoder| encoder.finish().map_err(|error| to_js_error(&error)))
         .transpose()
 }

@@ -2,29 +2,33 @@
 
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::key;
-use quorate_render::export::Span;
-use quorate_render::export::options::{Choice, Part, What};
+use quorate_render::export::TimeSpan;
+use quorate_render::export::options::{ExportKind, ExportOptions, RangeMode};
 use yew::prelude::*;
 
 use crate::widgets::number_field::NumberField;
 
 /// One day: the upper bound of the time fields.
-const MS_MAX: u32 = 86_400_000;
-const EVENTS_MAX: u32 = 100_000;
+const MAX_TIME_MS: u32 = 86_400_000;
+const MAX_EVENTS: u32 = 100_000;
 
 /// Renders the list of export formats with their descriptions.
-pub fn what_list(lang: Lang, choice: Choice, set: &Callback<Choice>) -> Html {
-    let option = |what: What| {
-        let (name, about) = what.texts();
-        let chosen = what == choice.what;
-        let choose = set.reform(move |_: Event| Choice { what, ..choice });
+pub fn format_list(
+    lang: Lang,
+    current: ExportOptions,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
+    let option = |kind: ExportKind| {
+        let (name, description) = kind.text_keys();
+        let selected = kind == current.kind;
+        let choose = on_change.reform(move |_: Event| ExportOptions { kind, ..current });
         html! {
-            <label key={what.word()} class={classes!("files-option", chosen.then_some("chosen"))}>
-                <input type="radio" name="files-what" data-testid={format!("export-{}", what.word())}
-                    checked={chosen} onchange={choose} />
+            <label key={kind.id()} class={classes!("files-option", selected.then_some("chosen"))}>
+                <input type="radio" name="files-what" data-testid={format!("export-{}", kind.id())}
+                    checked={selected} onchange={choose} />
                 <span>
                     <b>{ t(lang, name) }</b>
-                    <span class="files-for">{ t(lang, about) }</span>
+                    <span class="files-for">{ t(lang, description) }</span>
                 </span>
             </label>
         }
@@ -32,63 +36,73 @@ pub fn what_list(lang: Lang, choice: Choice, set: &Callback<Choice>) -> Html {
     html! {
         <fieldset class="files-what">
             <legend class="sr-only">{ t(lang, key!("export.what")) }</legend>
-            { for What::ALL.map(option) }
+            { for ExportKind::ALL.map(option) }
         </fieldset>
     }
 }
 
 /// Renders the options of the selected format. `span` is the currently selected part of the run.
-pub fn options(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -> Html {
-    let fold = set.reform(move |_: Event| Choice {
-        folded: !choice.folded,
-        ..choice
+pub fn options(
+    lang: Lang,
+    current: ExportOptions,
+    span: TimeSpan,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
+    let toggle_collapsed = on_change.reform(move |_: Event| ExportOptions {
+        collapse_background: !current.collapse_background,
+        ..current
     });
-    let expect = set.reform(move |_: Event| Choice {
-        expect: !choice.expect,
-        ..choice
+    let toggle_assertions = on_change.reform(move |_: Event| ExportOptions {
+        include_expectations: !current.include_expectations,
+        ..current
     });
-    let tells = set.reform(move |_: Event| Choice {
-        tells: !choice.tells,
-        ..choice
+    let toggle_captions = on_change.reform(move |_: Event| ExportOptions {
+        narrate: !current.narrate,
+        ..current
     });
     html! {
         <>
-            if choice.what.has_span() {
-                { parts(lang, choice, span, set) }
+            if current.kind.has_span() {
+                { range_controls(lang, current, span, on_change) }
             }
-            if choice.what == What::Film {
+            if current.kind == ExportKind::Gif {
                 <>
                     <NumberField id="export-seconds" label={t(lang, key!("export.film.length"))} min={1} max={30}
-                        value={choice.seconds}
-                        on_change={set.reform(move |seconds| Choice { seconds, ..choice })} />
-                    { switch("export-tells", t(lang, key!("export.film.tells")), choice.tells, tells) }
+                        value={current.seconds}
+                        on_change={on_change.reform(move |seconds| ExportOptions { seconds, ..current })} />
+                    { switch("export-tells", t(lang, key!("export.film.tells")), current.narrate, toggle_captions) }
                 </>
             }
-            if choice.what == What::Sequence {
-                { switch("export-folded", t(lang, key!("export.fold")), choice.folded, fold) }
+            if current.kind == ExportKind::Sequence {
+                { switch("export-folded", t(lang, key!("export.fold")), current.collapse_background, toggle_collapsed) }
             }
-            if choice.what == What::Scenario {
-                { switch("export-expect", t(lang, key!("export.expect")), choice.expect, expect) }
+            if current.kind == ExportKind::Scenario {
+                { switch("export-expect", t(lang, key!("export.expect")), current.include_expectations, toggle_assertions) }
             }
         </>
     }
 }
 
-fn switch(id: &'static str, label: &'static str, on: bool, flip: Callback<Event>) -> Html {
+fn switch(id: &'static str, label: &'static str, on: bool, on_toggle: Callback<Event>) -> Html {
     html! {
         <label class="files-switch">
-            <input type="checkbox" data-testid={id} checked={on} onchange={flip} />
+            <input type="checkbox" data-testid={id} checked={on} onchange={on_toggle} />
             <span>{ label }</span>
         </label>
     }
 }
 
-fn parts(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -> Html {
-    let button = |(part, word, label): (Part, &str, TextKey)| {
-        let choose = set.reform(move |_: MouseEvent| choice.of_part(part, span));
+fn range_controls(
+    lang: Lang,
+    current: ExportOptions,
+    span: TimeSpan,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
+    let button = |(part, id, label): (RangeMode, &str, TextKey)| {
+        let choose = on_change.reform(move |_: MouseEvent| current.with_range_mode(part, span));
         html! {
-            <button key={word} type="button" data-testid={format!("export-part-{word}")}
-                aria-pressed={(part == choice.part).to_string()} onclick={choose}>
+            <button key={id} type="button" data-testid={format!("export-part-{id}")}
+                aria-pressed={(part == current.range_mode).to_string()} onclick={choose}>
                 { t(lang, label) }
             </button>
         }
@@ -96,18 +110,18 @@ fn parts(lang: Lang, choice: Choice, span: Span, set: &Callback<Choice>) -> Html
     html! {
         <fieldset class="files-part">
             <legend>{ t(lang, key!("export.part")) }</legend>
-            <div class="seg">{ for Part::ALL.map(button) }</div>
-            if choice.part == Part::Last {
-                <NumberField id="export-last-count" label={t(lang, key!("export.last"))} min={1} max={EVENTS_MAX}
-                    value={choice.last} on_change={set.reform(move |last| Choice { last, ..choice })} />
+            <div class="seg">{ for RangeMode::ALL.map(button) }</div>
+            if current.range_mode == RangeMode::LastEvents {
+                <NumberField id="export-last-count" label={t(lang, key!("export.last"))} min={1} max={MAX_EVENTS}
+                    value={current.event_count} on_change={on_change.reform(move |event_count| ExportOptions { event_count, ..current })} />
             }
-            if choice.part == Part::Between {
+            if current.range_mode == RangeMode::Between {
                 <div class="files-times">
-                    <NumberField id="export-from" label={t(lang, key!("export.from"))} min={0} max={MS_MAX}
-                        value={choice.from_ms}
-                        on_change={set.reform(move |from_ms| Choice { from_ms, ..choice })} />
-                    <NumberField id="export-to" label={t(lang, key!("export.to"))} min={0} max={MS_MAX}
-                        value={choice.to_ms} on_change={set.reform(move |to_ms| Choice { to_ms, ..choice })} />
+                    <NumberField id="export-from" label={t(lang, key!("export.from"))} min={0} max={MAX_TIME_MS}
+                        value={current.from_ms}
+                        on_change={on_change.reform(move |from_ms| ExportOptions { from_ms, ..current })} />
+                    <NumberField id="export-to" label={t(lang, key!("export.to"))} min={0} max={MAX_TIME_MS}
+                        value={current.to_ms} on_change={on_change.reform(move |to_ms| ExportOptions { to_ms, ..current })} />
                 </div>
             }
         </fieldset>

@@ -3,45 +3,45 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
-use quorate_render::export::options::{Choice, What};
+use quorate_render::export::options::{ExportKind, ExportOptions};
 use quorate_render::export::svg;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
-use super::animation::FilmButton;
-use super::controls::{options, what_list};
+use super::animation::GifButton;
+use super::controls::{format_list, options};
 use super::export::Export;
-use super::preview::{Made, Preview};
+use super::preview::{ExportContent, Preview};
 use crate::browser::{clipboard, file_io};
-use crate::context::{Button, use_page};
+use crate::context::{Button, use_app_context};
 use crate::dialogs::help::Dialog;
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct FilesSheetProps {
+pub struct FilesDialogProps {
     /// The export to preview; `None` while the dialog is closed.
     pub export: Option<Rc<Export>>,
-    pub on_choice: Callback<Choice>,
+    pub on_options: Callback<ExportOptions>,
     /// Why the last file was rejected.
-    pub refused: Option<Say>,
+    pub error: Option<LocalizedMsg>,
 }
 
 #[component]
-pub fn FilesSheet(props: &FilesSheetProps) -> Html {
-    let lang = use_page().lang;
+pub fn FilesDialog(props: &FilesDialogProps) -> Html {
+    let lang = use_app_context().lang;
     html! {
         <Dialog id="files-sheet" open={props.export.is_some()} title={t(lang, key!("export.title"))}
-            closes={Intent::Files(FilesIntent::Close)}>
+            close_intent={Intent::Files(FilesIntent::Close)}>
             if let Some(export) = &props.export {
                 <div class="files">
-                    { head(props.refused.as_ref(), lang) }
+                    { open_section(props.error.as_ref(), lang) }
                     <div class="files-body">
-                        { what_list(lang, export.choice, &props.on_choice) }
+                        { format_list(lang, export.options, &props.on_options) }
                         <div class="files-made">
-                            { options(lang, export.choice, export.span, &props.on_choice) }
+                            { options(lang, export.options, export.span, &props.on_options) }
                             <Output export={export.clone()} />
                         </div>
                     </div>
@@ -52,16 +52,16 @@ pub fn FilesSheet(props: &FilesSheetProps) -> Html {
 }
 
 /// Renders the open button and the last load error.
-fn head(refused: Option<&Say>, lang: Lang) -> Html {
+fn open_section(error: Option<&LocalizedMsg>, lang: Lang) -> Html {
     html! {
         <div class="files-open">
-            <Button id="open-file" wants={Intent::Files(FilesIntent::Choose)}>
+            <Button id="open-file" intent={Intent::Files(FilesIntent::Browse)}>
                 { t(lang, key!("export.open")) }
             </Button>
             <span>{ t(lang, key!("export.drop")) }</span>
-            if let Some(why) = refused {
+            if let Some(reason) = error {
                 <p class="files-refused" role="alert" data-testid="file-refused">
-                    { render(&say!("file.refused", why = why.clone()), lang) }
+                    { render(&say!("file.refused", why = reason.clone()), lang) }
                 </p>
             }
         </div>
@@ -76,62 +76,62 @@ struct OutputProps {
 /// The preview and the buttons that save it.
 #[component]
 fn Output(props: &OutputProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let export = &props.export;
-    let (choice, theme) = (export.choice, export.setting.theme);
+    let (options, theme) = (export.options, export.settings.theme);
     let canvas = use_node_ref();
-    let failed = page.wants::<()>(Intent::Files(FilesIntent::Refused(say!("file.unsaved"))));
+    let on_error = page.callback::<()>(Intent::Files(FilesIntent::Failed(say!("file.unsaved"))));
     let save = {
-        let (export, failed) = (export.clone(), failed.clone());
+        let (export, on_error) = (export.clone(), on_error.clone());
         move |_: MouseEvent| {
-            let (ending, kind) = choice.what.ending();
-            let name = export.file_name(ending);
+            let (extension, mime_type) = options.kind.extension_and_mime();
+            let name = export.file_name(extension);
             let saved = match &export.content {
-                Made::Text(text) => file_io::save_text(&name, kind, text),
-                Made::Picture(picture) => {
-                    file_io::save_text(&name, kind, &svg::write(picture, theme))
+                ExportContent::Text(text) => file_io::save_text(&name, mime_type, text),
+                ExportContent::Picture(picture) => {
+                    file_io::save_text(&name, mime_type, &svg::to_svg(picture, theme))
                 }
             };
             if saved.is_err() {
-                failed.emit(());
+                on_error.emit(());
             }
         }
     };
-    let save_painted = {
+    let save_png = {
         let (export, canvas) = (export.clone(), canvas.clone());
         move |_: MouseEvent| {
             let name = export.file_name("png");
-            let painted = canvas.cast::<HtmlCanvasElement>();
-            let saved = painted.map(|canvas| file_io::save_canvas(name, &canvas, failed.clone()));
+            let element = canvas.cast::<HtmlCanvasElement>();
+            let saved = element.map(|canvas| file_io::save_canvas(name, &canvas, on_error.clone()));
             if !matches!(saved, Some(Ok(()))) {
-                failed.emit(());
+                on_error.emit(());
             }
         }
     };
     let copy = {
         let (export, page) = (export.clone(), page.clone());
         move |_: MouseEvent| {
-            if let Made::Text(text) = &export.content {
+            if let ExportContent::Text(text) = &export.content {
                 let page = page.clone();
-                clipboard::copy(text, move |done| {
-                    page.want(Intent::Files(FilesIntent::Copied(done)));
+                clipboard::copy(text, move |copied| {
+                    page.dispatch(Intent::Files(FilesIntent::Copied(copied)));
                 });
             }
         }
     };
     html! {
         <>
-            <Preview made={export.content.clone()} {theme} {canvas} />
-            if choice.what == What::Film {
-                <FilmButton export={export.clone()} />
+            <Preview content={export.content.clone()} {theme} {canvas} />
+            if options.kind == ExportKind::Gif {
+                <GifButton export={export.clone()} />
             } else {
                 <div class="files-buttons">
-                    if choice.what.is_picture() {
+                    if options.kind.is_picture() {
                         <>
                             <button type="button" class="primary" data-testid="save-export" onclick={save}>
                                 { page.t(key!("export.svg")) }
                             </button>
-                            <button type="button" data-testid="save-png" onclick={save_painted}>
+                            <button type="button" data-testid="save-png" onclick={save_png}>
                                 { page.t(key!("export.png")) }
                             </button>
                         </>

@@ -5,23 +5,23 @@
 
 use std::rc::Rc;
 
-use quorate_render::export::Span;
-use quorate_render::export::options::{Choice, Setting};
-use quorate_run::view_model::Stage;
+use quorate_render::export::TimeSpan;
+use quorate_render::export::options::{ExportContext, ExportOptions};
+use quorate_run::view_model::ClusterView;
 use quorate_session::Session;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::Caption;
 
-use super::preview::Made;
+use super::preview::ExportContent;
 
 /// A rendered export, with everything needed to save it.
 #[derive(PartialEq)]
 pub struct Export {
-    pub choice: Choice,
-    pub setting: Setting,
+    pub options: ExportOptions,
+    pub settings: ExportContext,
     /// The exported part of the run.
-    pub span: Span,
-    pub content: Made,
+    pub span: TimeSpan,
+    pub content: ExportContent,
     /// The scenario that an animation replays.
     pub scenario: Scenario,
     pub captions: Rc<[Caption]>,
@@ -30,23 +30,23 @@ pub struct Export {
 }
 
 impl Export {
-    fn render(session: &Session, choice: Choice, setting: Setting) -> Export {
-        let run = session.stage().focused().run();
-        let content = match choice.picture(run, setting) {
-            Some(picture) => Made::Picture(Rc::new(picture)),
+    fn render(session: &Session, options: ExportOptions, settings: ExportContext) -> Export {
+        let run = session.active_run().focused().run();
+        let content = match options.picture(run, settings) {
+            Some(picture) => ExportContent::Picture(Rc::new(picture)),
             None => {
-                let opened = session.stage().file().map(Rc::as_ref);
-                Made::Text(choice.text(run, opened, setting).into())
+                let opened = session.active_run().file().map(Rc::as_ref);
+                ExportContent::Text(options.text(run, opened, settings).into())
             }
         };
         Export {
-            choice,
-            setting,
-            span: choice.span(run, setting.window),
+            options,
+            settings,
+            span: options.span(run, settings.window),
             content,
             scenario: run.scenario(),
-            captions: session.narration().film_captions(),
-            name_prefix: choice.file_name(run, ""),
+            captions: session.narration().animation_captions(),
+            name_prefix: options.file_name(run, ""),
         }
     }
 
@@ -58,11 +58,11 @@ impl Export {
 /// The user's export options, and the export last rendered from them.
 #[derive(Default)]
 pub struct Exporter {
-    choice: Choice,
-    /// Serial number of the last format request applied to `choice`.
+    options: ExportOptions,
+    /// Serial number of the last format request applied to `options`.
     request: u32,
     /// The export, and the view of the cluster that was current when it was rendered.
-    cache: Option<(Rc<Export>, Rc<Stage>)>,
+    cache: Option<(Rc<Export>, Rc<ClusterView>)>,
 }
 
 impl Exporter {
@@ -71,8 +71,8 @@ impl Exporter {
         self.cache.as_ref().map(|(export, _)| export.clone())
     }
 
-    pub fn choose(&mut self, choice: Choice) {
-        self.choice = choice;
+    pub fn set_options(&mut self, options: ExportOptions) {
+        self.options = options;
     }
 
     /// Frees the rendered export. The options are kept for the next time the dialog opens.
@@ -81,23 +81,25 @@ impl Exporter {
     }
 
     /// Renders the export again if the run or the options have changed.
-    pub fn refresh(&mut self, session: &Session, setting: Setting) {
+    pub fn refresh(&mut self, session: &Session, settings: ExportContext) {
         let (format, request) = session.files().export_request();
         if self.request != request {
             self.request = request;
             let end = session
                 .narration()
-                .film_captions()
+                .animation_captions()
                 .last()
                 .map(|last| last.at);
-            self.choice = Choice::of(format, end);
+            self.options = ExportOptions::for_kind(format, end);
         }
-        let stage = &session.stage().focused().shown.stage;
+        let stage = &session.active_run().focused().panels.cluster;
         let is_current = self.cache.as_ref().is_some_and(|(export, rendered)| {
-            export.choice == self.choice && export.setting == setting && Rc::ptr_eq(rendered, stage)
+            export.options == self.options
+                && export.settings == settings
+                && Rc::ptr_eq(rendered, stage)
         });
         if !is_current {
-            let export = Export::render(session, self.choice, setting);
+            let export = Export::render(session, self.options, settings);
             self.cache = Some((Rc::new(export), stage.clone()));
         }
     }

@@ -2,72 +2,72 @@
 //! to, and lets the user make the node equivocate.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::ids::{ClientId, NodeId, Peer, Peers};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::{key, say};
-use quorate_run::view_model::{NodeDetail, Stage};
+use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use quorate_sim::byzantine;
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
+use crate::context::{Button, use_app_context};
 use crate::widgets::peer_name;
 
 #[derive(PartialEq, Properties)]
-pub struct LiesProps {
+pub struct ByzantinePanelProps {
     pub detail: NodeDetail,
-    pub stage: std::rc::Rc<Stage>,
+    pub stage: std::rc::Rc<ClusterView>,
 }
 
 #[component]
-pub fn Lies(props: &LiesProps) -> Html {
-    let lang = use_page().lang;
+pub fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
+    let lang = use_app_context().lang;
     let (node, stage) = (props.detail.id, &props.stage);
     let (nodes, clients) = (stage.nodes.len() as u8, stage.clients.len() as u8);
-    let chosen = use_state(|| byzantine::half(node, nodes, clients));
+    let recipients = use_state(|| byzantine::default_twin_peers(node, nodes, clients));
     let others = (0..nodes).map(NodeId).filter(|other| *other != node);
-    let others = others.map(Peer::Node);
-    let peers = others.chain((0..clients).map(|client| Peer::Client(ClientId(client))));
-    let peer = |peer: Peer| {
-        let is_chosen = chosen.contains(peer);
+    let others = others.map(Endpoint::Node);
+    let peers = others.chain((0..clients).map(|client| Endpoint::Client(ClientId(client))));
+    let peer = |peer: Endpoint| {
+        let is_recipient = recipients.contains(peer);
         let onclick = {
-            let chosen = chosen.clone();
+            let recipients = recipients.clone();
             Callback::from(move |_: MouseEvent| {
-                chosen.set(match is_chosen {
-                    true => chosen.without(peer),
-                    false => chosen.with(peer),
+                recipients.set(match is_recipient {
+                    true => recipients.without(peer),
+                    false => recipients.with(peer),
                 });
             })
         };
         html! {
-            <button key={peer.short()} type="button" class="tiny" aria-label={peer_name(peer, lang)}
-                aria-pressed={is_chosen.to_string()} {onclick}>
-                { peer.short() }
+            <button key={peer.short_label()} type="button" class="tiny" aria-label={peer_name(peer, lang)}
+                aria-pressed={is_recipient.to_string()} {onclick}>
+                { peer.short_label() }
             </button>
         }
     };
-    let lies = !props.detail.stories.is_empty();
+    let is_byzantine = !props.detail.twins.is_empty();
     html! {
         <section class="lies">
-            if lies {
+            if is_byzantine {
                 <dl data-testid="stories">
-                    for (at, (to, face)) in props.detail.stories.iter().enumerate() {
-                        <div key={at} class={classes!("field", story_class(at))}>
-                            <dt>{ render(&say!("node.told", to = names(*to, lang).as_str()), lang) }</dt>
+                    for (index, (to, report)) in props.detail.twins.iter().enumerate() {
+                        <div key={index} class={classes!("field", twin_class(index))}>
+                            <dt>{ render(&say!("node.told", to = peer_list(*to, lang).as_str()), lang) }</dt>
                             <dd>
-                                { render(&face.role, lang) }
-                                { face.caption.iter().map(|say| format!(" · {}", render(say, lang))).collect::<String>() }
+                                { render(&report.role, lang) }
+                                { report.caption.iter().map(|message| format!(" · {}", render(message, lang))).collect::<String>() }
                             </dd>
                         </div>
                     }
                 </dl>
             }
             <details data-testid="lies">
-                <summary>{ t(lang, if lies { key!("node.lie_more") } else { key!("node.lie") }) }</summary>
+                <summary>{ t(lang, if is_byzantine { key!("node.lie_more") } else { key!("node.lie") }) }</summary>
                 <p class="soft small-text">{ t(lang, key!("node.lie_hint")) }</p>
                 <div class="actions">{ for peers.map(peer) }</div>
                 <div class="actions">
-                    <Button id="lie" class="danger" wants={Intent::Act(Action::Lie { node, to: *chosen })}>
+                    <Button id="lie" class="danger" intent={Intent::Act(Action::Equivocate { node, to: *recipients })}>
                         { t(lang, key!("node.lie")) }
                     </Button>
                 </div>
@@ -77,12 +77,12 @@ pub fn Lies(props: &LiesProps) -> Html {
 }
 
 /// Returns the CSS class that colors a twin, here and on its links.
-pub fn story_class(story: usize) -> &'static str {
-    ["story-1", "story-2", "story-3"][story % 3]
+pub fn twin_class(twin: usize) -> &'static str {
+    ["story-1", "story-2", "story-3"][twin % 3]
 }
 
-fn names(peers: Peers, lang: Lang) -> String {
-    let names: Vec<String> = peers.iter().map(Peer::short).collect();
+fn peer_list(peers: EndpointSet, lang: Lang) -> String {
+    let names: Vec<String> = peers.iter().map(Endpoint::short_label).collect();
     names.join(match lang {
         Lang::En => ", ",
         Lang::Zh => "、",

@@ -2,66 +2,70 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{command, headline, render, t, written};
+use quorate_core::i18n::{format_assignment, format_command, render, render_capitalized, t};
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::Spec;
+use quorate_protocols::view_model::ProtocolInfo;
 use quorate_run::view_model::ClientDetail;
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
 use super::row;
-use crate::context::use_page;
-use crate::widgets::chosen_option;
+use crate::context::use_app_context;
 use crate::widgets::number_field::NumberField;
+use crate::widgets::selected_index;
 
 #[derive(PartialEq, Properties)]
 pub struct ClientPanelProps {
     pub detail: ClientDetail,
-    pub spec: Rc<Spec>,
+    pub spec: Rc<ProtocolInfo>,
     pub nodes: u8,
     pub next_value: u32,
 }
 
-const VALUE_MAX: u32 = 9_999;
+const MAX_VALUE: u32 = 9_999;
 
 #[component]
 pub fn ClientPanel(props: &ClientPanelProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let lang = page.lang;
     let ClientPanelProps { detail, spec, .. } = props;
     let key = use_state_eq(|| Key(0));
     // `None` until the user types a value. The default is the next unused one.
-    let typed = use_state_eq(|| None::<u32>);
-    let wrong = use_state_eq(|| false);
+    let entered = use_state_eq(|| None::<u32>);
+    let is_invalid = use_state_eq(|| false);
     let target = use_state_eq(|| None::<NodeId>);
 
-    let value = typed.unwrap_or(props.next_value);
+    let value = entered.unwrap_or(props.next_value);
     let write = Command::Write { key: *key, value };
     let read = Command::Read { key: *key };
     let append = Command::Append {
         key: *key,
         digit: value.saturating_sub(1) % 9 + 1,
     };
-    let swap = Command::Swap {
+    let swap = Command::CompareAndSwap {
         key: *key,
-        from: detail.seen.get(usize::from(key.0)).copied().flatten(),
+        from: detail.last_seen.get(usize::from(key.0)).copied().flatten(),
         to: value,
     };
-    let ask = |command: Command| {
-        let (page, typed) = (page.clone(), typed.setter());
+    let send = |command: Command| {
+        let (page, entered) = (page.clone(), entered.setter());
         let (client, node) = (detail.id, *target);
         // With invalid input, report the error instead of sending the last valid value.
-        let refused = *wrong && matches!(command, Command::Write { .. } | Command::Swap { .. });
+        let rejected = *is_invalid
+            && matches!(
+                command,
+                Command::Write { .. } | Command::CompareAndSwap { .. }
+            );
         move |_: MouseEvent| {
-            if refused {
-                let why = say!("field.range", min = 0u32, max = VALUE_MAX);
-                return page.want(Intent::Refuse(why));
+            if rejected {
+                let reason = say!("field.range", min = 0u32, max = MAX_VALUE);
+                return page.dispatch(Intent::ShowError(reason));
             }
-            typed.set(None);
-            page.want(Intent::Act(Action::Request {
+            entered.set(None);
+            page.dispatch(Intent::Act(Action::Request {
                 client,
                 node,
                 command,
@@ -71,35 +75,35 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
 
     let on_key = {
         let key = key.setter();
-        move |event: Event| key.set(Key(chosen_option(&event) as u8))
+        move |event: Event| key.set(Key(selected_index(&event) as u8))
     };
     let on_value = {
-        let typed = typed.setter();
-        move |value| typed.set(Some(value))
+        let entered = entered.setter();
+        move |value| entered.set(Some(value))
     };
-    let on_wrong = {
-        let wrong = wrong.setter();
-        move |now| wrong.set(now)
+    let on_invalid = {
+        let is_invalid = is_invalid.setter();
+        move |invalid| is_invalid.set(invalid)
     };
     // Option 0 means any node.
     let on_target = {
         let target = target.setter();
-        move |event: Event| target.set((chosen_option(&event) as u8).checked_sub(1).map(NodeId))
+        move |event: Event| target.set((selected_index(&event) as u8).checked_sub(1).map(NodeId))
     };
-    let (class, state) = match detail.waiting {
+    let (class, state) = match detail.pending {
         Some(_) => ("wait", key!("client.waits")),
         None => ("plain", key!("client.idle")),
     };
     html! {
         <>
             <div class="panel-head">
-                <h2>{ headline(&say!("peer.client", who = detail.id), lang) }</h2>
+                <h2>{ render_capitalized(&say!("peer.client", who = detail.id), lang) }</h2>
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
             </div>
-            <dl hidden={detail.waiting.is_none() && detail.queued == 0}>
-                if let Some((asked, node, tries)) = detail.waiting {
+            <dl hidden={detail.pending.is_none() && detail.queued == 0}>
+                if let Some((pending, node, tries)) = detail.pending {
                     <>
-                        { row(t(lang, key!("client.waits_for")), command(asked, lang)) }
+                        { row(t(lang, key!("client.waits_for")), format_command(pending, lang)) }
                         { row(t(lang, key!("client.asked")), render(&say!("peer.node", who = node), lang)) }
                         { row(t(lang, key!("client.tries")), tries.to_string()) }
                     </>
@@ -111,45 +115,45 @@ pub fn ClientPanel(props: &ClientPanelProps) -> Html {
                 <div class="param">
                     <label for="ask-key">{ t(lang, key!("client.key")) }</label>
                     <select id="ask-key" data-testid="ask-key" onchange={on_key}>
-                        for at in 0..Key::COUNT {
-                            <option key={at} selected={Key(at) == *key}>{ Key(at).letter() }</option>
+                        for index in 0..Key::COUNT {
+                            <option key={index} selected={Key(index) == *key}>{ Key(index).letter() }</option>
                         }
                     </select>
                 </div>
-                <NumberField id="ask-value" label={t(lang, key!("client.value"))} min={0} max={VALUE_MAX} {value}
-                    on_change={on_value} {on_wrong} />
+                <NumberField id="ask-value" label={t(lang, key!("client.value"))} min={0} max={MAX_VALUE} {value}
+                    on_change={on_value} {on_invalid} />
                 <div class="param">
                     <label for="ask-node">{ t(lang, key!("client.at")) }</label>
                     <select id="ask-node" data-testid="ask-node" onchange={on_target}>
                         <option selected={target.is_none()}>{ t(lang, key!("client.any_node")) }</option>
                         for node in (0..props.nodes).map(NodeId) {
                             <option key={node.0} selected={*target == Some(node)}>
-                                { headline(&say!("peer.node", who = node), lang) }
+                                { render_capitalized(&say!("peer.node", who = node), lang) }
                             </option>
                         }
                     </select>
                 </div>
                 <div class="actions">
-                    <button type="button" class="primary" data-testid="ask-write" onclick={ask(write)}>
+                    <button type="button" class="primary" data-testid="ask-write" onclick={send(write)}>
                         { t(lang, key!("client.write")) }
                         { " " }
-                        { written(*key, value) }
+                        { format_assignment(*key, value) }
                     </button>
-                    if spec.appends {
+                    if spec.supports_append {
                         <button type="button" data-testid="ask-append" title={t(lang, key!("client.append_hint"))}
-                            onclick={ask(append)}>
-                            { command(append, lang) }
+                            onclick={send(append)}>
+                            { format_command(append, lang) }
                         </button>
                     }
-                    if spec.swaps {
+                    if spec.supports_swap {
                         <button type="button" data-testid="ask-swap" title={t(lang, key!("client.swap_hint"))}
-                            onclick={ask(swap)}>
-                            { command(swap, lang) }
+                            onclick={send(swap)}>
+                            { format_command(swap, lang) }
                         </button>
                     }
-                    if spec.reads {
-                        <button type="button" data-testid="ask-read" onclick={ask(read)}>
-                            { command(read, lang) }
+                    if spec.supports_read {
+                        <button type="button" data-testid="ask-read" onclick={send(read)}>
+                            { format_command(read, lang) }
                         </button>
                     }
                 </div>

@@ -1,14 +1,14 @@
 //! The link panel: the state of both directions, with controls to cut, heal and degrade them.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::ids::Peer;
+use quorate_core::ids::Endpoint;
 use quorate_core::{key, say};
 use quorate_run::view_model::LinkFault;
 use quorate_session::Intent;
-use quorate_sim::action::{Action, LinkTrouble};
+use quorate_sim::action::{Action, LinkOverride};
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
+use crate::context::{Button, use_app_context};
 use crate::widgets::peer_name;
 
 /// Latency of a slow link, as a percentage of normal.
@@ -18,16 +18,16 @@ const LOSSY_PERMILLE: u16 = 300;
 
 #[derive(Properties, PartialEq)]
 pub struct LinkPanelProps {
-    pub a: Peer,
-    pub b: Peer,
+    pub a: Endpoint,
+    pub b: Endpoint,
     pub faults: Vec<LinkFault>,
 }
 
 #[component]
 pub fn LinkPanel(props: &LinkPanelProps) -> Html {
     let (a, b, faults) = (props.a, props.b, &props.faults);
-    let lang = use_page().lang;
-    let fault = |from: Peer, to: Peer| {
+    let lang = use_app_context().lang;
+    let fault = |from: Endpoint, to: Endpoint| {
         let found = faults
             .iter()
             .find(|fault| fault.from == from && fault.to == to);
@@ -35,27 +35,31 @@ pub fn LinkPanel(props: &LinkPanelProps) -> Html {
             from,
             to,
             cut: false,
-            trouble: LinkTrouble::default(),
+            degradation: LinkOverride::default(),
         })
     };
-    let (there, back) = (fault(a, b), fault(b, a));
+    let (forward, backward) = (fault(a, b), fault(b, a));
     let (from, to, both) = (a, b, true);
-    let (cut, class, label) = match there.cut && back.cut {
+    let (cut, class, label) = match forward.cut && backward.cut {
         true => (
-            Action::Mend { from, to, both },
+            Action::Heal { from, to, both },
             "primary",
             key!("link.mend"),
         ),
         false => (Action::Cut { from, to, both }, "danger", key!("link.cut")),
     };
-    let slow = there.trouble.slow_percent.is_some();
-    let lossy = there.trouble.loss_permille.is_some();
-    let trouble = |slow: bool, lossy: bool| {
-        let trouble = LinkTrouble {
+    let slow = forward.degradation.slow_percent.is_some();
+    let lossy = forward.degradation.loss_permille.is_some();
+    let degrade = |slow: bool, lossy: bool| {
+        let degrade = LinkOverride {
             slow_percent: slow.then_some(SLOW_PERCENT),
             loss_permille: lossy.then_some(LOSSY_PERMILLE),
         };
-        Intent::Act(Action::Trouble { a, b, trouble })
+        Intent::Act(Action::Degrade {
+            a,
+            b,
+            settings: degrade,
+        })
     };
     let slow_hint = say!("link.slow_hint", times = SLOW_PERCENT / 100);
     let lossy_hint = say!("link.lossy_hint", percent = u32::from(LOSSY_PERMILLE / 10));
@@ -63,32 +67,32 @@ pub fn LinkPanel(props: &LinkPanelProps) -> Html {
         <>
             <div class="panel-head"><h2>{ peer_name(a, lang) }{ " – " }{ peer_name(b, lang) }</h2></div>
             <div class="actions">
-                <Button id="cut" wants={Intent::Act(cut)} {class}>{ t(lang, label) }</Button>
-                <Button id="slow" wants={trouble(!slow, lossy)} pressed={slow}
+                <Button id="cut" intent={Intent::Act(cut)} {class}>{ t(lang, label) }</Button>
+                <Button id="slow" intent={degrade(!slow, lossy)} pressed={slow}
                     hint={render(&slow_hint, lang)}>
                     { t(lang, key!("link.slow")) }
                 </Button>
-                <Button id="lossy" wants={trouble(slow, !lossy)} pressed={lossy}
+                <Button id="lossy" intent={degrade(slow, !lossy)} pressed={lossy}
                     hint={render(&lossy_hint, lang)}>
                     { t(lang, key!("link.lossy")) }
                 </Button>
             </div>
-            { direction(there, lang) }
-            { direction(back, lang) }
+            { direction_row(forward, lang) }
+            { direction_row(backward, lang) }
         </>
     }
 }
 
-fn direction(fault: LinkFault, lang: Lang) -> Html {
+fn direction_row(fault: LinkFault, lang: Lang) -> Html {
     let LinkFault { from, to, .. } = fault;
     let both = false;
     let (cut, label) = match fault.cut {
-        true => (Action::Mend { from, to, both }, key!("link.mend_one")),
+        true => (Action::Heal { from, to, both }, key!("link.mend_one")),
         false => (Action::Cut { from, to, both }, key!("link.cut_one")),
     };
     let (class, state) = if fault.cut {
         ("bad", key!("link.is_cut"))
-    } else if fault.trouble != LinkTrouble::default() {
+    } else if fault.degradation != LinkOverride::default() {
         ("wait", key!("link.is_troubled"))
     } else {
         ("ok", key!("link.is_fine"))
@@ -98,7 +102,7 @@ fn direction(fault: LinkFault, lang: Lang) -> Html {
             <span>{ peer_name(from, lang) }{ " → " }{ peer_name(to, lang) }</span>
             <span class="row-end">
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
-                <Button id="cut-one-way" wants={Intent::Act(cut)} class="small">{ t(lang, label) }</Button>
+                <Button id="cut-one-way" intent={Intent::Act(cut)} class="small">{ t(lang, label) }</Button>
             </span>
         </div>
     }

@@ -1,17 +1,17 @@
 //! The message panel: contents, cause, delivery status, and controls to deliver, drop, delay or
 //! duplicate it.
 
-use quorate_core::i18n::{Lang, headline, render, span, t};
+use quorate_core::i18n::{Lang, format_duration, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, say};
-use quorate_run::view_model::{Fate, Loss, MessageDetail};
+use quorate_run::view_model::{DeliveryStatus, LossReason, MessageDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
 use super::{field_rows, row};
-use crate::context::{Button, use_page};
-use crate::widgets::{peer_name, tone_class};
+use crate::context::{Button, use_app_context};
+use crate::widgets::{color_class, peer_name};
 
 const DELAY_BY: Micros = Micros::from_millis(200);
 
@@ -24,78 +24,90 @@ pub struct MessagePanelProps {
 #[component]
 pub fn MessagePanel(props: &MessagePanelProps) -> Html {
     let (detail, now) = (&props.detail, props.now);
-    let lang = use_page().lang;
+    let lang = use_app_context().lang;
     let key = detail.key;
     // Only a message in flight can be changed.
-    let elsewhere = now < detail.sent || detail.due <= now;
-    let settled = elsewhere || matches!(detail.fate, Fate::Delivered(_) | Fate::Lost(..));
+    let not_in_flight = now < detail.sent_at || detail.due <= now;
+    let settled = not_in_flight
+        || matches!(
+            detail.status,
+            DeliveryStatus::Delivered(_) | DeliveryStatus::Lost(..)
+        );
     // Seek to just after the event that sent the message.
     let cause = detail.cause.step + 1;
-    let (class, fate) = match now < detail.sent {
+    let (class, status) = match now < detail.sent_at {
         true => ("plain", t(lang, key!("fate.not_sent")).to_owned()),
-        false => fate(detail.fate, detail.due, now, lang),
+        false => delivery_status(detail.status, detail.due, now, lang),
     };
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render(&detail.face.label, lang) }</h2>
-                <span class={classes!("pill", class)} data-testid="fate">{ fate }</span>
+                <h2>{ render(&detail.view.label, lang) }</h2>
+                <span class={classes!("pill", class)} data-testid="fate">{ status }</span>
             </div>
-            <p class={classes!("route", tone_class(detail.face.tone))}>
+            <p class={classes!("route", color_class(detail.view.tone))}>
                 { peer_name(key.from, lang) }
                 { " → " }
                 { peer_name(key.to, lang) }
                 <span class="pill plain" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
             </p>
             <div class="actions">
-                <Button id="deliver" wants={Intent::Act(Action::DeliverNow(key))} class="primary"
+                <Button id="deliver" intent={Intent::Act(Action::DeliverNow(key))} class="primary"
                     disabled={settled}>
                     { t(lang, key!("message.deliver")) }
                 </Button>
-                <Button id="drop" wants={Intent::Act(Action::Drop(key))} class="danger" disabled={settled}>
+                <Button id="drop" intent={Intent::Act(Action::Drop(key))} class="danger" disabled={settled}>
                     { t(lang, key!("message.drop")) }
                 </Button>
-                <Button id="delay" wants={Intent::Act(Action::Delay { message: key, by: DELAY_BY })}
+                <Button id="delay" intent={Intent::Act(Action::Delay { message: key, by: DELAY_BY })}
                     disabled={settled}>
                     { render(&say!("message.delay", by = DELAY_BY), lang) }
                 </Button>
-                <Button id="duplicate" wants={Intent::Act(Action::Duplicate(key))} disabled={settled}>
+                <Button id="duplicate" intent={Intent::Act(Action::Duplicate(key))} disabled={settled}>
                     { t(lang, key!("message.duplicate")) }
                 </Button>
             </div>
             <dl>
-                { field_rows(&detail.face.fields, lang) }
-                { row(t(lang, key!("message.sent")), span(detail.sent, lang)) }
-                { row(t(lang, key!("message.due")), span(detail.due, lang)) }
+                { field_rows(&detail.view.fields, lang) }
+                { row(t(lang, key!("message.sent")), format_duration(detail.sent_at, lang)) }
+                { row(t(lang, key!("message.due")), format_duration(detail.due, lang)) }
             </dl>
             <h2 class="eyebrow">{ t(lang, key!("message.cause")) }</h2>
-            <Button id="cause" wants={Intent::GoToStep(cause)} class="jump">
-                <span>{ headline(&detail.cause.what, lang) }</span>
-                <span class="soft">{ span(detail.cause.at, lang) }</span>
+            <Button id="cause" intent={Intent::GoToStep(cause)} class="jump">
+                <span>{ render_capitalized(&detail.cause.description, lang) }</span>
+                <span class="soft">{ format_duration(detail.cause.at, lang) }</span>
             </Button>
         </>
     }
 }
 
 /// Returns the CSS class and the label for a delivery status.
-fn fate(fate: Fate, due: Micros, now: Micros, lang: Lang) -> (&'static str, String) {
-    match fate {
+fn delivery_status(
+    status: DeliveryStatus,
+    due: Micros,
+    now: Micros,
+    lang: Lang,
+) -> (&'static str, String) {
+    match status {
         // Due at exactly the current time, while playback is paused.
-        Fate::UnderWay if due <= now => ("yes", t(lang, key!("fate.arrives")).to_owned()),
-        Fate::UnderWay => {
-            let left = due.minus(now);
-            ("wait", render(&say!("fate.under_way", left = left), lang))
+        DeliveryStatus::InFlight if due <= now => ("yes", t(lang, key!("fate.arrives")).to_owned()),
+        DeliveryStatus::InFlight => {
+            let remaining = due.saturating_sub(now);
+            (
+                "wait",
+                render(&say!("fate.under_way", left = remaining), lang),
+            )
         }
-        Fate::AtTheDoor => ("wait", t(lang, key!("fate.at_the_door")).to_owned()),
-        Fate::Delivered(at) => ("ok", render(&say!("fate.delivered", at = at), lang)),
-        Fate::Lost(at, loss) => {
-            let why = match loss {
-                Loss::Chance => say!("fate.lost_by_chance", at = at),
-                Loss::Cut => say!("fate.lost_by_cut", at = at),
-                Loss::ReceiverDown => say!("fate.lost_receiver_down", at = at),
-                Loss::Dropped => say!("fate.lost_dropped", at = at),
+        DeliveryStatus::Deferred => ("wait", t(lang, key!("fate.at_the_door")).to_owned()),
+        DeliveryStatus::Delivered(at) => ("ok", render(&say!("fate.delivered", at = at), lang)),
+        DeliveryStatus::Lost(at, loss) => {
+            let reason = match loss {
+                LossReason::Random => say!("fate.lost_by_chance", at = at),
+                LossReason::Cut => say!("fate.lost_by_cut", at = at),
+                LossReason::ReceiverDown => say!("fate.lost_receiver_down", at = at),
+                LossReason::Dropped => say!("fate.lost_dropped", at = at),
             };
-            ("bad", render(&why, lang))
+            ("bad", render(&reason, lang))
         }
     }
 }

@@ -11,17 +11,17 @@ pub mod votes;
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, headline, render, t};
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, say};
-use quorate_protocols::view_model::{Field, Spec};
-use quorate_run::view_model::{MessageDetail, Stage};
+use quorate_protocols::view_model::{InspectorField, ProtocolInfo};
+use quorate_run::view_model::{ClusterView, MessageDetail};
 use quorate_session::Selection;
 use yew::prelude::*;
 
-use crate::context::use_page;
-use crate::widgets::{peer_name, rich};
-pub use byzantine::story_class;
+use crate::context::use_app_context;
+use crate::widgets::{inline_markup, peer_name};
+pub use byzantine::twin_class;
 use client::ClientPanel;
 use link::LinkPanel;
 use message::MessagePanel;
@@ -30,24 +30,24 @@ use node::NodePanel;
 #[derive(Properties, PartialEq)]
 pub struct InspectorProps {
     pub selection: Selection,
-    pub stage: Rc<Stage>,
-    pub spec: Rc<Spec>,
+    pub stage: Rc<ClusterView>,
+    pub spec: Rc<ProtocolInfo>,
     /// The selected message, if the run still retains it.
     pub message: Option<MessageDetail>,
     /// The current time for timer countdowns, updated a few times per second.
     pub now: Micros,
     /// The user is selecting nodes for a partition.
-    pub splitting: bool,
+    pub partitioning: bool,
     /// The default value for the next write.
     pub next_value: u32,
 }
 
 #[component]
 pub fn Inspector(props: &InspectorProps) -> Html {
-    let lang = use_page().lang;
+    let lang = use_app_context().lang;
     let (stage, now) = (&props.stage, props.now);
-    let nothing = || nothing(lang, props.splitting);
-    let inside = match props.selection {
+    let nothing = || empty_state(lang, props.partitioning);
+    let content = match props.selection {
         Selection::Node(id) => {
             let detail = stage.nodes.get(id.index());
             detail.map_or_else(nothing, |detail| {
@@ -79,13 +79,13 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     html! {
         <section class="card inspector" data-panel="inspect" data-testid="inspector"
             aria-label={t(lang, key!("inspect.label"))} data-selected={title(props.selection, lang)}>
-            { inside }
+            { content }
         </section>
     }
 }
 
-fn nothing(lang: Lang, splitting: bool) -> Html {
-    let hint = if splitting {
+fn empty_state(lang: Lang, partitioning: bool) -> Html {
+    let hint = if partitioning {
         key!("inspect.splitting")
     } else {
         key!("inspect.nothing")
@@ -93,7 +93,7 @@ fn nothing(lang: Lang, splitting: bool) -> Html {
     html! {
         <div class="empty">
             <h2 class="eyebrow">{ t(lang, key!("inspect.label")) }</h2>
-            <p class="soft">{ rich(t(lang, hint)) }</p>
+            <p class="soft">{ inline_markup(t(lang, hint)) }</p>
         </div>
     }
 }
@@ -103,8 +103,8 @@ pub fn title(selection: Selection, lang: Lang) -> String {
     match selection {
         Selection::Nothing => String::new(),
         Selection::Nodes(nodes) if nodes.is_empty() => String::new(),
-        Selection::Node(who) => headline(&say!("peer.node", who = who), lang),
-        Selection::Client(who) => headline(&say!("peer.client", who = who), lang),
+        Selection::Node(id) => render_capitalized(&say!("peer.node", who = id), lang),
+        Selection::Client(id) => render_capitalized(&say!("peer.client", who = id), lang),
         Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
         Selection::Message(_) => t(lang, key!("inspect.message")).to_owned(),
         Selection::Nodes(_) => render(&say!("inspect.nodes", nodes = selection.nodes()), lang),
@@ -112,10 +112,10 @@ pub fn title(selection: Selection, lang: Lang) -> String {
 }
 
 /// Renders protocol-defined fields.
-fn field_rows(fields: &[Field], lang: Lang) -> Html {
+fn field_rows(fields: &[InspectorField], lang: Lang) -> Html {
     html! {
-        for (at, field) in fields.iter().enumerate() {
-            <div key={at} class="field">
+        for (index, field) in fields.iter().enumerate() {
+            <div key={index} class="field">
                 <dt>{ render(&field.name, lang) }</dt>
                 <dd>{ render(&field.value, lang) }</dd>
             </div>

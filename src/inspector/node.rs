@@ -2,23 +2,23 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, headline, render, t};
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::Condition;
-use quorate_run::view_model::{NodeDetail, Stage};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
-use super::byzantine::Lies;
-use super::votes::ballot;
+use super::byzantine::ByzantinePanel;
+use super::votes::vote_tally;
 use super::{field_rows, row};
-use crate::context::{Button, Page, use_page};
-use crate::widgets::{chosen_option, tone_class};
+use crate::context::{AppContext, Button, use_app_context};
+use crate::widgets::{color_class, selected_index};
 
 /// Test ids of the buttons that fire a timer.
-const RINGS: [&str; 4] = ["ring-0", "ring-1", "ring-2", "ring-more"];
+const FIRE_TIMER_IDS: [&str; 4] = ["ring-0", "ring-1", "ring-2", "ring-more"];
 
 /// Clock skew options in thousandths. Positive values make timers slower.
 const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
@@ -27,124 +27,124 @@ const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
 pub struct NodePanelProps {
     pub detail: NodeDetail,
     pub now: Micros,
-    pub stage: Rc<Stage>,
+    pub stage: Rc<ClusterView>,
 }
 
 #[component]
 pub fn NodePanel(props: &NodePanelProps) -> Html {
     let (detail, now, stage) = (&props.detail, props.now, &props.stage);
-    let page = &use_page();
+    let page = &use_app_context();
     let lang = page.lang;
-    let who = detail.id;
+    let id = detail.id;
     // A running node needs no badge.
-    let condition = match detail.condition {
-        Condition::Up => None,
-        Condition::Paused => Some(("wait", key!("node.paused"))),
-        Condition::Down => Some(("bad", key!("node.down"))),
+    let status_badge = match detail.status {
+        NodeStatus::Up => None,
+        NodeStatus::Paused => Some(("wait", key!("node.paused"))),
+        NodeStatus::Down => Some(("bad", key!("node.down"))),
     };
-    let (pause, pause_label) = match detail.condition {
-        Condition::Paused => (Action::Resume(who), key!("node.resume")),
-        Condition::Up | Condition::Down => (Action::Pause(who), key!("node.pause")),
+    let (pause, pause_label) = match detail.status {
+        NodeStatus::Paused => (Action::Resume(id), key!("node.resume")),
+        NodeStatus::Up | NodeStatus::Down => (Action::Pause(id), key!("node.pause")),
     };
     html! {
         <>
             <div class="panel-head">
-                <h2>{ headline(&say!("peer.node", who = who), lang) }</h2>
-                <span class={classes!("pill", tone_class(detail.face.tone))} data-testid="role"
-                    hidden={detail.condition == Condition::Down}>
-                    { render(&detail.face.role, lang) }
+                <h2>{ render_capitalized(&say!("peer.node", who = id), lang) }</h2>
+                <span class={classes!("pill", color_class(detail.view.tone))} data-testid="role"
+                    hidden={detail.status == NodeStatus::Down}>
+                    { render(&detail.view.role, lang) }
                 </span>
-                if let Some((class, name)) = condition {
+                if let Some((class, name)) = status_badge {
                     <span class={classes!("pill", class)} data-testid="condition">{ t(lang, name) }</span>
                 }
-                <span class="pill bad" hidden={!stage.is_cut_off(who)}>{ t(lang, key!("node.cut_off")) }</span>
-                <span class="pill bad" hidden={detail.stories.is_empty()}>{ t(lang, key!("stage.lies")) }</span>
+                <span class="pill bad" hidden={!stage.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
+                <span class="pill bad" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.lies")) }</span>
             </div>
-            if let Some(tally) = detail.face.tally.as_ref().filter(|tally| !tally.blocks) {
-                { ballot(tally, stage, lang) }
+            if let Some(tally) = detail.view.tally.as_ref().filter(|tally| !tally.counts_blocks) {
+                { vote_tally(tally, stage, lang) }
             }
             <div class="actions">
-                if detail.condition == Condition::Down {
-                    <Button id="restart" wants={Intent::Act(Action::Restart(who))} class="primary"
+                if detail.status == NodeStatus::Down {
+                    <Button id="restart" intent={Intent::Act(Action::Restart(id))} class="primary"
                         hint={t(lang, key!("node.restart_hint"))}>
                         { t(lang, key!("node.restart")) }
                     </Button>
                 } else {
-                    <Button id="kill" wants={Intent::Act(Action::Kill(who))} class="danger"
+                    <Button id="kill" intent={Intent::Act(Action::Kill(id))} class="danger"
                         hint={t(lang, key!("node.kill_hint"))}>
                         { t(lang, key!("node.kill")) }
                     </Button>
                 }
-                <Button id="lose-disk" wants={Intent::Act(Action::LoseDisk(who))}
+                <Button id="lose-disk" intent={Intent::Act(Action::LoseDisk(id))}
                     hint={t(lang, key!("node.lose_disk_hint"))} disabled={detail.disk_lost}>
                     { t(lang, key!("node.lose_disk")) }
                 </Button>
-                <Button id="pause" wants={Intent::Act(pause)} hint={t(lang, key!("node.pause_hint"))}
-                    disabled={detail.condition == Condition::Down}>
+                <Button id="pause" intent={Intent::Act(pause)} hint={t(lang, key!("node.pause_hint"))}
+                    disabled={detail.status == NodeStatus::Down}>
                     { t(lang, pause_label) }
                 </Button>
-                <Button id="isolate" wants={Intent::Act(Action::Isolate(who))}
+                <Button id="isolate" intent={Intent::Act(Action::Isolate(id))}
                     hint={t(lang, key!("node.isolate_hint"))}>
                     { t(lang, key!("node.isolate")) }
                 </Button>
             </div>
             <dl>
-                { field_rows(&detail.face.fields, lang) }
-                for (at, (name, due)) in detail.timers.iter().enumerate() {
-                    <div key={at} class="field timer">
+                { field_rows(&detail.view.fields, lang) }
+                for (index, (name, due)) in detail.timers.iter().enumerate() {
+                    <div key={index} class="field timer">
                         <dt>{ render(name, lang) }</dt>
                         <dd>
-                            { render(&say!("node.timer_left", left = due.minus(now)), lang) }
-                            <Button id={RINGS[at.min(3)]} class="tiny" hint={t(lang, key!("node.ring_hint"))}
-                                wants={Intent::Act(Action::Ring { node: who, timer: at as u8 })}
-                                disabled={detail.condition != Condition::Up}>
+                            { render(&say!("node.timer_left", left = due.saturating_sub(now)), lang) }
+                            <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.ring_hint"))}
+                                intent={Intent::Act(Action::FireTimer { node: id, timer: index as u8 })}
+                                disabled={detail.status != NodeStatus::Up}>
                                 { t(lang, key!("node.ring")) }
                             </Button>
                         </dd>
                     </div>
                 }
-                if detail.condition == Condition::Down {
+                if detail.status == NodeStatus::Down {
                     { row(t(lang, key!("node.seen_on_disk")), t(lang, if detail.disk_lost { key!("stage.disk_lost") } else { key!("node.disk_only") })) }
                 }
             </dl>
-            if !detail.orders.is_empty() && detail.condition == Condition::Up {
-                { orders(detail, lang) }
+            if !detail.admin_commands.is_empty() && detail.status == NodeStatus::Up {
+                { admin_commands(detail, lang) }
             }
-            if !detail.is_service && detail.condition != Condition::Down {
-                <Lies key={who.0} detail={detail.clone()} stage={stage.clone()} />
+            if !detail.is_service && detail.status != NodeStatus::Down {
+                <ByzantinePanel key={id.0} detail={detail.clone()} stage={stage.clone()} />
             }
-            { skew(who, detail.skew_permille, page) }
+            { skew_picker(id, detail.skew_permille, page) }
         </>
     }
 }
 
 /// Renders the admin commands that the node accepts.
-fn orders(detail: &NodeDetail, lang: Lang) -> Html {
-    let tell = |order| {
-        Intent::Act(Action::Order {
+fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
+    let send = |command| {
+        Intent::Act(Action::Admin {
             node: detail.id,
-            order,
+            command,
         })
     };
     html! {
         <details class="orders" data-testid="orders">
             <summary>{ t(lang, key!("node.orders")) }</summary>
             <div class="actions">
-                for (at, (words, order)) in detail.orders.iter().enumerate() {
-                    <Button key={at} id="order" wants={tell(*order)}>{ headline(words, lang) }</Button>
+                for (index, (label, order)) in detail.admin_commands.iter().enumerate() {
+                    <Button key={index} id="order" intent={send(*order)}>{ render_capitalized(label, lang) }</Button>
                 }
             </div>
         </details>
     }
 }
 
-fn skew(node: NodeId, runs: i16, page: &Page) -> Html {
+fn skew_picker(node: NodeId, current: i16, page: &AppContext) -> Html {
     let lang = page.lang;
-    let at = SKEWS.iter().position(|permille| *permille == runs);
-    let at = at.unwrap_or(SKEWS.len() / 2);
+    let index = SKEWS.iter().position(|permille| *permille == current);
+    let index = index.unwrap_or(SKEWS.len() / 2);
     let onchange = page.on_intent.reform(move |event: Event| {
         let permille = SKEWS
-            .get(chosen_option(&event))
+            .get(selected_index(&event))
             .copied()
             .unwrap_or_default();
         Intent::Act(Action::Skew { node, permille })
@@ -153,15 +153,15 @@ fn skew(node: NodeId, runs: i16, page: &Page) -> Html {
         <>
             <label class="param">
                 <span>{ t(lang, key!("node.skew")) }</span>
-                <select data-testid="skew" data-at={at.to_string()} {onchange}>
+                <select data-testid="skew" data-at={index.to_string()} {onchange}>
                     for permille in SKEWS {
-                        <option key={permille} selected={permille == runs}>
+                        <option key={permille} selected={permille == current}>
                             { skew_name(permille, lang) }
                         </option>
                     }
                 </select>
             </label>
-            <p class="soft small-text" hidden={runs == 0}>{ t(lang, key!("node.skew_hint")) }</p>
+            <p class="soft small-text" hidden={current == 0}>{ t(lang, key!("node.skew_hint")) }</p>
         </>
     }
 }

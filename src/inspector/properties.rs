@@ -1,59 +1,59 @@
 //! The status of each property, and the history of client operations.
 
-use quorate_core::i18n::{Lang, command, render, span, t, written};
+use quorate_core::i18n::{Lang, format_assignment, format_command, format_duration, render, t};
 use quorate_core::op::{Command, Response};
 use quorate_core::{key, say};
-use quorate_run::view_model::{Moment, PromiseState, Seen, Standing};
+use quorate_run::view_model::{ClientOp, PropertyState, PropertyStatus, RunPosition};
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
 
 use crate::context::Button;
 
-pub fn promises(promises: &[PromiseState], lang: Lang) -> Html {
+pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
     html! {
         <section class="card" data-panel="promises" data-testid="promises">
             <div class="card-head">
                 <h2 class="eyebrow">{ t(lang, key!("promises.title")) }</h2>
-                <Button id="hunt-open" wants={Intent::Use(Tool::Hunt)} class="small"
+                <Button id="hunt-open" intent={Intent::OpenTool(Tool::Search)} class="small"
                     hint={t(lang, key!("tools.hunt_hint"))}>
                     { t(lang, key!("tools.hunt")) }
                 </Button>
             </div>
-            <ul class="rows">{ for promises.iter().map(|state| promise_row(state, lang)) }</ul>
+            <ul class="rows">{ for properties.iter().map(|state| property_row(state, lang)) }</ul>
         </section>
     }
 }
 
-fn promise_row(state: &PromiseState, lang: Lang) -> Html {
-    let (class, word, key) = match state.standing {
-        Standing::Holds => ("ok", "holds", key!("promises.holds")),
-        Standing::Pending => ("wait", "pending", key!("promises.pending")),
-        Standing::Waits => ("wait", "waits", key!("promises.waits")),
-        Standing::Reached => ("ok", "reached", key!("promises.reached")),
-        Standing::Broken => ("bad", "broken", key!("promises.broken")),
-        Standing::NotMade => ("plain", "not_made", key!("promises.not_made")),
+fn property_row(state: &PropertyState, lang: Lang) -> Html {
+    let (class, status_id, key) = match state.status {
+        PropertyStatus::Holds => ("ok", "holds", key!("promises.holds")),
+        PropertyStatus::Pending => ("wait", "pending", key!("promises.pending")),
+        PropertyStatus::Blocked => ("wait", "waits", key!("promises.waits")),
+        PropertyStatus::Reached => ("ok", "reached", key!("promises.reached")),
+        PropertyStatus::Violated => ("bad", "broken", key!("promises.broken")),
+        PropertyStatus::NotGuaranteed => ("plain", "not_made", key!("promises.not_made")),
     };
     // A missed deadline has a time but no event.
-    let to_break = |moment: Moment| match moment.step {
-        0 => Intent::GoToTime(moment.at),
+    let seek_to_violation = |position: RunPosition| match position.step {
+        0 => Intent::GoToTime(position.at),
         step => Intent::GoToStep(step),
     };
     html! {
-        <li key={state.promise.id.as_str()} class={classes!("row", "promise", word)} data-promise={state.promise.id.as_str()}
-            data-standing={word}>
+        <li key={state.property.id.as_str()} class={classes!("row", "promise", status_id)} data-promise={state.property.id.as_str()}
+            data-standing={status_id}>
             <details>
                 <summary>
-                    <span>{ t(lang, state.promise.name) }</span>
+                    <span>{ t(lang, state.property.name) }</span>
                     <span class={classes!("pill", class)}>{ t(lang, key) }</span>
                 </summary>
-                <p class="soft small-text">{ t(lang, state.promise.hint) }</p>
+                <p class="soft small-text">{ t(lang, state.property.hint) }</p>
             </details>
-            <p class="why-line">{ render(&state.why, lang) }</p>
-            if let Some(moment) = state.broken_at {
-                <Button id="jump-to-break" wants={to_break(moment)} class="small">
-                    { render(&match state.standing {
-                        Standing::NotMade => say!("promises.jump_there", at = moment.at),
-                        _ => say!("promises.jump", at = moment.at),
+            <p class="why-line">{ render(&state.reason, lang) }</p>
+            if let Some(position) = state.violated_at {
+                <Button id="jump-to-break" intent={seek_to_violation(position)} class="small">
+                    { render(&match state.status {
+                        PropertyStatus::NotGuaranteed => say!("promises.jump_there", at = position.at),
+                        _ => say!("promises.jump", at = position.at),
                     }, lang) }
                 </Button>
             }
@@ -62,28 +62,30 @@ fn promise_row(state: &PromiseState, lang: Lang) -> Html {
 }
 
 /// Renders the client operations, newest first. Clients are named only if there are several.
-pub fn history(history: &[Seen], many_clients: bool, lang: Lang) -> Html {
+pub fn history(history: &[ClientOp], many_clients: bool, lang: Lang) -> Html {
     let newest_first = history.iter().rev();
     html! {
         <section class="card" data-panel="promises" data-testid="history">
             <h2 class="eyebrow">{ t(lang, key!("history.title")) }</h2>
             <p class="soft" hidden={!history.is_empty()}>{ t(lang, key!("history.empty")) }</p>
             <ul class="rows">
-                { for newest_first.map(|seen| history_row(seen, many_clients, lang)) }
+                { for newest_first.map(|op| history_row(op, many_clients, lang)) }
             </ul>
         </section>
     }
 }
 
-fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
-    let (class, word, state) = match seen.answered {
+fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
+    let (class, status_id, state) = match op.answered {
         None => (
             "wait",
             "waiting",
             t(lang, key!("history.waiting")).to_owned(),
         ),
-        Some((_, Response::Done { value })) => match (seen.command, value) {
-            (Command::Read { key }, Some(value)) => ("ok", "answered", written(key, value)),
+        Some((_, Response::Done { value })) => match (op.command, value) {
+            (Command::Read { key }, Some(value)) => {
+                ("ok", "answered", format_assignment(key, value))
+            }
             (Command::Read { .. }, None) => (
                 "ok",
                 "answered",
@@ -95,18 +97,18 @@ fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
                 t(lang, key!("history.committed")).to_owned(),
             ),
         },
-        Some((_, Response::Swapped { worked: true })) => (
+        Some((_, Response::Swapped { succeeded: true })) => (
             "ok",
             "committed",
             t(lang, key!("history.swapped")).to_owned(),
         ),
-        Some((_, Response::Swapped { worked: false })) => (
+        Some((_, Response::Swapped { succeeded: false })) => (
             "plain",
             "answered",
             t(lang, key!("history.not_swapped")).to_owned(),
         ),
         Some((_, Response::Failed)) => ("no", "failed", t(lang, key!("history.failed")).to_owned()),
-        Some((_, Response::Unsure)) => {
+        Some((_, Response::Indeterminate)) => {
             ("wait", "unsure", t(lang, key!("history.unsure")).to_owned())
         }
         Some((_, Response::Redirect(_) | Response::Busy)) => (
@@ -115,39 +117,43 @@ fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
             t(lang, key!("history.waiting")).to_owned(),
         ),
     };
-    let what = match seen.command {
+    let description = match op.command {
         Command::Write { .. } => format!(
             "{} {}",
             t(lang, key!("history.write")),
-            command(seen.command, lang)
+            format_command(op.command, lang)
         ),
-        _ => command(seen.command, lang),
+        _ => format_command(op.command, lang),
     };
-    let took = match seen.answered {
+    let timing = match op.answered {
         Some((at, _)) => render(
-            &say!("history.took", at = seen.asked, span = at.minus(seen.asked)),
+            &say!(
+                "history.took",
+                at = op.invoked_at,
+                span = at.saturating_sub(op.invoked_at)
+            ),
             lang,
         ),
-        None => render(&say!("history.since", at = seen.asked), lang),
+        None => render(&say!("history.since", at = op.invoked_at), lang),
     };
     html! {
-        <li key={format!("{}-{}", seen.client.0, seen.number)}
-            class={classes!("row", "seen", seen.clashes.then_some("clash"))} data-testid="history-row"
-            data-seen={word} data-clash={seen.clashes.then_some("")} title={took}>
+        <li key={format!("{}-{}", op.client.0, op.number)}
+            class={classes!("row", "seen", op.in_conflict.then_some("clash"))} data-testid="history-row"
+            data-seen={status_id} data-clash={op.in_conflict.then_some("")} title={timing}>
             <span>
                 if many_clients {
-                    <span class="who">{ seen.client.letter() }</span>
+                    <span class="who">{ op.client.letter() }</span>
                 }
-                { what }
-                <span class="soft small-text">{ span_if(seen, lang) }</span>
-                if seen.clashes {
+                { description }
+                <span class="soft small-text">{ latency_text(op, lang) }</span>
+                if op.in_conflict {
                     <span class="clash-sign">{ t(lang, key!("history.clash")) }</span>
                 }
             </span>
             <span class="row-end">
                 // Jumps to the response message, whose causes explain the result.
-                if seen.answered.is_some() {
-                    <Button id="show-answer" wants={Intent::ShowAnswer(seen.client, seen.number)}
+                if op.answered.is_some() {
+                    <Button id="show-answer" intent={Intent::ShowResponse(op.client, op.number)}
                         class="tiny" hint={t(lang, key!("history.look_hint"))}>
                         { t(lang, key!("history.look")) }
                     </Button>
@@ -159,9 +165,9 @@ fn history_row(seen: &Seen, many_clients: bool, lang: Lang) -> Html {
 }
 
 /// Returns the operation's latency, or an empty string while it is pending.
-fn span_if(seen: &Seen, lang: Lang) -> String {
-    match seen.answered {
-        Some((at, _)) => span(at.minus(seen.asked), lang),
+fn latency_text(op: &ClientOp, lang: Lang) -> String {
+    match op.answered {
+        Some((at, _)) => format_duration(at.saturating_sub(op.invoked_at), lang),
         None => String::new(),
     }
 }

@@ -3,25 +3,25 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
-use quorate_run::view_model::Heard;
+use quorate_run::view_model::ReceivedValues;
 use yew::prelude::*;
 
-use crate::context::use_page;
+use crate::context::use_app_context;
 
 #[derive(Properties, PartialEq)]
-pub struct HeardTableProps {
-    pub heard: Vec<Heard>,
+pub struct ReceivedMatrixProps {
+    pub rows: Vec<ReceivedValues>,
 }
 
 #[component]
-pub fn HeardTable(props: &HeardTableProps) -> Html {
-    let (heard, lang) = (&props.heard, use_page().lang);
-    let values = heard.iter().flat_map(|row| row.said.iter().flatten());
-    let first = values.min().copied();
+pub fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
+    let (rows, lang) = (&props.rows, use_app_context().lang);
+    let values = rows.iter().flat_map(|row| row.values.iter().flatten());
+    let smallest = values.min().copied();
     let cell = |value: &Option<u32>| match value {
         None => html! { <td class="pending">{ "·" }</td> },
         Some(value) => {
-            let class = if Some(*value) == first {
+            let class = if Some(*value) == smallest {
                 "one"
             } else {
                 "other"
@@ -29,16 +29,16 @@ pub fn HeardTable(props: &HeardTableProps) -> Html {
             html! { <td {class}>{ value }</td> }
         }
     };
-    let row = |row: &Heard| {
+    let row = |row: &ReceivedValues| {
         html! {
             <tr key={row.node.0}>
                 <th scope="row">{ row.node.label() }</th>
-                { for row.said.iter().map(cell) }
-                <td class={classes!("sum", row.enough.then_some("yes"))}>{ row.most }</td>
+                { for row.values.iter().map(cell) }
+                <td class={classes!("sum", row.is_quorum.then_some("yes"))}>{ row.max_matching }</td>
             </tr>
         }
     };
-    let nodes = heard.first().map_or(0, |row| row.said.len());
+    let nodes = rows.first().map_or(0, |row| row.values.len());
     html! {
         <section class="heard" data-testid="heard">
             <h2>{ t(lang, key!("heard.title")) }</h2>
@@ -49,7 +49,7 @@ pub fn HeardTable(props: &HeardTableProps) -> Html {
                     { for (1..=nodes).map(|node| html! { <th scope="col">{ node }</th> }) }
                     <th scope="col">{ t(lang, key!("heard.same")) }</th>
                 </tr></thead>
-                <tbody>{ for heard.iter().map(row) }</tbody>
+                <tbody>{ for rows.iter().map(row) }</tbody>
             </table>
         </section>
     }

@@ -3,111 +3,117 @@
 use quorate_core::i18n::render;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::{key, say};
-use quorate_protocols::common::intersection::Overlap;
-use quorate_render::geometry::{Point, at};
-use quorate_session::intersection::{Groups, OverlapIntent, Step, Told};
+use quorate_protocols::common::intersection::QuorumIntersection;
+use quorate_render::geometry::{Point, point};
+use quorate_session::intersection::{CardText, IntersectionIntent, QuorumPicker, TutorialStep};
 use quorate_session::{Intent, View};
 use yew::prelude::*;
 
 use super::rules::rules;
-use crate::context::{Button, Page};
-use crate::widgets::rich;
+use crate::context::{AppContext, Button};
+use crate::widgets::inline_markup;
 
 /// After this many attempts, the button that tries all remaining quorums is emphasized.
-const ENOUGH: usize = 3;
+const ATTEMPTS_BEFORE_SKIP: usize = 3;
 
-pub fn card(groups: &Groups, of_run: &[Overlap], told: &Told, is_first: bool, page: &Page) -> Html {
+pub fn card(
+    groups: &QuorumPicker,
+    run_rules: &[QuorumIntersection],
+    card_text: &CardText,
+    from_intro: bool,
+    page: &AppContext,
+) -> Html {
     let lang = page.lang;
-    let part = |apart: bool| match apart {
+    let toggle_label = |apart: bool| match apart {
         true => key!("overlap.apart"),
         false => key!("overlap.together"),
     };
-    let apart = groups.is_apart();
+    let apart = groups.is_separated();
     html! {
         <section class="overlap-card">
-            { steps(groups.step, page) }
-            <h1 data-testid="overlap-head">{ render(&told.head, lang) }</h1>
-            { told.text.as_ref().map(|text| html! { <p class="overlap-text">{ rich(&render(text, lang)) }</p> }) }
-            if groups.step == Step::Rules {
-                { rules(groups, of_run, page) }
+            { step_nav(groups.step, page) }
+            <h1 data-testid="overlap-head">{ render(&card_text.heading, lang) }</h1>
+            { card_text.body.as_ref().map(|text| html! { <p class="overlap-text">{ inline_markup(&render(text, lang)) }</p> }) }
+            if groups.step == TutorialStep::CustomRule {
+                { rules(groups, run_rules, page) }
             }
             if groups.is_done() {
-                { seats() }
+                { pigeonhole_figure() }
             }
-            if groups.step == Step::Three && !groups.tried.is_empty() {
-                { tried(groups, page) }
+            if groups.step == TutorialStep::ThreeOfFive && !groups.tried.is_empty() {
+                { candidates(groups, page) }
             }
-            if groups.is_told() && !groups.is_trying() {
-                <Button id="overlap-part" class="outline" wants={Intent::Overlap(OverlapIntent::Part(!apart))}>{ page.t(part(!apart)) }</Button>
+            if groups.is_revealed() && !groups.is_auto_trying() {
+                <Button id="overlap-part" class="outline" intent={Intent::Intersection(IntersectionIntent::Separate(!apart))}>{ page.t(toggle_label(!apart)) }</Button>
             }
-            if groups.step == Step::Read && groups.is_told() {
-                <Button id="overlap-watch" class="outline" wants={Intent::Overlap(OverlapIntent::Watch)}>{ page.t(key!("overlap.watch")) }</Button>
+            if groups.step == TutorialStep::Read && groups.is_revealed() {
+                <Button id="overlap-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ page.t(key!("overlap.watch")) }</Button>
             }
-            { next(groups, is_first, page) }
+            { next_button(groups, from_intro, page) }
         </section>
     }
 }
 
-fn steps(here: Step, page: &Page) -> Html {
-    let step = |step: Step| {
+fn step_nav(current: TutorialStep, page: &AppContext) -> Html {
+    let step = |step: TutorialStep| {
         let (name, id) = match step {
-            Step::Three => (key!("overlap.three"), "overlap-three"),
-            Step::Two => (key!("overlap.two"), "overlap-two"),
-            Step::Rules => (key!("overlap.rules"), "overlap-rules"),
-            Step::Read => (key!("overlap.read"), "overlap-read"),
-            Step::Vote => (key!("overlap.vote"), "overlap-vote"),
+            TutorialStep::ThreeOfFive => (key!("overlap.three"), "overlap-three"),
+            TutorialStep::TwoOfFive => (key!("overlap.two"), "overlap-two"),
+            TutorialStep::CustomRule => (key!("overlap.rules"), "overlap-rules"),
+            TutorialStep::Read => (key!("overlap.read"), "overlap-read"),
+            TutorialStep::Vote => (key!("overlap.vote"), "overlap-vote"),
         };
         html! {
-            <Button {id} key={id} label={page.t(name)} pressed={step == here} wants={Intent::Overlap(OverlapIntent::GoTo(step))} />
+            <Button {id} key={id} label={page.t(name)} pressed={step == current} intent={Intent::Intersection(IntersectionIntent::GoTo(step))} />
         }
     };
-    html! { <nav class="overlap-steps" aria-label={page.t(key!("overlap.steps"))}>{ for Step::ALL.map(step) }</nav> }
+    html! { <nav class="overlap-steps" aria-label={page.t(key!("overlap.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
 }
 
 /// Renders a button for every candidate second quorum, marking those already tried.
-fn tried(groups: &Groups, page: &Page) -> Html {
-    let all = groups.all_seconds();
-    let (n, of) = (groups.tried.len() as u32, all.len() as u32);
-    let small = |group: &NodeSet| {
-        let was = groups.tried.contains(group);
-        let words = say!("overlap.group", nodes = groups.names(*group));
+fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
+    let quorums = groups.second_quorums();
+    let (n, total) = (groups.tried.len() as u32, quorums.len() as u32);
+    let button = |group: &NodeSet| {
+        let was_tried = groups.tried.contains(group);
+        let label = say!("overlap.group", nodes = groups.node_labels(*group));
         html! {
-            <Button id="overlap-try" class={classes!("glyph", was.then_some("tried"))} wants={Intent::Overlap(OverlapIntent::Try(*group))}
-                label={render(&words, page.lang)} pressed={*group == groups.other}>{ glyph(*group, groups.one, was) }</Button>
+            <Button id="overlap-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*group))}
+                label={render(&label, page.lang)} pressed={*group == groups.second}>{ glyph(*group, groups.first, was_tried) }</Button>
         }
     };
     html! {
         <>
-            <div class="glyphs">{ for all.iter().map(small) }</div>
+            <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="overlap-tried">{ render(&say!("overlap.tried", n = n, of = of), page.lang) }</span>
-                <Button id="overlap-afresh" class="link" wants={Intent::Overlap(OverlapIntent::Afresh)}>{ page.t(key!("overlap.afresh")) }</Button>
+                <span data-testid="overlap-tried">{ render(&say!("overlap.tried", n = n, of = total), page.lang) }</span>
+                <Button id="overlap-afresh" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("overlap.afresh")) }</Button>
             </p>
         </>
     }
 }
 
-/// Draws a quorum as five dots. Once it has been tried, nodes shared with `one` are the largest.
-fn glyph(group: NodeSet, one: NodeSet, was_tried: bool) -> Html {
+/// Draws a quorum as five dots. Once it has been tried, nodes shared with `first` are the largest.
+fn glyph(group: NodeSet, first: NodeSet, was_tried: bool) -> Html {
     let dot = |node: u8| {
         let turn = f64::from(node) / 5.0 - 0.25;
-        let place = Point::polar(at(18.0, 19.0), turn * std::f64::consts::TAU, 12.0);
+        let position = Point::polar(point(18.0, 19.0), turn * std::f64::consts::TAU, 12.0);
         let id = NodeId(node);
-        let (r, class) = match (group.contains(id), was_tried && one.contains(id)) {
+        let (r, class) = match (group.contains(id), was_tried && first.contains(id)) {
             (true, true) => ("5.4", "shared"),
             (true, false) => ("3.8", "own"),
             (false, _) => ("2", ""),
         };
-        html! { <circle {class} {r} cx={format!("{:.1}", place.x)} cy={format!("{:.1}", place.y)} /> }
+        html! { <circle {class} {r} cx={format!("{:.1}", position.x)} cy={format!("{:.1}", position.y)} /> }
     };
     html! { <svg viewBox="0 0 36 36" aria-hidden="true">{ for (0..5).map(dot) }</svg> }
 }
 
 /// Illustrates the pigeonhole argument: two quorums of three need six seats, but there are five
 /// nodes.
-fn seats() -> Html {
-    let seat = |at: u8| {
-        let (x, class) = (20 + 40 * u32::from(at), (at == 2).then_some("both"));
+fn pigeonhole_figure() -> Html {
+    let seat = |index: u8| {
+        let (x, class) = (20 + 40 * u32::from(index), (index == 2).then_some("both"));
         html! { <circle {class} cx={x.to_string()} cy="34" r="12" /> }
     };
     html! {
@@ -121,63 +127,63 @@ fn seats() -> Html {
 }
 
 /// Renders the button for the next step, once that is available.
-fn next(groups: &Groups, is_first: bool, page: &Page) -> Html {
-    let go = |id: &'static str, text, filled: bool, wants| {
-        let class = if filled {
+fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Html {
+    let button = |id: &'static str, text, primary: bool, intent| {
+        let class = if primary {
             "primary large"
         } else {
             "outline large"
         };
-        html! { <Button {id} {class} {wants}>{ page.t(text) }</Button> }
+        html! { <Button {id} {class} {intent}>{ page.t(text) }</Button> }
     };
-    let step = |step| Intent::Overlap(OverlapIntent::GoTo(step));
-    let apart = groups.is_told() && groups.shared().is_empty();
+    let step = |step| Intent::Intersection(IntersectionIntent::GoTo(step));
+    let apart = groups.is_revealed() && groups.shared().is_empty();
     match groups.step {
-        Step::Three if groups.is_done() => go(
+        TutorialStep::ThreeOfFive if groups.is_done() => button(
             "overlap-next",
             key!("overlap.three.next"),
             true,
-            step(Step::Two),
+            step(TutorialStep::TwoOfFive),
         ),
-        Step::Three if !groups.is_trying() && !groups.tried.is_empty() => {
-            let enough = groups.tried.len() >= ENOUGH;
-            go(
+        TutorialStep::ThreeOfFive if !groups.is_auto_trying() && !groups.tried.is_empty() => {
+            let emphasized = groups.tried.len() >= ATTEMPTS_BEFORE_SKIP;
+            button(
                 "overlap-rest",
                 key!("overlap.rest"),
-                enough,
-                Intent::Overlap(OverlapIntent::TryRest),
+                emphasized,
+                Intent::Intersection(IntersectionIntent::TryRemaining),
             )
         }
         // The intro ends here, so offer the course.
-        Step::Two if apart && is_first => html! {
+        TutorialStep::TwoOfFive if apart && from_intro => html! {
             <>
-                { go("overlap-lesson", key!("overlap.lesson"), true, Intent::View(View::Learn)) }
-                { go("overlap-next", key!("overlap.two.next"), false, step(Step::Rules)) }
+                { button("overlap-lesson", key!("overlap.lesson"), true, Intent::View(View::Learn)) }
+                { button("overlap-next", key!("overlap.two.next"), false, step(TutorialStep::CustomRule)) }
             </>
         },
-        Step::Two if apart => go(
+        TutorialStep::TwoOfFive if apart => button(
             "overlap-next",
             key!("overlap.two.next"),
             true,
-            step(Step::Rules),
+            step(TutorialStep::CustomRule),
         ),
-        Step::Rules if groups.of_run.is_none() => go(
+        TutorialStep::CustomRule if groups.run_rule.is_none() => button(
             "overlap-next",
             key!("overlap.rules.next"),
             true,
-            step(Step::Read),
+            step(TutorialStep::Read),
         ),
-        Step::Read if groups.is_told() => go(
+        TutorialStep::Read if groups.is_revealed() => button(
             "overlap-next",
             key!("overlap.read.next"),
             true,
-            step(Step::Vote),
+            step(TutorialStep::Vote),
         ),
-        Step::Vote if groups.is_told() => go(
+        TutorialStep::Vote if groups.is_revealed() => button(
             "overlap-next",
             key!("overlap.watch"),
             true,
-            Intent::Overlap(OverlapIntent::Watch),
+            Intent::Intersection(IntersectionIntent::OpenRun),
         ),
         _ => Html::default(),
     }

@@ -1,56 +1,60 @@
 //! Controls for user-defined quorum systems: cluster size, quorum sizes, weights and grids.
 
-use quorate_core::i18n::{headline, render, t};
-use quorate_core::localized::Say;
+use quorate_core::i18n::{render, render_capitalized, t};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
-use quorate_protocols::common::intersection::Overlap;
+use quorate_protocols::common::intersection::QuorumIntersection;
 use quorate_session::Intent;
-use quorate_session::intersection::{Groups, Kind, OverlapIntent};
+use quorate_session::intersection::{IntersectionIntent, QuorumPicker, QuorumSystemKind};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::context::{Button, Page};
+use crate::context::{AppContext, Button};
 
 /// The cluster sizes for which the number of tolerated failures is shown.
-const SMALL: std::ops::RangeInclusive<u8> = 3..=9;
-const WEIGHT_MAX: u8 = 7;
+const CLUSTER_SIZES: std::ops::RangeInclusive<u8> = 3..=9;
+const MAX_WEIGHT: u8 = 7;
 
-pub fn rules(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
-    let kind = |kind: Kind| {
+pub fn rules(groups: &QuorumPicker, rules: &[QuorumIntersection], page: &AppContext) -> Html {
+    let kind = |kind: QuorumSystemKind| {
         let (text, id) = match kind {
-            Kind::Sizes => (key!("overlap.kind.sizes"), "overlap-sizes"),
-            Kind::Weights => (key!("overlap.kind.weights"), "overlap-weights"),
-            Kind::Grid => (key!("overlap.kind.grid"), "overlap-grid"),
+            QuorumSystemKind::Sizes => (key!("overlap.kind.sizes"), "overlap-sizes"),
+            QuorumSystemKind::Weights => (key!("overlap.kind.weights"), "overlap-weights"),
+            QuorumSystemKind::Grid => (key!("overlap.kind.grid"), "overlap-grid"),
         };
         html! {
-            <Button {id} key={id} wants={Intent::Overlap(OverlapIntent::Kind(kind))} pressed={kind == groups.kind()}>{ page.t(text) }</Button>
+            <Button {id} key={id} intent={Intent::Intersection(IntersectionIntent::SetKind(kind))} pressed={kind == groups.kind()}>{ page.t(text) }</Button>
         }
     };
     html! {
         <>
-            { of_run(groups, rules, page) }
-            <div class="views" role="group" aria-label={page.t(key!("overlap.kind"))}>{ for [Kind::Sizes, Kind::Weights, Kind::Grid].map(kind) }</div>
-            { ruler(groups, page) }
-            if groups.kind() == Kind::Weights {
-                { weight(groups, page) }
+            { run_rule_buttons(groups, rules, page) }
+            <div class="views" role="group" aria-label={page.t(key!("overlap.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
+            { size_sliders(groups, page) }
+            if groups.kind() == QuorumSystemKind::Weights {
+                { weight_slider(groups, page) }
             }
-            { nodes(groups, page) }
+            { cluster_size_buttons(groups, page) }
         </>
     }
 }
 
 /// Renders buttons that select, or return to, the current run's own quorum rules.
-fn of_run(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
-    let Some(here) = groups.of_run else {
+fn run_rule_buttons(
+    groups: &QuorumPicker,
+    rules: &[QuorumIntersection],
+    page: &AppContext,
+) -> Html {
+    let Some(current) = groups.run_rule else {
         return Html::default();
     };
-    let changed = rules.get(here) != Some(&groups.rule);
-    let rule = |(at, rule): (usize, &Overlap)| {
+    let changed = rules.get(current) != Some(&groups.rule);
+    let rule = |(index, rule): (usize, &QuorumIntersection)| {
         let name = |key| t(page.lang, key);
-        let wants = Intent::Overlap(OverlapIntent::OfRun(at));
+        let intent = Intent::Intersection(IntersectionIntent::OpenForRun(index));
         html! {
-            <Button id={format!("overlap-of-run-{}", at + 1)} key={at} {wants} pressed={at == here && !changed}>
-                { format!("{} + {}", name(rule.one.0), name(rule.other.0)) }
+            <Button id={format!("overlap-of-run-{}", index + 1)} key={index} {intent} pressed={index == current && !changed}>
+                { format!("{} + {}", name(rule.first.0), name(rule.second.0)) }
             </Button>
         }
     };
@@ -58,30 +62,33 @@ fn of_run(groups: &Groups, rules: &[Overlap], page: &Page) -> Html {
         if rules.len() > 1 {
             <div class="of-run">{ for rules.iter().enumerate().map(rule) }</div>
         } else if changed {
-            <Button id="overlap-of-run" class="link" wants={Intent::Overlap(OverlapIntent::OfRun(here))}>{ page.t(key!("overlap.rules.back")) }</Button>
+            <Button id="overlap-of-run" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ page.t(key!("overlap.rules.back")) }</Button>
         }
     }
 }
 
 /// Lays the two quorums over one row of nodes, from opposite ends. If they overlap even then, they
 /// always intersect.
-fn ruler(groups: &Groups, page: &Page) -> Html {
-    let [one, other] = groups.needed();
-    let by_size = groups.kind() == Kind::Sizes;
+fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
+    let [first, second] = groups.requirement_labels();
+    let by_size = groups.kind() == QuorumSystemKind::Sizes;
     let n = groups.rule.nodes;
-    let [a, b] = groups.needs();
-    let words = |say: &Say| headline(say, page.lang);
-    let bar = |class: &'static str, need: u8, label: &Say, wants: fn(u8) -> OverlapIntent| {
-        let part = 100.0 * f64::from(need) / f64::from(n);
-        let x = if class == "a" { 0.0 } else { 100.0 - part };
+    let [a, b] = groups.quorum_sizes();
+    let text = |message: &LocalizedMsg| render_capitalized(message, page.lang);
+    let bar = |class: &'static str,
+               quorum_size: u8,
+               label: &LocalizedMsg,
+               intent: fn(u8) -> IntersectionIntent| {
+        let percent = 100.0 * f64::from(quorum_size) / f64::from(n);
+        let x = if class == "a" { 0.0 } else { 100.0 - percent };
         html! {
             <div class={classes!("bar-of", class)}>
                 <svg viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true">
-                    <rect x={format!("{x:.2}")} y="0" width={format!("{part:.2}")} height="10" />
+                    <rect x={format!("{x:.2}")} y="0" width={format!("{percent:.2}")} height="10" />
                 </svg>
                 // The second bar is anchored on the right and grows to the left.
-                <input type="range" min="1" max={n.to_string()} value={need.to_string()} dir={if class == "a" { "ltr" } else { "rtl" }}
-                    aria-label={words(label)} data-testid={format!("overlap-size-{class}")} oninput={slid(page, wants)} />
+                <input type="range" min="1" max={n.to_string()} value={quorum_size.to_string()} dir={if class == "a" { "ltr" } else { "rtl" }}
+                    aria-label={text(label)} data-testid={format!("overlap-size-{class}")} oninput={on_slide(page, intent)} />
             </div>
         }
     };
@@ -91,62 +98,62 @@ fn ruler(groups: &Groups, page: &Page) -> Html {
     };
     html! {
         <div class="ruler">
-            <p class="a">{ words(&one) }</p>
+            <p class="a">{ text(&first) }</p>
             if by_size {
-                { bar("a", a, &one, OverlapIntent::First) }
-                if SMALL.contains(&n) {
+                { bar("a", a, &first, IntersectionIntent::SetFirstSize) }
+                if CLUSTER_SIZES.contains(&n) {
                     <div class="slots" aria-hidden="true">{ for (0..n).map(slot) }</div>
                 }
-                { bar("b", b, &other, OverlapIntent::Second) }
+                { bar("b", b, &second, IntersectionIntent::SetSecondSize) }
             }
-            <p class="b">{ words(&other) }</p>
+            <p class="b">{ text(&second) }</p>
         </div>
     }
 }
 
-fn weight(groups: &Groups, page: &Page) -> Html {
-    let first = groups.name(quorate_core::ids::NodeId(0));
+fn weight_slider(groups: &QuorumPicker, page: &AppContext) -> Html {
+    let first = groups.node_label(quorate_core::ids::NodeId(0));
     let label = render(&say!("overlap.weight", node = &*first), page.lang);
     html! {
         <label class="weight">
             <span>{ label }{ " " }<b>{ groups.weight() }</b></span>
-            <input type="range" min="2" max={WEIGHT_MAX.to_string()} value={groups.weight().to_string()} data-testid="overlap-weight"
-                oninput={slid(page, OverlapIntent::Weight)} />
+            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={groups.weight().to_string()} data-testid="overlap-weight"
+                oninput={on_slide(page, IntersectionIntent::SetWeight)} />
         </label>
     }
 }
 
 /// Renders the cluster size buttons, each showing how many failures that size tolerates.
-fn nodes(groups: &Groups, page: &Page) -> Html {
+fn cluster_size_buttons(groups: &QuorumPicker, page: &AppContext) -> Html {
     let step = |n: u8| {
-        let here = n == groups.rule.nodes;
-        let need = match here {
+        let is_current = n == groups.rule.nodes;
+        let quorum_size = match is_current {
             true => groups
                 .rule
-                .one
+                .first
                 .1
-                .smallest()
-                .max(groups.rule.other.1.smallest()),
+                .min_size()
+                .max(groups.rule.second.1.min_size()),
             false => n / 2 + 1,
         };
-        let spare = usize::from(n.saturating_sub(need));
+        let tolerated = usize::from(n.saturating_sub(quorum_size));
         html! {
-            <Button id={format!("overlap-nodes-{n}")} key={n} wants={Intent::Overlap(OverlapIntent::Nodes(n))} pressed={here}>
-                <span class="spare" aria-hidden="true">{ for (0..spare).map(|_| html! { <u /> }) }</span>{ n }
+            <Button id={format!("overlap-nodes-{n}")} key={n} intent={Intent::Intersection(IntersectionIntent::SetNodeCount(n))} pressed={is_current}>
+                <span class="spare" aria-hidden="true">{ for (0..tolerated).map(|_| html! { <u /> }) }</span>{ n }
             </Button>
         }
     };
     html! {
         <>
             <h2>{ page.t(key!("overlap.nodes")) }</h2>
-            <div class="stairs">{ for SMALL.map(step) }</div>
+            <div class="stairs">{ for CLUSTER_SIZES.map(step) }</div>
         </>
     }
 }
 
-fn slid(page: &Page, wants: fn(u8) -> OverlapIntent) -> Callback<InputEvent> {
+fn on_slide(page: &AppContext, intent: fn(u8) -> IntersectionIntent) -> Callback<InputEvent> {
     page.on_intent.reform(move |event: InputEvent| {
         let input: HtmlInputElement = event.target_unchecked_into();
-        Intent::Overlap(wants(input.value().parse().unwrap_or(1)))
+        Intent::Intersection(intent(input.value().parse().unwrap_or(1)))
     })
 }

@@ -8,34 +8,34 @@ use std::rc::Rc;
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, say};
 use quorate_course::lecture::{self, Lecture};
-use quorate_course::lesson::{self, Lesson, Place};
-use quorate_course::real_systems::{SYSTEMS, USES};
-use quorate_session::active_run::presets::{Offer, Offers, found, said};
-use quorate_session::course::lecture_store::{Change, LectureIntent};
-use quorate_session::course::progress::Progress;
+use quorate_course::lesson::{self, Lesson, StepIndex};
+use quorate_course::real_systems::{SYSTEMS, USE_CASES};
+use quorate_session::active_run::presets::{Preset, Presets, localized_text, matches_query};
+use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
+use quorate_session::course::progress::CompletedSet;
 use quorate_session::{Intent, LearnIntent};
 use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
 
-use crate::context::{Button, Page, use_page};
-use crate::course::of_all;
+use crate::context::{AppContext, Button, use_app_context};
+use crate::course::lesson_count;
 use crate::dialogs::help::Dialog;
-use crate::widgets::icons::{Sign, sign};
+use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
 pub struct LibraryProps {
     pub open: bool,
-    pub progress: Progress,
+    pub progress: CompletedSet,
     /// Index of the current lesson.
-    pub here: Option<usize>,
-    pub offers: Rc<Offers>,
+    pub current_lesson: Option<usize>,
+    pub presets: Rc<Presets>,
     /// User-defined lectures.
-    pub own: Vec<Rc<Lecture>>,
+    pub user_lectures: Vec<Rc<Lecture>>,
 }
 
 /// The tab that is shown when the search field is empty.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Shelf {
+enum LibraryTab {
     Systems,
     Runs,
     Articles,
@@ -43,22 +43,22 @@ enum Shelf {
 
 #[component]
 pub fn Library(props: &LibraryProps) -> Html {
-    let page = use_page();
-    let wanted = use_state(String::new);
-    let shelf = use_state(|| Shelf::Systems);
+    let page = use_app_context();
+    let query = use_state(String::new);
+    let tab_state = use_state(|| LibraryTab::Systems);
     // The content is large, so skip it while closed.
     if !props.open {
         return html! {
-            <Dialog id="library-sheet" open=false title={page.t(key!("bar.library"))} closes={Intent::CloseLibrary}>
+            <Dialog id="library-sheet" open=false title={page.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
                 { Html::default() }
             </Dialog>
         };
     }
     let oninput = {
-        let wanted = wanted.clone();
+        let query = query.clone();
         Callback::from(move |event: InputEvent| {
             let field: web_sys::HtmlInputElement = event.target_unchecked_into();
-            wanted.set(field.value());
+            query.set(field.value());
         })
     };
     let onkeydown = |event: KeyboardEvent| {
@@ -68,139 +68,150 @@ pub fn Library(props: &LibraryProps) -> Html {
             open_first();
         }
     };
-    let word = |word: &'static str| {
-        let wanted = wanted.clone();
-        let onclick = Callback::from(move |_: MouseEvent| wanted.set(word.to_owned()));
-        html! { <button type="button" key={word} {onclick}>{ word }</button> }
+    let suggestion = |suggestion: &'static str| {
+        let query = query.clone();
+        let onclick = Callback::from(move |_: MouseEvent| query.set(suggestion.to_owned()));
+        html! { <button type="button" key={suggestion} {onclick}>{ suggestion }</button> }
     };
-    let shelves = props.offers.shelves.iter();
-    let plain = shelves
-        .clone()
-        .flat_map(|shelf| shelf.plain.iter().map(|offer| (page.t(shelf.name), offer)));
+    let shelves = props.presets.groups.iter();
+    let plain = shelves.clone().flat_map(|tab_state| {
+        tab_state
+            .defaults
+            .iter()
+            .map(|preset| (page.t(tab_state.name), preset))
+    });
     let runs = |fails: bool| {
-        let shelves = props.offers.shelves.iter();
-        let all = shelves.flat_map(|shelf| {
-            shelf
-                .stories
+        let shelves = props.presets.groups.iter();
+        let entries = shelves.flat_map(|tab_state| {
+            tab_state
+                .scenarios
                 .iter()
-                .map(|offer| (page.t(shelf.name), offer))
+                .map(|preset| (page.t(tab_state.name), preset))
         });
-        let all = all.filter(move |(_, offer)| offer.fails == fails);
-        list(all, &wanted, &page)
+        let entries = entries.filter(move |(_, preset)| preset.is_known_failure == fails);
+        preset_items(entries, &query, &page)
     };
     let groups = [
         (
-            Shelf::Systems,
+            LibraryTab::Systems,
             key!("library.systems"),
             "systems",
-            systems::systems(&SYSTEMS, &wanted, &page),
+            systems::system_cards(&SYSTEMS, &query, &page),
         ),
         (
-            Shelf::Systems,
+            LibraryTab::Systems,
             key!("library.uses"),
             "uses",
-            systems::systems(&USES, &wanted, &page),
+            systems::system_cards(&USE_CASES, &query, &page),
         ),
         (
-            Shelf::Runs,
+            LibraryTab::Runs,
             key!("library.protocols"),
             "plain-runs",
-            list(plain, &wanted, &page),
+            preset_items(plain, &query, &page),
         ),
         (
-            Shelf::Runs,
+            LibraryTab::Runs,
             key!("library.failures"),
             "known-failures",
             runs(true),
         ),
-        (Shelf::Runs, key!("library.runs"), "other-runs", runs(false)),
         (
-            Shelf::Articles,
+            LibraryTab::Runs,
+            key!("library.runs"),
+            "other-runs",
+            runs(false),
+        ),
+        (
+            LibraryTab::Articles,
             key!("library.claims"),
             "claims",
-            systems::claims(&wanted, &page),
+            systems::claim_items(&query, &page),
         ),
     ];
-    let is_searched = !wanted.trim().is_empty();
-    let tab = |to: Shelf, key: TextKey, id: &'static str| {
-        let shelf = shelf.clone();
-        let pressed = (*shelf == to).to_string();
-        let onclick = Callback::from(move |_: MouseEvent| shelf.set(to));
+    let is_searching = !query.trim().is_empty();
+    let tab = |target: LibraryTab, key: TextKey, id: &'static str| {
+        let tab_state = tab_state.clone();
+        let pressed = (*tab_state == target).to_string();
+        let onclick = Callback::from(move |_: MouseEvent| tab_state.set(target));
         html! { <button type="button" data-testid={id} aria-pressed={pressed} {onclick}>{ page.t(key) }</button> }
     };
-    let lessons: Vec<Html> = lessons(props, &wanted, &page);
-    let nothing = lessons.is_empty() && groups.iter().all(|(.., offers)| offers.is_empty());
+    let lessons: Vec<Html> = lessons(props, &query, &page);
+    let no_results = lessons.is_empty() && groups.iter().all(|(.., presets)| presets.is_empty());
     html! {
-        <Dialog id="library-sheet" open={props.open} title={page.t(key!("bar.library"))} closes={Intent::CloseLibrary}>
+        <Dialog id="library-sheet" open={props.open} title={page.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
             <div class="library">
                 <div class="library-search">
-                    { sign(Sign::Search) }
-                    <input type="search" autofocus={true} {onkeydown} value={(*wanted).clone()} {oninput} data-testid="library-search"
+                    { outline_icon(Icon::Search) }
+                    <input type="search" autofocus={true} {onkeydown} value={(*query).clone()} {oninput} data-testid="library-search"
                         placeholder={page.t(key!("library.find"))} aria-label={page.t(key!("library.find"))} />
-                    <span class="library-words">{ for ["split brain", "PreVote", "脑裂", "宕机"].map(word) }</span>
+                    <span class="library-words">{ for ["split brain", "PreVote", "脑裂", "宕机"].map(suggestion) }</span>
                 </div>
                 <section class="library-lessons" aria-label={page.t(key!("library.lessons"))}>
-                    <Button id="lecture" class="lesson lecture" wants={Intent::Learn(LearnIntent::Lecture(None))} hint={page.t(key!("library.lecture"))}>
-                        { sign(Sign::Present) }<span>{ lecture::ready_made().title.in_lang(page.lang) }</span>
+                    <Button id="lecture" class="lesson lecture" intent={Intent::Learn(LearnIntent::StartLecture(None))} hint={page.t(key!("library.lecture"))}>
+                        { outline_icon(Icon::Present) }<span>{ lecture::built_in().title.in_lang(page.lang) }</span>
                     </Button>
                     <p class="lengths">{ for [10, 25, 45].map(|minutes| html! {
-                        <Button id={format!("lecture-{minutes}")} class="small" wants={Intent::Learn(LearnIntent::Lecture(Some(minutes).filter(|n| *n < 45)))}>
+                        <Button id={format!("lecture-{minutes}")} class="small" intent={Intent::Learn(LearnIntent::StartLecture(Some(minutes).filter(|n| *n < 45)))}>
                             { render(&say!("wall.minutes", n = minutes), page.lang) }
                         </Button>
                     }) }</p>
-                    { for props.own.iter().enumerate().map(|(at, lecture)| html! {
-                        <Button key={at} id={format!("lecture-{}", at + 1)} class="lesson lecture" wants={Intent::Lecture(LectureIntent::Change(Change::Choose(at)))}>
-                            { sign(Sign::Keep) }<span>{ lecture.title.in_lang(page.lang) }</span><small>{ lecture.moments.len() }</small>
+                    { for props.user_lectures.iter().enumerate().map(|(index, lecture)| html! {
+                        <Button key={index} id={format!("lecture-{}", index + 1)} class="lesson lecture" intent={Intent::Lecture(LectureIntent::Edit(LectureEdit::SelectLecture(index)))}>
+                            { outline_icon(Icon::Bookmark) }<span>{ lecture.title.in_lang(page.lang) }</span><small>{ lecture.slides.len() }</small>
                         </Button>
                     }) }
-                    <Button id="own-begin" class="lesson lecture" wants={Intent::BeginProgram}>
-                        { sign(Sign::Write) }<span>{ page.t(key!("own.begin")) }</span>
+                    <Button id="own-begin" class="lesson lecture" intent={Intent::OpenProgramEditor}>
+                        { outline_icon(Icon::Edit) }<span>{ page.t(key!("own.begin")) }</span>
                     </Button>
-                    if props.own.is_empty() {
-                        <Button id="lecture-make" class="lesson lecture" wants={Intent::Lecture(LectureIntent::Open(true))}>
-                            { sign(Sign::Keep) }<span>{ page.t(key!("lecture.make")) }</span>
+                    if props.user_lectures.is_empty() {
+                        <Button id="lecture-make" class="lesson lecture" intent={Intent::Lecture(LectureIntent::Open(true))}>
+                            { outline_icon(Icon::Bookmark) }<span>{ page.t(key!("lecture.make")) }</span>
                         </Button>
                     }
                     <div class="head">
                         <h3>{ page.t(key!("library.lessons")) }</h3>
-                        <span>{ render(&say!("library.done", count = props.progress.count() as u32, of = of_all()), page.lang) }</span>
+                        <span>{ render(&say!("library.done", count = props.progress.count() as u32, of = lesson_count()), page.lang) }</span>
                     </div>
                     <ol>{ for lessons }</ol>
                 </section>
                 <div class="library-shelf">
-                    <div class="views shelves" role="group" aria-label={page.t(key!("library.shelves"))} hidden={is_searched}>
-                        { tab(Shelf::Systems, key!("library.shelf.systems"), "shelf-systems") }
-                        { tab(Shelf::Runs, key!("library.shelf.runs"), "shelf-runs") }
-                        { tab(Shelf::Articles, key!("library.shelf.articles"), "shelf-articles") }
+                    <div class="views shelves" role="group" aria-label={page.t(key!("library.shelves"))} hidden={is_searching}>
+                        { tab(LibraryTab::Systems, key!("library.shelf.systems"), "shelf-systems") }
+                        { tab(LibraryTab::Runs, key!("library.shelf.runs"), "shelf-runs") }
+                        { tab(LibraryTab::Articles, key!("library.shelf.articles"), "shelf-articles") }
                     </div>
-                    { for groups.into_iter().map(|(on, title, id, offers)| html! {
-                        <section key={id} data-testid={id} hidden={offers.is_empty() || !is_searched && on != *shelf}>
+                    { for groups.into_iter().map(|(group_tab, title, id, presets)| html! {
+                        <section key={id} data-testid={id} hidden={presets.is_empty() || !is_searching && group_tab != *tab_state}>
                             <h3>{ page.t(title) }</h3>
-                            <ul class={id}>{ for offers }</ul>
+                            <ul class={id}>{ for presets }</ul>
                         </section>
                     }) }
-                    <p class="soft" data-testid="library-nothing" hidden={!nothing}>{ page.t(key!("library.nothing")) }</p>
+                    <p class="soft" data-testid="library-nothing" hidden={!no_results}>{ page.t(key!("library.nothing")) }</p>
                 </div>
             </div>
         </Dialog>
     }
 }
 
-fn lessons(props: &LibraryProps, wanted: &str, page: &Page) -> Vec<Html> {
+fn lessons(props: &LibraryProps, query: &str, page: &AppContext) -> Vec<Html> {
     let lang = page.lang;
-    let lesson = |(at, lesson): (usize, &Lesson)| {
-        let (done, here) = (props.progress.has(&lesson.id), Some(at) == props.here);
-        let wants = Intent::Learn(LearnIntent::GoTo(Place {
-            lesson: at,
-            beat: 0,
+    let lesson = |(index, lesson): (usize, &Lesson)| {
+        let (done, is_current) = (
+            props.progress.contains(&lesson.id),
+            Some(index) == props.current_lesson,
+        );
+        let intent = Intent::Learn(LearnIntent::GoTo(StepIndex {
+            lesson: index,
+            step: 0,
         }));
         html! {
             <li key={lesson.id.clone()}>
-                <Button id={format!("lesson-{}", lesson.id)} {wants}
-                    class={classes!("lesson", done.then_some("done"), here.then_some("here"))}>
-                    <i>{ if done { sign(Sign::Tick) } else { html! { lesson.number } } }</i>
+                <Button id={format!("lesson-{}", lesson.id)} {intent}
+                    class={classes!("lesson", done.then_some("done"), is_current.then_some("here"))}>
+                    <i>{ if done { outline_icon(Icon::Check) } else { html! { lesson.number } } }</i>
                     <span>{ lesson.title.in_lang(lang) }</span>
-                    <small>{ if here { page.t(key!("library.here")) } else { "" } }</small>
+                    <small>{ if is_current { page.t(key!("library.here")) } else { "" } }</small>
                 </Button>
             </li>
         }
@@ -212,43 +223,47 @@ fn lessons(props: &LibraryProps, wanted: &str, page: &Page) -> Vec<Html> {
             </li>
         }
     };
-    let wanted = |lesson: &Lesson| found(wanted, &lesson.words());
-    let there = lesson::all().iter().enumerate();
-    let there = there
-        .filter(|(_, one)| wanted(one))
-        .map(|one| (one.1.number, lesson(one)));
-    let coming = lesson::coming()
+    let query = |lesson: &Lesson| matches_query(query, &lesson.search_text());
+    let available = lesson::all().iter().enumerate();
+    let available = available
+        .filter(|(_, entry)| query(entry))
+        .map(|entry| (entry.1.number, lesson(entry)));
+    let coming = lesson::planned()
         .iter()
-        .filter(|one| wanted(one))
-        .map(|one| (one.number, coming(one)));
-    let mut all: Vec<(u8, Html)> = there.chain(coming).collect();
-    all.sort_by_key(|(number, _)| *number);
-    all.into_iter().map(|(_, lesson)| lesson).collect()
+        .filter(|entry| query(entry))
+        .map(|entry| (entry.number, coming(entry)));
+    let mut entries: Vec<(u8, Html)> = available.chain(coming).collect();
+    entries.sort_by_key(|(number, _)| *number);
+    entries.into_iter().map(|(_, lesson)| lesson).collect()
 }
 
-fn list<'a>(
-    offers: impl Iterator<Item = (&'static str, &'a Offer)>,
-    wanted: &str,
-    page: &Page,
+fn preset_items<'a>(
+    presets: impl Iterator<Item = (&'static str, &'a Preset)>,
+    query: &str,
+    page: &AppContext,
 ) -> Vec<Html> {
-    let offer = |(protocol, offer): (&'static str, &Offer)| {
+    let preset = |(protocol, preset): (&'static str, &Preset)| {
         html! {
-            <li key={offer.id}>
-                <Button id={format!("offer-{}", offer.id)} class="offer" wants={Intent::Reopen(offer.scenario.clone())}
-                    hint={said(page.lang, &offer.about).to_owned()}>
-                    <span>{ said(page.lang, &offer.name) }</span><small>{ protocol }</small>
+            <li key={preset.id}>
+                <Button id={format!("offer-{}", preset.id)} class="offer" intent={Intent::Reopen(preset.scenario.clone())}
+                    hint={localized_text(page.lang, &preset.description).to_owned()}>
+                    <span>{ localized_text(page.lang, &preset.name) }</span><small>{ protocol }</small>
                 </Button>
             </li>
         }
     };
-    let found = offers.filter(|(protocol, offer)| offer.has(wanted) || found(wanted, protocol));
-    found.map(offer).collect()
+    let matches = presets
+        .filter(|(protocol, preset)| preset.matches(query) || matches_query(query, protocol));
+    matches.map(preset).collect()
 }
 
 /// Opens the first search result.
 fn open_first() {
-    let found = ".library-lessons ol button, .library-shelf button";
-    let first = gloo::utils::document().query_selector(found).ok().flatten();
+    let selector = ".library-lessons ol button, .library-shelf button";
+    let first = gloo::utils::document()
+        .query_selector(selector)
+        .ok()
+        .flatten();
     if let Some(first) = first.and_then(|first| first.dyn_into::<web_sys::HtmlElement>().ok()) {
         first.click();
     }

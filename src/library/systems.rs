@@ -2,26 +2,28 @@
 
 use quorate_core::i18n::render;
 use quorate_core::{key, say};
-use quorate_course::real_systems::{CLAIMS, Claim, Seen, System, Tried};
-use quorate_session::active_run::presets::found;
+use quorate_course::real_systems::{CLAIMS, Claim, DemoRef, PartitionTest, RealSystem};
+use quorate_session::active_run::presets::matches_query;
 use quorate_session::{Intent, LearnIntent};
 use yew::prelude::*;
 
-use crate::context::{Button, Page};
-use crate::shell::seats;
+use crate::context::{AppContext, Button};
+use crate::shell::mini_gauge;
 
 /// Further systems are collapsed, except in search results.
-const SHOWN: usize = 12;
+const MAX_EXPANDED_SYSTEMS: usize = 12;
 
-pub fn systems(all: &'static [System], wanted: &str, page: &Page) -> Vec<Html> {
-    let found = all.iter().filter(|system| found(wanted, &system.text()));
-    let mut found: Vec<&'static System> = found.collect();
-    let is_searched = !wanted.trim().is_empty();
-    let others = match is_searched {
+pub fn system_cards(systems: &'static [RealSystem], query: &str, page: &AppContext) -> Vec<Html> {
+    let matches = systems
+        .iter()
+        .filter(|system| matches_query(query, &system.search_text()));
+    let mut matches: Vec<&'static RealSystem> = matches.collect();
+    let is_searching = !query.trim().is_empty();
+    let others = match is_searching {
         true => Vec::new(),
-        false => found.split_off(SHOWN.min(found.len())),
+        false => matches.split_off(MAX_EXPANDED_SYSTEMS.min(matches.len())),
     };
-    let mut cards: Vec<Html> = found.iter().map(|system| card(system, page)).collect();
+    let mut cards: Vec<Html> = matches.iter().map(|system| card(system, page)).collect();
     if !others.is_empty() {
         let names = others.iter().map(|system| system.name.in_lang(page.lang));
         let names: Vec<&str> = names.collect();
@@ -38,81 +40,87 @@ pub fn systems(all: &'static [System], wanted: &str, page: &Page) -> Vec<Html> {
     cards
 }
 
-fn card(system: &'static System, page: &Page) -> Html {
+fn card(system: &'static RealSystem, page: &AppContext) -> Html {
     let lang = page.lang;
-    let copies = system
+    let replicas = system
         .copies
-        .map(|copies| seats(copies.done, copies.of, "copies"));
-    let inside = html! {
+        .map(|replicas| mini_gauge(replicas.required, replicas.replicas, "copies"));
+    let content = html! {
         <>
-            <b>{ system.name.in_lang(lang) }{ copies }</b>
+            <b>{ system.name.in_lang(lang) }{ replicas }</b>
             <span>{ system.rule.in_lang(lang) }</span>
             <small>{ system.lost.in_lang(lang) }</small>
-            { tried(system, page) }
+            { experiment_summary(system, page) }
         </>
     };
     let id = format!("system-{}", system.id);
-    let card = match system.seen() {
-        Some(seen) => {
-            let wants = match seen {
-                Seen::Run(scenario) => Intent::Example(&system.name, scenario),
-                beat => show(beat),
+    let card = match system.demo() {
+        Some(demo) => {
+            let intent = match demo {
+                DemoRef::Run(scenario) => Intent::OpenExample(&system.name, scenario),
+                step => demo_intent(step),
             };
-            html! { <Button {id} {wants} hint={page.t(key!("library.see"))}>{ inside }</Button> }
+            html! { <Button {id} {intent} hint={page.t(key!("library.see"))}>{ content }</Button> }
         }
-        None => html! { <div data-testid={id}>{ inside }</div> },
+        None => html! { <div data-testid={id}>{ content }</div> },
     };
     html! { <li key={system.id.clone()}>{ card }</li> }
 }
 
 /// Summarizes the experiments run against real servers, if there are any.
-fn tried(system: &System, page: &Page) -> Option<Html> {
-    let told = |tried: &Tried| {
-        let (writes, confirmed, lost) = (tried.writes, tried.confirmed, tried.lost);
-        let told = say!(
+fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
+    let summary = |experiment: &PartitionTest| {
+        let (writes, confirmed, lost) = (experiment.writes, experiment.confirmed, experiment.lost);
+        let summary = say!(
             "library.tried.came",
-            with = tried.with.as_str(),
+            with = experiment.setup.as_str(),
             confirmed = confirmed,
             lost = lost
         );
-        let how = say!("library.tried.how", on = tried.on.as_str(), writes = writes);
-        (render(&told, page.lang), render(&how, page.lang))
+        let method = say!(
+            "library.tried.how",
+            on = experiment.date.as_str(),
+            writes = writes
+        );
+        (render(&summary, page.lang), render(&method, page.lang))
     };
-    let all: Vec<(String, String)> = system.tried().map(told).collect();
-    let (_, how) = all.first()?;
+    let results: Vec<(String, String)> = system.partition_tests().map(summary).collect();
+    let (_, method) = results.first()?;
     Some(html! {
-        <small class="tried" title={how.clone()}>
+        <small class="tried" title={method.clone()}>
             <b>{ page.t(key!("library.tried")) }</b>
-            { for all.iter().map(|(told, _)| html! { <span>{ told }</span> }) }
+            { for results.iter().map(|(summary, _)| html! { <span>{ summary }</span> }) }
         </small>
     })
 }
 
-pub fn claims(wanted: &str, page: &Page) -> Vec<Html> {
+pub fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
     let lang = page.lang;
     let claim = |claim: &Claim| {
         let article = say!("library.article", n = u32::from(claim.article));
-        let link = |id: &str, seen: Option<Seen>, key| {
+        let link = |id: &str, demo: Option<DemoRef>, key| {
             let id = format!("{id}-{}", claim.id);
-            seen.map(|seen| html! { <Button {id} class="link" wants={show(seen)}>{ page.t(key) }</Button> })
+            demo.map(|demo| html! { <Button {id} class="link" intent={demo_intent(demo)}>{ page.t(key) }</Button> })
         };
-        let see = link("claim", claim.seen(), key!("library.see"));
-        let code = link("code", claim.code(), key!("library.code"));
+        let see = link("claim", claim.demo(), key!("library.see"));
+        let code = link("code", claim.code_demo(), key!("library.code"));
         html! {
             <li key={claim.id.clone()}>
                 <small>{ render(&article, lang) }</small>
-                <q>{ claim.says.in_lang(lang) }</q>
+                <q>{ claim.statement.in_lang(lang) }</q>
                 <p>{ claim.truth.in_lang(lang) }{ " " }{ see }{ " " }{ code }</p>
             </li>
         }
     };
-    let found = CLAIMS.iter().filter(|claim| found(wanted, &claim.text()));
-    found.map(claim).collect()
+    let matches = CLAIMS
+        .iter()
+        .filter(|claim| matches_query(query, &claim.search_text()));
+    matches.map(claim).collect()
 }
 
-fn show(seen: Seen) -> Intent {
-    match seen {
-        Seen::Run(scenario) => Intent::Reopen(scenario),
-        Seen::Beat(place) => Intent::Learn(LearnIntent::GoTo(place)),
+fn demo_intent(demo: DemoRef) -> Intent {
+    match demo {
+        DemoRef::Run(scenario) => Intent::Reopen(scenario),
+        DemoRef::LessonStep(place) => Intent::Learn(LearnIntent::GoTo(place)),
     }
 }

@@ -1,57 +1,58 @@
 //! The form for the search's bounds: fault budgets, client requests, and state and memory limits.
 
-use quorate_check::cluster::budgets::Cost;
-use quorate_core::i18n::{Lang, render, span, t};
+use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::i18n::{Lang, format_duration, render, t};
 use quorate_core::{key, say};
 use quorate_run::search::MEGABYTE;
 use quorate_session::Intent;
-use quorate_session::search::state::{Desk, Subject};
-use quorate_session::search::{HuntIntent, labels};
+use quorate_session::search::state::{SearchState, SearchTarget};
+use quorate_session::search::{SearchIntent, labels};
 use yew::prelude::*;
 
-use crate::context::Page;
+use crate::context::AppContext;
 use crate::widgets::number_field::NumberField;
-use crate::widgets::{Switch, rich};
+use crate::widgets::{Switch, inline_markup};
 
 /// The upper bound of every fault budget.
-const MOST: u32 = 9;
-const REQUESTS_MOST: u32 = 4;
+const MAX_BUDGET: u32 = 9;
+const MAX_REQUESTS: u32 = 4;
 /// Minimum and maximum state limit, in thousands.
-const STATES: (u32, u32) = (1, 20_000);
+const KILOSTATE_RANGE: (u32, u32) = (1, 20_000);
 /// Minimum and maximum memory limit.
-const MEGABYTES: (u32, u32) = (32, 3_000);
+const MEGABYTE_RANGE: (u32, u32) = (32, 3_000);
 
-pub fn bounds(page: &Page, desk: &Desk) -> Html {
+pub fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
     let lang = page.lang;
-    let Some(subject) = &desk.subject else {
+    let Some(subject) = &state.target else {
         return html! { <div hidden=true /> };
     };
     let job = &subject.job;
-    let offers = desk.offers();
-    let offered = |costs: &'static [Cost]| costs.iter().filter(|cost| offers.contains(cost));
-    let budget = |cost: &Cost| budget(page, *cost, job.budgets.of(*cost).into());
-    let at = span(job.from, lang);
+    let applicable = state.applicable_budgets();
+    let applicable_of =
+        |kinds: &'static [BudgetKind]| kinds.iter().filter(|kind| applicable.contains(kind));
+    let budget = |kind: &BudgetKind| budget(page, *kind, job.budgets.get(*kind).into());
+    let start_time = format_duration(job.from, lang);
     html! {
         <div class="hunt-bounds">
-            <p>{ rich(&render(&say!("hunt.intro", at = &*at), lang)) }</p>
+            <p>{ inline_markup(&render(&say!("hunt.intro", at = &*start_time), lang)) }</p>
             <h3 class="eyebrow">{ t(lang, key!("hunt.allow")) }</h3>
-            { for offered(&labels::USUAL).map(budget) }
-            <NumberField id="hunt-requests" label={t(lang, key!("hunt.requests"))} min={0} max={REQUESTS_MOST}
-                value={u32::from(job.requests)}
-                on_change={change(page, |count| HuntIntent::Requests(count as u8))} />
+            { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
+            <NumberField id="hunt-requests" label={t(lang, key!("hunt.requests"))} min={0} max={MAX_REQUESTS}
+                value={u32::from(job.extra_requests)}
+                on_change={change(page, |count| SearchIntent::SetRequests(count as u8))} />
             <details class="hunt-rare">
                 <summary>{ t(lang, key!("hunt.rarely")) }</summary>
                 <p class="soft small-text">{ t(lang, key!("hunt.rarely.why")) }</p>
-                { for offered(&labels::RARE).map(budget) }
-                <NumberField id="hunt-most-states" label={t(lang, key!("hunt.states"))} min={STATES.0}
-                    max={STATES.1} step={100} value={job.states / 1_000}
-                    on_change={change(page, |count| HuntIntent::States(count * 1_000))} />
-                <NumberField id="hunt-most-memory" label={t(lang, key!("hunt.memory"))} min={MEGABYTES.0}
-                    max={MEGABYTES.1} step={100} value={(job.bytes / MEGABYTE) as u32}
-                    on_change={change(page, HuntIntent::Megabytes)} />
+                { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
+                <NumberField id="hunt-most-states" label={t(lang, key!("hunt.states"))} min={KILOSTATE_RANGE.0}
+                    max={KILOSTATE_RANGE.1} step={100} value={job.max_states / 1_000}
+                    on_change={change(page, |count| SearchIntent::SetMaxStates(count * 1_000))} />
+                <NumberField id="hunt-most-memory" label={t(lang, key!("hunt.memory"))} min={MEGABYTE_RANGE.0}
+                    max={MEGABYTE_RANGE.1} step={100} value={(job.max_bytes / MEGABYTE) as u32}
+                    on_change={change(page, SearchIntent::SetMaxMegabytes)} />
             </details>
-            <Switch id="hunt-ahead" on={job.ahead}
-                onchange={page.wants(Intent::Hunt(HuntIntent::Ahead(!job.ahead)))}>
+            <Switch id="hunt-ahead" on={job.check_liveness}
+                onchange={page.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
                 { t(lang, key!("hunt.ahead")) }
             </Switch>
             { warnings(subject, lang) }
@@ -59,30 +60,30 @@ pub fn bounds(page: &Page, desk: &Desk) -> Html {
     }
 }
 
-fn budget(page: &Page, cost: Cost, most: u32) -> Html {
-    let name = labels::budget(cost);
-    let id = format!("hunt-{}", cost.name());
+fn budget(page: &AppContext, kind: BudgetKind, limit: u32) -> Html {
+    let name = labels::budget_label(kind);
+    let id = format!("hunt-{}", kind.name());
     html! {
-        <NumberField key={cost.name()} {id} label={t(page.lang, name)} min={0} max={MOST} value={most}
-            on_change={change(page, move |count| HuntIntent::Allow(cost, count as u8))} />
+        <NumberField key={kind.name()} {id} label={t(page.lang, name)} min={0} max={MAX_BUDGET} value={limit}
+            on_change={change(page, move |count| SearchIntent::SetBudget(kind, count as u8))} />
     }
 }
 
-fn change(page: &Page, wants: impl Fn(u32) -> HuntIntent + 'static) -> Callback<u32> {
+fn change(page: &AppContext, to_intent: impl Fn(u32) -> SearchIntent + 'static) -> Callback<u32> {
     page.on_intent
-        .reform(move |number| Intent::Hunt(wants(number)))
+        .reform(move |number| Intent::Search(to_intent(number)))
 }
 
 /// Warns about settings under which the search is unlikely to find a counterexample.
-fn warnings(subject: &Subject, lang: Lang) -> Html {
+fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
     let mut notes: Vec<String> = Vec::new();
-    let lacking = subject.job.lacking(&subject.scenario);
+    let missing_budgets = subject.job.insufficient_budgets(&subject.scenario);
     for rule in &subject.spec.rules {
-        let needs = lacking.iter().filter(|(id, _)| id == rule.id);
-        let needs: Vec<Cost> = needs.map(|(_, cost)| *cost).collect();
+        let needs = missing_budgets.iter().filter(|(id, _)| id == rule.id);
+        let needs: Vec<BudgetKind> = needs.map(|(_, kind)| *kind).collect();
         if !needs.is_empty() {
-            let what = labels::costs(&needs, lang);
-            let note = say!("hunt.lacking", rule = t(lang, rule.name), what = &*what);
+            let list = labels::format_budget_kinds(&needs, lang);
+            let note = say!("hunt.lacking", rule = t(lang, rule.name), what = &*list);
             notes.push(render(&note, lang));
         }
     }
@@ -91,8 +92,8 @@ fn warnings(subject: &Subject, lang: Lang) -> Html {
     }
     html! {
         <ul class="hunt-warnings" data-testid="hunt-warnings" hidden={notes.is_empty()}>
-            for (at, note) in notes.into_iter().enumerate() {
-                <li key={at}>{ note }</li>
+            for (index, note) in notes.into_iter().enumerate() {
+                <li key={index}>{ note }</li>
             }
         </ul>
     }

@@ -1,27 +1,27 @@
 //! The results of a search: counterexamples, coverage, or a worker failure.
 
-use quorate_check::cluster::budgets::Cost;
-use quorate_core::i18n::{Lang, headline, render, t};
+use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, say};
-use quorate_run::search::{Coverage, Finding};
+use quorate_run::search::{Counterexample, Coverage};
 use quorate_session::Intent;
-use quorate_session::search::state::{Desk, Failure, Status, Subject};
-use quorate_session::search::{HuntIntent, labels};
+use quorate_session::search::state::{SearchState, SearchStatus, SearchTarget, WorkerFailure};
+use quorate_session::search::{SearchIntent, labels};
 use yew::prelude::*;
 
 use crate::context::Button;
-use crate::widgets::rich;
+use crate::widgets::inline_markup;
 
-pub fn findings(desk: &Desk, lang: Lang) -> Html {
+pub fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
     html! {
         <div class="hunt-found">
-            if let Some(subject) = &desk.subject {
+            if let Some(subject) = &state.target {
                 <div>
                     {
-                        for desk.findings
+                        for state.counterexamples
                             .iter()
                             .enumerate()
-                            .map(|(at, finding)| card(subject, at, finding, lang))
+                            .map(|(index, counterexample)| card(subject, index, counterexample, lang))
                     }
                 </div>
             }
@@ -29,27 +29,27 @@ pub fn findings(desk: &Desk, lang: Lang) -> Html {
     }
 }
 
-fn card(subject: &Subject, at: usize, finding: &Finding, lang: Lang) -> Html {
-    let promise = labels::promise(&subject.spec, finding.promise);
-    let count = finding.steps.len() as u32;
-    let has_times = finding.schedule.is_some();
+fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, lang: Lang) -> Html {
+    let property = labels::property_name(&subject.spec, counterexample.property);
+    let count = counterexample.steps.len() as u32;
+    let is_replayable = counterexample.schedule.is_some();
     html! {
-        <section key={at} class="hunt-card broken" data-testid="hunt-finding"
-            data-promise={finding.promise.as_str()}>
+        <section key={index} class="hunt-card broken" data-testid="hunt-finding"
+            data-promise={counterexample.property.as_str()}>
             <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("hunt.found")) }</h3>
-            <p class="hunt-promise">{ headline(&say!("bar.broken", promise = promise), lang) }</p>
+            <p class="hunt-promise">{ render_capitalized(&say!("bar.broken", promise = property), lang) }</p>
             <p class="soft">
                 { render(&say!("hunt.found.steps", count = count), lang) }
-                if finding.in_the_end {
+                if counterexample.is_liveness {
                     <span>{ " " }{ t(lang, key!("hunt.found.in_the_end")) }</span>
                 }
             </p>
-            if !has_times {
+            if !is_replayable {
                 <p>{ t(lang, key!("hunt.found.no_times")) }</p>
             }
             <div class="hunt-row">
-                if has_times {
-                    <Button id="hunt-watch" wants={Intent::Hunt(HuntIntent::Watch(at))} class="primary">
+                if is_replayable {
+                    <Button id="hunt-watch" intent={Intent::Search(SearchIntent::Replay(index))} class="primary">
                         { t(lang, key!("hunt.watch")) }
                     </Button>
                 }
@@ -57,8 +57,8 @@ fn card(subject: &Subject, at: usize, finding: &Finding, lang: Lang) -> Html {
             <details>
                 <summary>{ render(&say!("hunt.found.list", count = count), lang) }</summary>
                 <ol class="hunt-steps">
-                    for (at, step) in finding.steps.iter().enumerate() {
-                        <li key={at}>{ headline(&step.say(), lang) }</li>
+                    for (index, step) in counterexample.steps.iter().enumerate() {
+                        <li key={index}>{ render_capitalized(&step.to_message(), lang) }</li>
                     }
                 </ol>
             </details>
@@ -67,62 +67,68 @@ fn card(subject: &Subject, at: usize, finding: &Finding, lang: Lang) -> Html {
 }
 
 /// Reports what a finished search did and did not cover.
-pub fn coverage(desk: &Desk, lang: Lang) -> Html {
-    let told = desk.coverage.as_ref().zip(desk.subject.as_ref());
-    let Some((coverage, subject)) = told.filter(|_| desk.status == Status::Done) else {
+pub fn coverage(state: &SearchState, lang: Lang) -> Html {
+    let result = state.coverage.as_ref().zip(state.target.as_ref());
+    let Some((coverage, subject)) = result.filter(|_| state.status == SearchStatus::Finished)
+    else {
         return html! { <div hidden=true /> };
     };
-    let nothing = match coverage {
-        coverage if coverage.is_all() => key!("hunt.nothing.all"),
-        coverage if coverage.was_stopped() => key!("hunt.nothing.stopped"),
+    let no_result_key = match coverage {
+        coverage if coverage.is_complete() => key!("hunt.nothing.all"),
+        coverage if coverage.was_cancelled() => key!("hunt.nothing.stopped"),
         _ => key!("hunt.nothing.part"),
     };
     html! {
         <section class="hunt-card" data-testid="hunt-coverage">
-            if desk.findings.is_empty() {
+            if state.counterexamples.is_empty() {
                 <>
                     <h3>{ t(lang, key!("hunt.nothing")) }</h3>
-                    <p data-testid="hunt-nothing">{ t(lang, nothing) }</p>
+                    <p data-testid="hunt-nothing">{ t(lang, no_result_key) }</p>
                 </>
             }
             <h4 class="eyebrow">{ t(lang, key!("hunt.covered")) }</h4>
             <ul>
-                for (at, pass) in coverage.passes.iter().enumerate() {
-                    <li key={at}>{ labels::covered(pass, lang) }</li>
+                for (index, pass) in coverage.passes.iter().enumerate() {
+                    <li key={index}>{ labels::coverage_summary(pass, lang) }</li>
                 }
             </ul>
             <h4 class="eyebrow">{ t(lang, key!("hunt.not_covered")) }</h4>
             <ul>
-                for (at, note) in not_covered(desk, coverage, subject, lang).iter().enumerate() {
-                    <li key={at}>{ rich(note) }</li>
+                for (index, note) in not_covered(state, coverage, subject, lang).iter().enumerate() {
+                    <li key={index}>{ inline_markup(note) }</li>
                 }
             </ul>
         </section>
     }
 }
 
-fn not_covered(desk: &Desk, coverage: &Coverage, subject: &Subject, lang: Lang) -> Vec<String> {
-    let offers = desk.offers();
-    let allowed = labels::budgets(&coverage.budgets, &offers, lang);
+fn not_covered(
+    state: &SearchState,
+    coverage: &Coverage,
+    subject: &SearchTarget,
+    lang: Lang,
+) -> Vec<String> {
+    let applicable = state.applicable_budgets();
+    let allowed = labels::format_budgets(&coverage.budgets, &applicable, lang);
     let mut notes = vec![render(&say!("hunt.not.budget", list = &*allowed), lang)];
     // Skip the rare fault kinds: their budgets always run out, and raising them seldom finds more.
-    let ran_out = coverage.ran_out.iter().copied();
-    let ran_out: Vec<Cost> = ran_out
-        .filter(|cost| labels::USUAL.contains(cost))
+    let exhausted = coverage.exhausted_budgets.iter().copied();
+    let exhausted: Vec<BudgetKind> = exhausted
+        .filter(|kind| labels::PRIMARY_BUDGETS.contains(kind))
         .collect();
-    if !ran_out.is_empty() {
-        let list = labels::costs(&ran_out, lang);
+    if !exhausted.is_empty() {
+        let list = labels::format_budget_kinds(&exhausted, lang);
         notes.push(render(&say!("hunt.not.ran_out", list = &*list), lang));
     }
-    if coverage.decided == Some(false) && desk.findings.is_empty() {
+    if coverage.decided == Some(false) && state.counterexamples.is_empty() {
         notes.push(t(lang, key!("hunt.not.undecided")).to_owned());
     }
-    if coverage.left_out > 0 {
-        let count = coverage.left_out;
+    if coverage.ignored_actions > 0 {
+        let count = coverage.ignored_actions;
         notes.push(render(&say!("hunt.not.left_out", count = count), lang));
     }
-    if !coverage.unjudged.is_empty() {
-        let list = labels::promises(&subject.spec, &coverage.unjudged, lang);
+    if !coverage.unchecked.is_empty() {
+        let list = labels::format_properties(&subject.spec, &coverage.unchecked, lang);
         notes.push(render(&say!("hunt.not.unjudged", list = &*list), lang));
     }
     notes.push(t(lang, key!("hunt.not.times")).to_owned());
@@ -130,17 +136,17 @@ fn not_covered(desk: &Desk, coverage: &Coverage, subject: &Subject, lang: Lang) 
 }
 
 /// Explains a worker failure and shows its error message.
-pub fn failure(failed: &Failure, lang: Lang) -> Html {
-    let why = match failed.began {
+pub fn failure(error: &WorkerFailure, lang: Lang) -> Html {
+    let reason = match error.had_started {
         true => key!("hunt.failed.why"),
         false => key!("hunt.failed.load"),
     };
     html! {
         <section class="hunt-card failed" role="alert" data-testid="hunt-failed">
             <h3>{ t(lang, key!("hunt.failed")) }</h3>
-            <p>{ t(lang, why) }</p>
-            <p class="soft small-text" hidden={failed.said.is_empty()}>
-                { render(&say!("hunt.failed.said", what = &*failed.said), lang) }
+            <p>{ t(lang, reason) }</p>
+            <p class="soft small-text" hidden={error.message.is_empty()}>
+                { render(&say!("hunt.failed.said", what = &*error.message), lang) }
             </p>
         </section>
     }

@@ -4,57 +4,57 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
-use quorate_run::search::Progress;
+use quorate_run::search::SearchProgress;
 use quorate_session::Intent;
-use quorate_session::search::state::{Desk, Status};
-use quorate_session::search::{HuntIntent, labels};
+use quorate_session::search::state::{SearchState, SearchStatus};
+use quorate_session::search::{SearchIntent, labels};
 use yew::prelude::*;
 
-use super::bounds::bounds;
-use super::cards::{coverage, failure, findings};
-use crate::context::{Button, use_page};
+use super::bounds::bounds_form;
+use super::cards::{counterexample_cards, coverage, failure};
+use crate::context::{Button, use_app_context};
 use crate::dialogs::help::Dialog;
 
 #[derive(Properties, PartialEq)]
 pub struct SearchDialogProps {
     /// The session copies this on write, so a change never alters the previous props.
-    pub desk: Rc<Desk>,
+    pub state: Rc<SearchState>,
     pub open: bool,
     /// The search is about the current run.
-    pub here: bool,
+    pub is_current_run: bool,
 }
 
 #[component]
 pub fn SearchDialog(props: &SearchDialogProps) -> Html {
-    let (desk, open, here) = (&*props.desk, props.open, props.here);
-    let page = &use_page();
+    let (state, open, is_current_run) = (&*props.state, props.open, props.is_current_run);
+    let page = &use_app_context();
     let lang = page.lang;
-    let stand = match &desk.status {
-        Status::SetUp => "set-up",
-        Status::Starting | Status::Searching => "searching",
-        Status::Paused => "paused",
-        Status::Found => "found",
-        Status::Done => "done",
-        Status::Failed(_) => "failed",
-        Status::Left => "left",
+    let status_id = match &state.status {
+        SearchStatus::Configuring => "set-up",
+        SearchStatus::Starting | SearchStatus::Searching => "searching",
+        SearchStatus::Paused => "paused",
+        SearchStatus::Found => "found",
+        SearchStatus::Finished => "done",
+        SearchStatus::WorkerFailed(_) => "failed",
+        SearchStatus::Interrupted => "left",
     };
     html! {
         <Dialog id="hunt-sheet" {open} title={t(lang, key!("hunt.title"))}
-            closes={Intent::Hunt(HuntIntent::Close)}>
+            close_intent={Intent::Search(SearchIntent::Close)}>
             if open {
-                <div class="hunt" data-testid="hunt" data-stand={stand}>
-                    { elsewhere(desk, here, lang) }
-                    { findings(desk, lang) }
-                    { match &desk.status {
-                        Status::SetUp => bounds(page, desk),
-                        Status::Failed(failed) => failure(failed, lang),
-                        Status::Left => html! { <p class="hunt-note">{ t(lang, key!("hunt.kept")) }</p> },
-                        _ => progress(desk, lang),
+                <div class="hunt" data-testid="hunt" data-stand={status_id}>
+                    { other_run_notice(state, is_current_run, lang) }
+                    { counterexample_cards(state, lang) }
+                    { match &state.status {
+                        SearchStatus::Configuring => bounds_form(page, state),
+                        SearchStatus::WorkerFailed(error) => failure(error, lang),
+                        SearchStatus::Interrupted => html! { <p class="hunt-note">{ t(lang, key!("hunt.kept")) }</p> },
+                        _ => progress_panel(state, lang),
                     } }
-                    { coverage(desk, lang) }
-                    { what_next(desk, lang) }
+                    { coverage(state, lang) }
+                    { action_buttons(state, lang) }
                     // Announces status changes only, not every progress update.
-                    <p class="sr-only" role="status" data-testid="hunt-said">{ said(desk, lang) }</p>
+                    <p class="sr-only" role="status" data-testid="hunt-said">{ status_announcement(state, lang) }</p>
                 </div>
             }
         </Dialog>
@@ -62,16 +62,16 @@ pub fn SearchDialog(props: &SearchDialogProps) -> Html {
 }
 
 /// Offers to return to the searched run if another one is open.
-fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
-    let subject = desk.subject.as_ref();
-    let away = subject.filter(|_| !here && desk.status != Status::SetUp);
+fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Html {
+    let subject = state.target.as_ref();
+    let other = subject.filter(|_| !is_current_run && state.status != SearchStatus::Configuring);
     html! {
-        <div class="hunt-away" hidden={away.is_none()}>
-            if let Some(subject) = away {
+        <div class="hunt-away" hidden={other.is_none()}>
+            if let Some(subject) = other {
                 <p>
                     { render(&say!("hunt.elsewhere", at = subject.job.from), lang) }
                     { " " }
-                    <Button id="hunt-go-there" wants={Intent::Hunt(HuntIntent::GoThere)} class="small">
+                    <Button id="hunt-go-there" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
                         { t(lang, key!("hunt.go_there")) }
                     </Button>
                 </p>
@@ -80,72 +80,77 @@ fn elsewhere(desk: &Desk, here: bool, lang: Lang) -> Html {
     }
 }
 
-fn progress(desk: &Desk, lang: Lang) -> Html {
-    let Some(now) = desk.progress else {
-        let starting = desk.status == Status::Starting || desk.status == Status::Searching;
+fn progress_panel(state: &SearchState, lang: Lang) -> Html {
+    let Some(progress) = state.progress else {
+        let starting =
+            state.status == SearchStatus::Starting || state.status == SearchStatus::Searching;
         return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, key!("hunt.starting")) }</p> };
     };
-    if desk.status == Status::Done {
+    if state.status == SearchStatus::Finished {
         return html! { <div hidden=true /> };
     }
-    let share = u64::from(now.states) * 100 / u64::from(now.most.max(1));
+    let percent = u64::from(progress.states) * 100 / u64::from(progress.max_states.max(1));
     let searching = say!(
         "hunt.searching",
-        pass = u32::from(now.pass),
-        passes = u32::from(now.passes),
-        topic = t(lang, labels::topic(now.topic)),
-        way = t(lang, labels::way(now.way))
+        pass = u32::from(progress.pass),
+        passes = u32::from(progress.pass_count),
+        topic = t(lang, labels::property_group_label(progress.group)),
+        way = t(lang, labels::strategy_label(progress.strategy))
     );
     html! {
         <div class="hunt-progress" data-testid="hunt-progress">
             <p class="hunt-line">{ render(&searching, lang) }</p>
-            <progress max="100" value={share.to_string()} aria-label={t(lang, key!("hunt.count.share"))} />
-            { counts(&now, desk, lang) }
+            <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("hunt.count.share"))} />
+            { statistics(&progress, state, lang) }
         </div>
     }
 }
 
-fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
-    let most = say!("hunt.count.of", most = &*labels::grouped(now.most.into()));
-    let speed = desk
-        .speed
-        .map_or_else(|| "–".to_owned(), |speed| labels::grouped(speed.into()));
-    let shown = [
+fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Html {
+    let limit = say!(
+        "hunt.count.of",
+        most = &*labels::format_thousands(progress.max_states.into())
+    );
+    let speed = state.states_per_second.map_or_else(
+        || "–".to_owned(),
+        |speed| labels::format_thousands(speed.into()),
+    );
+    let rows = [
         (
             "hunt-states",
-            labels::grouped(now.states.into()),
+            labels::format_thousands(progress.states.into()),
             key!("hunt.count.states"),
-            Some(render(&most, lang)),
+            Some(render(&limit, lang)),
         ),
         (
             "hunt-depth",
-            now.depth.saturating_sub(1).to_string(),
+            progress.depth.saturating_sub(1).to_string(),
             key!("hunt.count.depth"),
             None,
         ),
         ("hunt-speed", speed, key!("hunt.count.speed"), None),
         (
             "hunt-waiting",
-            labels::grouped(now.waiting.into()),
+            labels::format_thousands(progress.frontier.into()),
             key!("hunt.count.waiting"),
             None,
         ),
         (
             "hunt-memory",
-            labels::grouped(desk.memory >> 20),
+            labels::format_thousands(state.memory_bytes >> 20),
             key!("hunt.count.memory"),
             None,
         ),
     ];
     html! {
         <dl class="hunt-counts">
-            for (id, number, what, more) in shown {
+            for (id, number, label, detail) in rows {
                 <div key={id}>
                     <dd data-testid={id}>{ number }</dd>
                     <dt>
-                        { t(lang, what) }
-                        if let Some(more) = more {
-                            <span class="soft">{ " " }{ more }</span>
+                        { t(lang, label) }
+                        if let Some(detail) = detail {
+                            <span class="soft">{ " " }{ detail }</span>
                         }
                     </dt>
                 </div>
@@ -155,36 +160,50 @@ fn counts(now: &Progress, desk: &Desk, lang: Lang) -> Html {
 }
 
 /// Renders the buttons that apply to the current status.
-fn what_next(desk: &Desk, lang: Lang) -> Html {
-    let stop = ("hunt-stop", key!("hunt.stop"), HuntIntent::Stop);
-    let go_on = |label| ("hunt-go-on", label, HuntIntent::GoOn);
-    let again = |less, label| ("hunt-again", label, HuntIntent::Again { less });
-    let set_up = ("hunt-set-up", key!("hunt.begin_anew"), HuntIntent::SetUp);
-    // `main` says whether the first button is styled as primary.
-    let (main, buttons) = match &desk.status {
-        Status::SetUp => (
+fn action_buttons(state: &SearchState, lang: Lang) -> Html {
+    let stop = ("hunt-stop", key!("hunt.stop"), SearchIntent::Stop);
+    let resume = |label| ("hunt-go-on", label, SearchIntent::Resume);
+    let retry = |reduced, label| {
+        (
+            "hunt-again",
+            label,
+            SearchIntent::Retry {
+                lower_limits: reduced,
+            },
+        )
+    };
+    let set_up = (
+        "hunt-set-up",
+        key!("hunt.begin_anew"),
+        SearchIntent::Configure,
+    );
+    // `has_primary` says whether the first button is styled as primary.
+    let (has_primary, buttons) = match &state.status {
+        SearchStatus::Configuring => (
             true,
-            vec![("hunt-begin", key!("hunt.begin"), HuntIntent::Begin)],
+            vec![("hunt-begin", key!("hunt.begin"), SearchIntent::Start)],
         ),
-        Status::Starting => (false, vec![stop]),
-        Status::Searching => {
-            let pause = ("hunt-pause", key!("hunt.pause"), HuntIntent::Pause);
+        SearchStatus::Starting => (false, vec![stop]),
+        SearchStatus::Searching => {
+            let pause = ("hunt-pause", key!("hunt.pause"), SearchIntent::Pause);
             (false, vec![pause, stop])
         }
-        Status::Paused => (true, vec![go_on(key!("hunt.go_on")), stop]),
-        Status::Found => (false, vec![go_on(key!("hunt.go_on_searching")), stop]),
-        Status::Done => (false, vec![again(false, key!("hunt.again")), set_up]),
-        Status::Left => (true, vec![again(false, key!("hunt.again")), set_up]),
-        Status::Failed(failed) if failed.began => {
-            (true, vec![again(true, key!("hunt.failed.less")), set_up])
+        SearchStatus::Paused => (true, vec![resume(key!("hunt.go_on")), stop]),
+        SearchStatus::Found => (false, vec![resume(key!("hunt.go_on_searching")), stop]),
+        SearchStatus::Finished => (false, vec![retry(false, key!("hunt.again")), set_up]),
+        SearchStatus::Interrupted => (true, vec![retry(false, key!("hunt.again")), set_up]),
+        SearchStatus::WorkerFailed(error) if error.had_started => {
+            (true, vec![retry(true, key!("hunt.failed.less")), set_up])
         }
-        Status::Failed(_) => (true, vec![again(false, key!("hunt.failed.again")), set_up]),
+        SearchStatus::WorkerFailed(_) => {
+            (true, vec![retry(false, key!("hunt.failed.again")), set_up])
+        }
     };
     html! {
         <div class="hunt-next">
-            for (at, (id, label, intent)) in buttons.into_iter().enumerate() {
-                <Button key={at} {id} wants={Intent::Hunt(intent)}
-                    class={classes!((main && at == 0).then_some("primary"))}>
+            for (index, (id, label, intent)) in buttons.into_iter().enumerate() {
+                <Button key={index} {id} intent={Intent::Search(intent)}
+                    class={classes!((has_primary && index == 0).then_some("primary"))}>
                     { t(lang, label) }
                 </Button>
             }
@@ -193,16 +212,18 @@ fn what_next(desk: &Desk, lang: Lang) -> Html {
 }
 
 /// Returns the status text for screen readers.
-fn said(desk: &Desk, lang: Lang) -> String {
-    let key = match desk.status {
-        Status::SetUp => return String::new(),
-        Status::Starting => key!("hunt.starting"),
-        Status::Searching => key!("hunt.said.searching"),
-        Status::Paused => key!("hunt.said.paused"),
-        Status::Left => key!("hunt.kept"),
-        Status::Failed(_) => key!("hunt.failed"),
-        Status::Found | Status::Done if !desk.findings.is_empty() => key!("hunt.found"),
-        Status::Found | Status::Done => key!("hunt.nothing"),
+fn status_announcement(state: &SearchState, lang: Lang) -> String {
+    let key = match state.status {
+        SearchStatus::Configuring => return String::new(),
+        SearchStatus::Starting => key!("hunt.starting"),
+        SearchStatus::Searching => key!("hunt.said.searching"),
+        SearchStatus::Paused => key!("hunt.said.paused"),
+        SearchStatus::Interrupted => key!("hunt.kept"),
+        SearchStatus::WorkerFailed(_) => key!("hunt.failed"),
+        SearchStatus::Found | SearchStatus::Finished if !state.counterexamples.is_empty() => {
+            key!("hunt.found")
+        }
+        SearchStatus::Found | SearchStatus::Finished => key!("hunt.nothing"),
     };
     t(lang, key).to_owned()
 }

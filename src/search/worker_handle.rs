@@ -9,66 +9,70 @@ use web_sys::{MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
 /// A running worker. Dropping the handle terminates it.
-pub struct Line {
+pub struct WorkerHandle {
     worker: Worker,
-    _heard: [EventListener; 3],
+    _listeners: [EventListener; 3],
 }
 
-impl Line {
+impl WorkerHandle {
     /// Starts a worker. Errors are delivered as [`FromWorker::Failed`].
-    pub fn open(on_word: Callback<FromWorker>) -> Result<Line, JsValue> {
+    pub fn spawn(on_message: Callback<FromWorker>) -> Result<WorkerHandle, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         // The worker's name carries the URLs of the page's own JavaScript and WebAssembly modules.
-        let program = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
-        let program = program.map(|link| address(link, "href"));
-        options.set_name(&program.join(" "));
-        let worker = Worker::new_with_options(&address("#boot-script", "src"), &options)?;
-        let heard = {
-            let on_word = on_word.clone();
+        let module_urls = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
+        let module_urls = module_urls.map(|link| resolve_url(link, "href"));
+        options.set_name(&module_urls.join(" "));
+        let worker = Worker::new_with_options(&resolve_url("#boot-script", "src"), &options)?;
+        let message_listener = {
+            let on_message = on_message.clone();
             EventListener::new(&worker, "message", move |event| {
                 let data = event.unchecked_ref::<MessageEvent>().data();
-                on_word.emit(meaning(&data));
+                on_message.emit(decode_message(&data));
             })
         };
-        let died = |name: &'static str| {
-            let on_word = on_word.clone();
+        let error_listener = |name: &'static str| {
+            let on_message = on_message.clone();
             EventListener::new(&worker, name, move |event| {
-                let said = Reflect::get(event, &"message".into());
-                let said = said.ok().and_then(|said| said.as_string());
-                on_word.emit(FromWorker::Failed(said.unwrap_or_default()));
+                let error = Reflect::get(event, &"message".into());
+                let error = error.ok().and_then(|error| error.as_string());
+                on_message.emit(FromWorker::Failed(error.unwrap_or_default()));
             })
         };
-        Ok(Line {
-            _heard: [heard, died("error"), died("messageerror")],
+        Ok(WorkerHandle {
+            _listeners: [
+                message_listener,
+                error_listener("error"),
+                error_listener("messageerror"),
+            ],
             worker,
         })
     }
 
-    pub fn say(&self, message: &ToWorker) {
+    pub fn send(&self, message: &ToWorker) {
         let bytes = Uint8Array::from(&*to_bytes(message));
         // A failed send shows up only as a missing reply.
         self.worker.post_message(&bytes).unwrap_or_default();
     }
 }
 
-impl Drop for Line {
+impl Drop for WorkerHandle {
     fn drop(&mut self) {
         self.worker.terminate();
     }
 }
 
 /// Returns the absolute URL in an attribute of the element that matches `selector`.
-fn address(selector: &str, attribute: &str) -> String {
-    let named = document().query_selector(selector).ok().flatten();
-    let file = named.and_then(|named| named.get_attribute(attribute));
+fn resolve_url(selector: &str, attribute: &str) -> String {
+    let element = document().query_selector(selector).ok().flatten();
+    let file = element.and_then(|element| element.get_attribute(attribute));
     let base = document().base_uri().ok().flatten().unwrap_or_default();
-    let address = Url::new_with_base(&file.unwrap_or_default(), &base);
-    address.map(|address| address.href()).unwrap_or_default()
+    let url = Url::new_with_base(&file.unwrap_or_default(), &base);
+    url.map(|url| url.href()).unwrap_or_default()
 }
 
 /// Decodes a message. Anything but valid bytes is a failure, and a string is its description.
-fn meaning(data: &JsValue) -> FromWorker {
+fn decode_message(data: &JsValue) -> FromWorker {
     let bytes = data.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec);
     let message = bytes.and_then(|bytes| from_bytes(&bytes));
     message.unwrap_or_else(|| FromWorker::Failed(data.as_string().unwrap_or_default()))

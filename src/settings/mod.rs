@@ -8,38 +8,38 @@ mod rules;
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, t};
-use quorate_core::ids::{CLIENTS_MAX, Micros};
+use quorate_core::ids::{MAX_CLIENTS, Micros};
 use quorate_core::key;
 use quorate_core::op::Key;
-use quorate_protocols::params::BadParam;
-use quorate_protocols::view_model::Spec;
+use quorate_protocols::params::ParamError;
+use quorate_protocols::view_model::ProtocolInfo;
 use quorate_session::Intent;
-use quorate_sim::scenario::{Clients, Scenario};
+use quorate_sim::scenario::{ClientSettings, Scenario};
 use yew::prelude::*;
 
-use crate::context::{Button, Page, use_page};
+use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::number_field::NumberField;
-use crate::widgets::{filled_icons, icon, rich};
+use crate::widgets::{filled_icon, filled_icons, inline_markup};
 
 #[derive(PartialEq, Properties)]
 pub struct SettingsProps {
     pub scenario: Rc<Scenario>,
-    pub spec: Rc<Spec>,
+    pub spec: Rc<ProtocolInfo>,
     /// Why the last change was rejected.
-    pub bad: Option<BadParam>,
+    pub error: Option<ParamError>,
     /// The user has applied manual actions since the run was opened.
-    pub touched: bool,
+    pub has_manual_actions: bool,
 }
 
 /// State shared by the sections of the panel.
-struct Form {
-    page: Page,
+struct SettingsForm {
+    page: AppContext,
     scenario: Rc<Scenario>,
-    spec: Rc<Spec>,
-    bad: Option<BadParam>,
+    spec: Rc<ProtocolInfo>,
+    error: Option<ParamError>,
 }
 
-impl Form {
+impl SettingsForm {
     /// Returns a callback that restarts the run from a copy of the scenario modified by `set`.
     fn change<T: 'static>(&self, set: impl Fn(&mut Scenario, T) + 'static) -> Callback<T> {
         let scenario = self.scenario.clone();
@@ -53,13 +53,13 @@ impl Form {
 
 #[component]
 pub fn Settings(props: &SettingsProps) -> Html {
-    let page = use_page();
+    let page = use_app_context();
     let lang = page.lang;
-    let form = Form {
+    let form = SettingsForm {
         page,
         scenario: props.scenario.clone(),
         spec: props.spec.clone(),
-        bad: props.bad.clone(),
+        error: props.error.clone(),
     };
     html! {
         <div class="settings" data-panel="settings" data-testid="settings">
@@ -75,8 +75,8 @@ pub fn Settings(props: &SettingsProps) -> Html {
             </details>
             { seed(&form) }
             <div class="actions">
-                <Button id="afresh" wants={Intent::StartAfresh} hint={t(lang, key!("settings.afresh_hint"))}
-                    disabled={!props.touched}>
+                <Button id="afresh" intent={Intent::ResetRun} hint={t(lang, key!("settings.afresh_hint"))}
+                    disabled={!props.has_manual_actions}>
                     { t(lang, key!("settings.afresh")) }
                 </Button>
             </div>
@@ -86,46 +86,46 @@ pub fn Settings(props: &SettingsProps) -> Html {
 }
 
 /// Renders the client count, timeout and workload mix.
-fn clients(form: &Form) -> Html {
+fn clients(form: &SettingsForm) -> Html {
     let lang = form.page.lang;
     let clients = form.scenario.clients;
     let millis = |span: Micros| (span.0 / 1_000).min(u64::from(u32::MAX)) as u32;
-    let change = |set: fn(&mut Clients, u32)| {
+    let change = |set: fn(&mut ClientSettings, u32)| {
         form.change(move |scenario, value| set(&mut scenario.clients, value))
     };
     html! {
         <>
-            <NumberField id="clients" label={t(lang, key!("clients.count"))} min={1} max={u32::from(CLIENTS_MAX)}
+            <NumberField id="clients" label={t(lang, key!("clients.count"))} min={1} max={u32::from(MAX_CLIENTS)}
                 value={u32::from(clients.count)}
                 on_change={change(|clients, count| clients.count = count as u8)} />
             <NumberField id="patience" label={t(lang, key!("clients.patience"))}
                 hint={t(lang, key!("clients.patience_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
-                step={100} value={millis(clients.patience)}
-                on_change={change(|clients, span| clients.patience = Micros::from_millis(span.into()))} />
+                step={100} value={millis(clients.timeout)}
+                on_change={change(|clients, span| clients.timeout = Micros::from_millis(span.into()))} />
             <NumberField id="busy" label={t(lang, key!("clients.busy"))} hint={t(lang, key!("clients.busy_hint"))}
                 unit={t(lang, key!("unit.ms"))} min={0} max={60_000} step={100}
-                value={clients.busy_every.map_or(0, millis)}
+                value={clients.request_interval.map_or(0, millis)}
                 on_change={change(|clients, every| {
-                    clients.busy_every = (every > 0).then(|| Micros::from_millis(every.into()));
+                    clients.request_interval = (every > 0).then(|| Micros::from_millis(every.into()));
                 })} />
-            if form.spec.reads {
+            if form.spec.supports_read {
                 <NumberField id="reads" label={t(lang, key!("clients.reads"))}
                     hint={t(lang, key!("clients.reads_hint"))} unit="%" min={0}
-                    max={room(clients.swap_percent, clients.append_percent)} step={10}
+                    max={remaining_percent(clients.swap_percent, clients.append_percent)} step={10}
                     value={u32::from(clients.read_percent)}
                     on_change={change(|clients, percent| clients.read_percent = percent as u8)} />
             }
-            if form.spec.swaps {
+            if form.spec.supports_swap {
                 <NumberField id="swaps" label={t(lang, key!("clients.swaps"))}
                     hint={t(lang, key!("clients.swaps_hint"))} unit="%" min={0}
-                    max={room(clients.read_percent, clients.append_percent)} step={10}
+                    max={remaining_percent(clients.read_percent, clients.append_percent)} step={10}
                     value={u32::from(clients.swap_percent)}
                     on_change={change(|clients, percent| clients.swap_percent = percent as u8)} />
             }
-            if form.spec.appends {
+            if form.spec.supports_append {
                 <NumberField id="appends" label={t(lang, key!("clients.appends"))}
                     hint={t(lang, key!("clients.appends_hint"))} unit="%" min={0}
-                    max={room(clients.read_percent, clients.swap_percent)} step={10}
+                    max={remaining_percent(clients.read_percent, clients.swap_percent)} step={10}
                     value={u32::from(clients.append_percent)}
                     on_change={change(|clients, percent| clients.append_percent = percent as u8)} />
             }
@@ -137,16 +137,16 @@ fn clients(form: &Form) -> Html {
 }
 
 /// Returns the percentage left over by two other shares.
-fn room(one: u8, other: u8) -> u32 {
-    100 - u32::from(one) - u32::from(other)
+fn remaining_percent(first: u8, second: u8) -> u32 {
+    100 - u32::from(first) - u32::from(second)
 }
 
 /// Renders the RNG seed and a button that picks a random one.
-fn seed(form: &Form) -> Html {
+fn seed(form: &SettingsForm) -> Html {
     let lang = form.page.lang;
     let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
     let set = form.change(|scenario, seed: u32| scenario.seed = u64::from(seed));
-    let roll = set.reform(|_: MouseEvent| dice());
+    let roll = set.reform(|_: MouseEvent| random_seed());
     let label = t(lang, key!("settings.dice"));
     html! {
         <div class="seed">
@@ -154,7 +154,7 @@ fn seed(form: &Form) -> Html {
                 min={0} max={u32::MAX} value={seed} on_change={set} />
             <button type="button" class="square" data-testid="dice" title={label} aria-label={label}
                 onclick={roll}>
-                { icon(filled_icons::DICE) }
+                { filled_icon(filled_icons::DICE) }
             </button>
         </div>
     }
@@ -164,25 +164,25 @@ fn seed(form: &Form) -> Html {
     clippy::disallowed_methods,
     reason = "this chooses the seed, which every link carries"
 )]
-fn dice() -> u32 {
+fn random_seed() -> u32 {
     (js_sys::Math::random() * 10_000.0) as u32
 }
 
 /// Renders the protocol's description and the simplifications of its simulation.
-fn about(spec: &Spec, lang: Lang) -> Html {
+fn about(spec: &ProtocolInfo, lang: Lang) -> Html {
     let essay = t(lang, spec.essay);
     html! {
         <>
             <details class="fold" data-testid="essay">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.essay")) }</h2></summary>
-                for (at, part) in essay.split(" // ").enumerate() {
-                    <p key={at}>{ rich(part) }</p>
+                for (index, paragraph) in essay.split(" // ").enumerate() {
+                    <p key={index}>{ inline_markup(paragraph) }</p>
                 }
             </details>
             <details class="fold" data-testid="simplified">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.simplified")) }</h2></summary>
                 <ul class="plain-list">
-                    for key in spec.simplified {
+                    for key in spec.simplifications {
                         <li key={key.name()}>{ t(lang, *key) }</li>
                     }
                 </ul>

@@ -9,16 +9,16 @@ use quorate_sim::delay::Delay;
 use quorate_sim::scenario::NetworkSettings;
 use yew::prelude::*;
 
-use super::Form;
+use super::SettingsForm;
 use crate::widgets::number_field::NumberField;
-use crate::widgets::{Switch, chosen_option};
+use crate::widgets::{Switch, selected_index};
 
-const DELAY_MAX: u32 = 10_000;
+const MAX_DELAY_MS: u32 = 10_000;
 
-/// Returns the distribution at an index of [`SHAPES`], with default parameters.
-fn shape(at: usize) -> Delay {
+/// Returns the distribution at an index of [`DISTRIBUTION_NAMES`], with default parameters.
+fn default_distribution(index: usize) -> Delay {
     let ms = Micros::from_millis;
-    match at {
+    match index {
         0 => Delay::Fixed(ms(50)),
         1 => Delay::default(),
         2 => Delay::Exponential {
@@ -32,7 +32,7 @@ fn shape(at: usize) -> Delay {
     }
 }
 
-fn shape_index(delay: Delay) -> usize {
+fn distribution_index(delay: Delay) -> usize {
     match delay {
         Delay::Fixed(_) => 0,
         Delay::Uniform { .. } => 1,
@@ -41,38 +41,38 @@ fn shape_index(delay: Delay) -> usize {
     }
 }
 
-const SHAPES: [TextKey; 4] = [
+const DISTRIBUTION_NAMES: [TextKey; 4] = [
     key!("network.fixed"),
     key!("network.uniform"),
     key!("network.exponential"),
     key!("network.log_normal"),
 ];
 
-pub fn network(form: &Form) -> Html {
+pub fn network(form: &SettingsForm) -> Html {
     let lang = form.page.lang;
     let network = form.scenario.network;
-    let on_shape = form.change(|scenario, event: Event| {
-        scenario.network.delay = shape(chosen_option(&event));
+    let on_distribution = form.change(|scenario, event: Event| {
+        scenario.network.delay = default_distribution(selected_index(&event));
     });
     let on_reorder = form.change(|scenario, _: Event| {
         scenario.network.reorder = !scenario.network.reorder;
     });
-    let shape = shape_index(network.delay);
+    let selected = distribution_index(network.delay);
     html! {
         <>
             <div class="param">
                 <label for="delay-shape">{ t(lang, key!("network.shape")) }</label>
-                <select id="delay-shape" data-testid="delay-shape" data-at={shape.to_string()}
-                    onchange={on_shape}>
-                    for (at, key) in SHAPES.iter().enumerate() {
-                        <option key={at} selected={at == shape}>{ t(lang, *key) }</option>
+                <select id="delay-shape" data-testid="delay-shape" data-at={selected.to_string()}
+                    onchange={on_distribution}>
+                    for (index, key) in DISTRIBUTION_NAMES.iter().enumerate() {
+                        <option key={index} selected={index == selected}>{ t(lang, *key) }</option>
                     }
                 </select>
             </div>
             // The key discards half-typed input when the distribution changes.
-            <div key={shape}>{ numbers(form, network.delay) }</div>
-            { percent(form, "loss", key!("network.loss"), |network| &mut network.loss_permille) }
-            { percent(form, "duplicate", key!("network.duplicate"), |network| &mut network.duplicate_permille) }
+            <div key={selected}>{ distribution_fields(form, network.delay) }</div>
+            { percent_field(form, "loss", key!("network.loss"), |network| &mut network.loss_permille) }
+            { percent_field(form, "duplicate", key!("network.duplicate"), |network| &mut network.duplicate_permille) }
             <Switch id="reorder" on={network.reorder} onchange={on_reorder}>
                 { t(lang, key!("network.reorder")) }
             </Switch>
@@ -81,45 +81,45 @@ pub fn network(form: &Form) -> Html {
 }
 
 /// Renders the parameter fields of a distribution.
-fn numbers(form: &Form, delay: Delay) -> Html {
+fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
     match delay {
-        Delay::Fixed(span) => {
-            let range = 0..=DELAY_MAX;
-            millis(
+        Delay::Fixed(duration) => {
+            let range = 0..=MAX_DELAY_MS;
+            millis_field(
                 form,
                 "delay",
                 key!("network.delay_fixed"),
-                span,
+                duration,
                 range,
                 Delay::Fixed,
             )
         }
         Delay::Uniform { min, max } => {
-            let (below, above) = (0..=to_ms(max), to_ms(min)..=DELAY_MAX);
+            let (min_range, max_range) = (0..=to_ms(max), to_ms(min)..=MAX_DELAY_MS);
             html! {
                 <>
-                    { millis(form, "delay-min", key!("network.least"), min, below, move |min| {
+                    { millis_field(form, "delay-min", key!("network.least"), min, min_range, move |min| {
                         Delay::Uniform { min, max }
                     }) }
-                    { millis(form, "delay-max", key!("network.most"), max, above, move |max| {
+                    { millis_field(form, "delay-max", key!("network.most"), max, max_range, move |max| {
                         Delay::Uniform { min, max }
                     }) }
                 </>
             }
         }
         Delay::Exponential { min, mean } => {
-            let (any, some) = (0..=DELAY_MAX, 1..=DELAY_MAX);
+            let (non_negative, positive) = (0..=MAX_DELAY_MS, 1..=MAX_DELAY_MS);
             html! {
                 <>
-                    { millis(form, "delay-min", key!("network.least"), min, any, move |min| {
+                    { millis_field(form, "delay-min", key!("network.least"), min, non_negative, move |min| {
                         Delay::Exponential { min, mean }
                     }) }
-                    { millis(
+                    { millis_field(
                         form,
                         "delay-mean",
                         key!("network.mean"),
                         mean,
-                        some,
+                        positive,
                         move |mean| Delay::Exponential { min, mean },
                     ) }
                 </>
@@ -129,8 +129,8 @@ fn numbers(form: &Form, delay: Delay) -> Html {
             median,
             spread_permille,
         } => {
-            let some = 1..=DELAY_MAX;
-            let of_median = move |median| Delay::LogNormal {
+            let positive = 1..=MAX_DELAY_MS;
+            let with_median = move |median| Delay::LogNormal {
                 median,
                 spread_permille,
             };
@@ -142,7 +142,7 @@ fn numbers(form: &Form, delay: Delay) -> Html {
             });
             html! {
                 <>
-                    { millis(form, "delay-median", key!("network.median"), median, some, of_median) }
+                    { millis_field(form, "delay-median", key!("network.median"), median, positive, with_median) }
                     <NumberField id="delay-spread" label={t(form.page.lang, key!("network.spread"))} unit="‰"
                         min={0} max={3_000} step={100} value={spread_permille} on_change={on_spread} />
                 </>
@@ -151,39 +151,39 @@ fn numbers(form: &Form, delay: Delay) -> Html {
     }
 }
 
-fn to_ms(span: Micros) -> u32 {
-    (span.0 / 1_000).min(u64::from(DELAY_MAX)) as u32
+fn to_ms(duration: Micros) -> u32 {
+    (duration.0 / 1_000).min(u64::from(MAX_DELAY_MS)) as u32
 }
 
-fn millis(
-    form: &Form,
+fn millis_field(
+    form: &SettingsForm,
     id: &'static str,
     name: TextKey,
-    span: Micros,
+    duration: Micros,
     range: RangeInclusive<u32>,
-    shape: impl Fn(Micros) -> Delay + 'static,
+    to_delay: impl Fn(Micros) -> Delay + 'static,
 ) -> Html {
     let lang = form.page.lang;
     let on_change = form.change(move |scenario, ms: u32| {
-        scenario.network.delay = shape(Micros::from_millis(ms.into()));
+        scenario.network.delay = to_delay(Micros::from_millis(ms.into()));
     });
     html! {
         <NumberField {id} label={t(lang, name)} unit={t(lang, key!("unit.ms"))} min={*range.start()}
-            max={*range.end()} step={10} value={to_ms(span)} {on_change} />
+            max={*range.end()} step={10} value={to_ms(duration)} {on_change} />
     }
 }
 
 /// Renders a percentage field for a value stored in thousandths.
-fn percent(
-    form: &Form,
+fn percent_field(
+    form: &SettingsForm,
     id: &'static str,
     name: TextKey,
-    place: fn(&mut NetworkSettings) -> &mut u16,
+    field: fn(&mut NetworkSettings) -> &mut u16,
 ) -> Html {
     let mut network = form.scenario.network;
-    let permille = *place(&mut network);
+    let permille = *field(&mut network);
     let on_change = form.change(move |scenario, percent: u32| {
-        *place(&mut scenario.network) = percent.min(100) as u16 * 10;
+        *field(&mut scenario.network) = percent.min(100) as u16 * 10;
     });
     html! {
         <NumberField {id} label={t(form.page.lang, name)} unit="%" min={0} max={100} step={5}

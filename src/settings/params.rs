@@ -6,64 +6,64 @@ use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue};
 use quorate_run::PROTOCOLS;
 use yew::prelude::*;
 
-use super::Form;
-use crate::intersection::overlap_line;
-use crate::widgets::chosen_option;
+use super::SettingsForm;
+use crate::intersection::intersection_summary;
 use crate::widgets::number_field::NumberField;
+use crate::widgets::selected_index;
 
-pub fn params(form: &Form) -> Html {
+pub fn params(form: &SettingsForm) -> Html {
     let lang = form.page.lang;
     html! {
         <>
             <h2 class="eyebrow">{ t(lang, key!("settings.cluster")) }</h2>
-            { protocol(form) }
+            { protocol_picker(form) }
             for param in form.spec.params.iter().filter(|param| !param.hidden) {
                 <div key={param.id}>{ field(form, param) }</div>
             }
-            { overlap_line(&form.spec, lang) }
+            { intersection_summary(&form.spec, lang) }
         </>
     }
 }
 
 /// Renders the protocol picker. Scheduled actions are kept, so that protocols can be compared under
 /// the same faults.
-fn protocol(form: &Form) -> Html {
+fn protocol_picker(form: &SettingsForm) -> Html {
     let lang = form.page.lang;
     let onchange = form.change(|scenario, event: Event| {
-        if let Some((id, ..)) = PROTOCOLS.get(chosen_option(&event)) {
+        if let Some((id, ..)) = PROTOCOLS.get(selected_index(&event)) {
             scenario.change_protocol(id);
         }
     });
-    let here = |id: &str| id == form.scenario.protocol;
-    let at = PROTOCOLS.iter().position(|(id, ..)| here(id));
+    let is_current = |id: &str| id == form.scenario.protocol;
+    let index = PROTOCOLS.iter().position(|(id, ..)| is_current(id));
     html! {
         <div class="param">
             <label for="protocol">{ t(lang, key!("settings.protocol")) }</label>
-            <select id="protocol" data-testid="protocol" data-at={at.unwrap_or_default().to_string()}
+            <select id="protocol" data-testid="protocol" data-at={index.unwrap_or_default().to_string()}
                 {onchange}>
                 for (id, name, _) in PROTOCOLS {
-                    <option key={*id} value={*id} selected={here(id)}>{ t(lang, *name) }</option>
+                    <option key={*id} value={*id} selected={is_current(id)}>{ t(lang, *name) }</option>
                 }
             </select>
         </div>
     }
 }
 
-fn field(form: &Form, param: &ParamSpec) -> Html {
+fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
     let lang = form.page.lang;
-    let refused = refusal(form, param.id);
+    let error = field_error(form, param.id);
     let (label, hint) = (t(lang, param.name), t(lang, param.hint));
     let id = format!("param-{}", param.id);
     let set = {
         let (id, spec) = (param.id, form.spec.clone());
         form.change(move |scenario, value: ParamValue| {
-            spec.forget_hidden(&mut scenario.params);
+            spec.remove_hidden_params(&mut scenario.params);
             scenario.params.insert(id.to_owned(), value);
         })
     };
     match &param.kind {
         ParamKind::Number { min, max } => html! {
-            <NumberField {id} {label} {hint} min={*min} max={*max} value={number(&param.value)} {refused}
+            <NumberField {id} {label} {hint} min={*min} max={*max} value={number(&param.value)} {error}
                 on_change={set.reform(ParamValue::Number)} />
         },
         ParamKind::Switch => {
@@ -79,30 +79,27 @@ fn field(form: &Form, param: &ParamSpec) -> Html {
         }
         // Programs are edited in their own panel.
         ParamKind::Program => Html::default(),
-        ParamKind::Choice(words) => {
-            let offered: Vec<&'static str> = words.iter().map(|(word, _)| *word).collect();
-            let is_chosen = |word: &str| param.value == ParamValue::Word(word.to_owned());
-            let at = offered.iter().position(|word| is_chosen(word));
-            let at = at.unwrap_or_default().to_string();
+        ParamKind::Choice(choices) => {
+            let ids: Vec<&'static str> = choices.iter().map(|(choice, _)| *choice).collect();
+            let is_chosen = |choice: &str| param.value == ParamValue::Text(choice.to_owned());
+            let index = ids.iter().position(|choice| is_chosen(choice));
+            let index = index.unwrap_or_default().to_string();
             let onchange = set.reform(move |event: Event| {
-                let word = offered
-                    .get(chosen_option(&event))
-                    .copied()
-                    .unwrap_or_default();
-                ParamValue::Word(word.to_owned())
+                let choice = ids.get(selected_index(&event)).copied().unwrap_or_default();
+                ParamValue::Text(choice.to_owned())
             });
             html! {
-                <div class={classes!("param", refused.is_some().then_some("refused"))} title={hint}>
+                <div class={classes!("param", error.is_some().then_some("refused"))} title={hint}>
                     <label for={id.clone()}>{ label }</label>
-                    <select id={id.clone()} data-testid={id} data-at={at} {onchange}>
-                        for (word, label) in words {
-                            <option key={*word} value={*word} selected={is_chosen(word)}>
+                    <select id={id.clone()} data-testid={id} data-at={index} {onchange}>
+                        for (choice, label) in choices {
+                            <option key={*choice} value={*choice} selected={is_chosen(choice)}>
                                 { t(lang, *label) }
                             </option>
                         }
                     </select>
-                    <p class="why" role="alert" hidden={refused.is_none()}>
-                        { refused.unwrap_or_default() }
+                    <p class="why" role="alert" hidden={error.is_none()}>
+                        { error.unwrap_or_default() }
                     </p>
                 </div>
             }
@@ -112,20 +109,20 @@ fn field(form: &Form, param: &ParamSpec) -> Html {
 
 /// Returns the error to show at field `id`. An error appears both at the invalid field and at the
 /// field whose change made it invalid.
-fn refusal(form: &Form, id: &str) -> Option<String> {
-    let bad = form.bad.as_ref()?;
-    if bad.id == id {
-        return Some(render(&bad.why, form.page.lang));
+fn field_error(form: &SettingsForm, id: &str) -> Option<String> {
+    let error = form.error.as_ref()?;
+    if error.id == id {
+        return Some(render(&error.reason, form.page.lang));
     }
-    let other = form.spec.params.iter().find(|param| param.id == bad.id)?;
+    let other = form.spec.params.iter().find(|param| param.id == error.id)?;
     let name = t(form.page.lang, other.name);
-    let why = say!("error.then", other = name, why = bad.why.clone());
-    (bad.changed.as_deref() == Some(id)).then(|| render(&why, form.page.lang))
+    let reason = say!("error.then", other = name, why = error.reason.clone());
+    (error.changed.as_deref() == Some(id)).then(|| render(&reason, form.page.lang))
 }
 
 fn number(value: &ParamValue) -> u32 {
     match value {
         ParamValue::Number(number) => *number,
-        ParamValue::Word(_) => 0,
+        ParamValue::Text(_) => 0,
     }
 }

@@ -3,13 +3,13 @@
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
 use quorate_protocols::PropertyId;
-use quorate_protocols::view_model::{Rule, Spec};
+use quorate_protocols::view_model::{ProtocolInfo, SafetyRule};
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use super::Form;
+use super::SettingsForm;
 
-pub fn rules(form: &Form) -> Html {
+pub fn rules(form: &SettingsForm) -> Html {
     let (spec, lang) = (&form.spec, form.page.lang);
     html! {
         <div class="rules" hidden={spec.rules.is_empty()}>
@@ -20,31 +20,31 @@ pub fn rules(form: &Form) -> Html {
     }
 }
 
-fn switch(form: &Form, rule: &Rule) -> Html {
+fn switch(form: &SettingsForm, rule: &SafetyRule) -> Html {
     let (id, lang) = (rule.id, form.page.lang);
-    let broken = form.scenario.broken_rules.iter().any(|rule| rule == id);
+    let disabled = form.scenario.disabled_rules.iter().any(|rule| rule == id);
     let hint_id = format!("rule-{id}-hint");
     html! {
-        <div key={id} class={classes!("rule", broken.then_some("broken"))}>
+        <div key={id} class={classes!("rule", disabled.then_some("broken"))}>
             <label class="switch">
                 <input type="checkbox" role="switch" data-testid={format!("rule-{id}")}
-                    aria-describedby={hint_id.clone()} data-on={broken.to_string()} checked={broken}
-                    onchange={form.page.wants(Intent::BreakRule(id, !broken))} />
+                    aria-describedby={hint_id.clone()} data-on={disabled.to_string()} checked={disabled}
+                    onchange={form.page.callback(Intent::DisableRule(id, !disabled))} />
                 <span>{ t(lang, rule.name) }</span>
             </label>
             <p class="soft small-text" id={hint_id}>
                 { t(lang, rule.hint) }
-                <span class="breaks">{ threatened(&form.spec, rule.breaks, lang) }</span>
+                <span class="breaks">{ affected_properties(&form.spec, rule.violates, lang) }</span>
             </p>
         </div>
     }
 }
 
 /// Renders the names of the properties that can be violated without a rule.
-fn threatened(spec: &Spec, ids: &[PropertyId], lang: Lang) -> Html {
+fn affected_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> Html {
     html! {
-        for promise in spec.promises.iter().filter(|promise| ids.contains(&promise.id)) {
-            <span key={promise.id.as_str()} class="pill plain">{ t(lang, promise.name) }</span>
+        for property in spec.properties.iter().filter(|property| ids.contains(&property.id)) {
+            <span key={property.id.as_str()} class="pill plain">{ t(lang, property.name) }</span>
         }
     }
 }

@@ -4,37 +4,37 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, say};
-use quorate_run::view_model::{PromiseState, Standing};
+use quorate_run::view_model::{PropertyState, PropertyStatus};
 use quorate_session::course::lecture_store::LectureIntent;
 use quorate_session::{Intent, Panel, Theme, Tool, View};
 use yew::prelude::*;
 
-use super::logo::mark;
-use crate::context::{Button, Page, use_page};
-use crate::dialogs::share::one_file;
-use crate::widgets::icons::{Sign, sign};
+use super::logo::logo;
+use crate::context::{AppContext, Button, use_app_context};
+use crate::dialogs::share::single_file_url;
+use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct BarProps {
+pub struct TopBarProps {
     pub view: View,
     pub theme: Theme,
-    pub promises: Rc<Vec<PromiseState>>,
+    pub properties: Rc<Vec<PropertyState>>,
     /// Hide violations, which could give away the answer to a quiz question.
-    pub secret: bool,
+    pub hide_spoilers: bool,
     pub panel: Option<Panel>,
     /// The name of the current run.
-    pub run: AttrValue,
+    pub run_name: AttrValue,
     /// Show the reduced bar of the first-visit intro.
     #[prop_or_default]
-    pub plain: bool,
+    pub is_intro: bool,
 }
 
 #[component]
-pub fn Bar(props: &BarProps) -> Html {
-    let page = use_page();
-    let to = |view: View, key: TextKey| {
+pub fn TopBar(props: &TopBarProps) -> Html {
+    let page = use_app_context();
+    let view_button = |view: View, key: TextKey| {
         html! {
-            <Button id={view.word()} wants={Intent::View(view)} pressed={props.view == view && !props.plain}>
+            <Button id={view.id()} intent={Intent::View(view)} pressed={props.view == view && !props.is_intro}>
                 { page.t(key) }
             </Button>
         }
@@ -43,32 +43,32 @@ pub fn Bar(props: &BarProps) -> Html {
         <header class="bar">
             <a class="skip" href="#stage-area">{ page.t(key!("header.skip")) }</a>
             <h1 class="brand">
-                <Button id="home" class="quiet" wants={Intent::Welcome} hint={page.t(key!("bar.home"))}>{ mark() }<span>{ "Quorate" }</span></Button>
+                <Button id="home" class="quiet" intent={Intent::ShowIntro} hint={page.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
             </h1>
-            <Button id="library" class="quiet" wants={Intent::Use(Tool::Library)} label={page.t(key!("bar.library"))}>
-                { sign(Sign::Library) }<span class="words-only">{ page.t(key!("bar.library")) }</span>
+            <Button id="library" class="quiet" intent={Intent::OpenTool(Tool::Library)} label={page.t(key!("bar.library"))}>
+                { outline_icon(Icon::Library) }<span class="words-only">{ page.t(key!("bar.library")) }</span>
                 <kbd class="words-only">{ "/" }</kbd>
             </Button>
             if props.view == View::Explore {
                 <Button id="about-open" class="quiet crumb words-only" pressed={props.panel == Some(Panel::About)}
-                    wants={Intent::Panel((props.panel != Some(Panel::About)).then_some(Panel::About))}
-                    hint={page.t(key!("bar.about"))}>{ &props.run }</Button>
+                    intent={Intent::Panel((props.panel != Some(Panel::About)).then_some(Panel::About))}
+                    hint={page.t(key!("bar.about"))}>{ &props.run_name }</Button>
             }
             <span class="push" />
-            if !props.plain {
-                { standings(&props.promises, props.secret, props.panel == Some(Panel::Promises), &page) }
+            if !props.is_intro {
+                { property_badge(&props.properties, props.hide_spoilers, props.panel == Some(Panel::Properties), &page) }
             }
             <div class="views" role="group" aria-label={page.t(key!("bar.views"))}>
-                { to(View::Learn, key!("bar.learn")) }
-                { to(View::Explore, key!("bar.explore")) }
+                { view_button(View::Learn, key!("bar.learn")) }
+                { view_button(View::Explore, key!("bar.explore")) }
             </div>
             if props.view == View::Explore {
-                <Button id="keep" class="quiet words-only" wants={Intent::Lecture(LectureIntent::Keep)} hint={page.t(key!("lecture.keep_hint"))}>
-                    { sign(Sign::Keep) }{ page.t(key!("lecture.keep")) }
+                <Button id="keep" class="quiet words-only" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.keep_hint"))}>
+                    { outline_icon(Icon::Bookmark) }{ page.t(key!("lecture.keep")) }
                 </Button>
             }
-            <Button id="present" class="quiet words-only" wants={Intent::View(View::Present)} hint={page.t(key!("bar.present_hint"))}>
-                { sign(Sign::Present) }{ page.t(key!("bar.present")) }
+            <Button id="present" class="quiet words-only" intent={Intent::View(View::Present)} hint={page.t(key!("bar.present_hint"))}>
+                { outline_icon(Icon::Present) }{ page.t(key!("bar.present")) }
             </Button>
             { menu(props.theme, props.panel == Some(Panel::Menu), &page) }
         </header>
@@ -78,47 +78,57 @@ pub fn Bar(props: &BarProps) -> Html {
 /// Renders the property badge: the first violated invariant, or else how many properties hold.
 /// Pending properties count as holding, and those that the settings do not guarantee are counted
 /// separately.
-fn standings(promises: &[PromiseState], secret: bool, open: bool, page: &Page) -> Html {
-    let mut broken = promises
+fn property_badge(
+    properties: &[PropertyState],
+    hide_spoilers: bool,
+    open: bool,
+    page: &AppContext,
+) -> Html {
+    let mut violated = properties
         .iter()
-        .filter(|state| state.standing == Standing::Broken && state.promise.is_invariant());
-    let (class, shield, words, short) = match broken.next() {
-        Some(_) if secret => return Html::default(),
+        .filter(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
+    let (class, icon, label, short) = match violated.next() {
+        Some(_) if hide_spoilers => return Html::default(),
         Some(state) => {
-            let name = say!("bar.broken", promise = page.t(state.promise.name));
-            ("broken", Sign::Break, name, Some(say!("bar.broken.short")))
+            let name = say!("bar.broken", promise = page.t(state.property.name));
+            (
+                "broken",
+                Icon::BrokenShield,
+                name,
+                Some(say!("bar.broken.short")),
+            )
         }
         None => {
-            let all = promises.iter();
-            let not = all
-                .filter(|state| state.standing == Standing::NotMade)
+            let states = properties.iter();
+            let not_guaranteed = states
+                .filter(|state| state.status == PropertyStatus::NotGuaranteed)
                 .count() as u32;
-            let count = promises.len() as u32 - not;
-            let (words, short) = match not {
+            let count = properties.len() as u32 - not_guaranteed;
+            let (label, short) = match not_guaranteed {
                 0 => (say!("bar.hold", count = count), None),
                 _ => {
-                    let words = say!("bar.hold_not", count = count, not = not);
-                    let of = count + not;
+                    let label = say!("bar.hold_not", count = count, not = not_guaranteed);
+                    let total = count + not_guaranteed;
                     (
-                        words,
-                        Some(say!("bar.hold_not.short", count = count, of = of)),
+                        label,
+                        Some(say!("bar.hold_not.short", count = count, of = total)),
                     )
                 }
             };
-            ("holds", Sign::Shield, words, short)
+            ("holds", Icon::Shield, label, short)
         }
     };
-    let wants = Intent::Panel((!open).then_some(Panel::Promises));
+    let intent = Intent::Panel((!open).then_some(Panel::Properties));
     html! {
-        <Button id="promises-open" class={classes!("chip", class)} {wants} pressed={open} hint={page.t(key!("promises.title"))}>
-            { sign(shield) }
-            <span class={short.is_some().then_some("words-only")}>{ render(&words, page.lang) }</span>
+        <Button id="promises-open" class={classes!("chip", class)} {intent} pressed={open} hint={page.t(key!("promises.title"))}>
+            { outline_icon(icon) }
+            <span class={short.is_some().then_some("words-only")}>{ render(&label, page.lang) }</span>
             { short.map(|short| html! { <span class="narrow-only">{ render(&short, page.lang) }</span> }) }
         </Button>
     }
 }
 
-fn menu(theme: Theme, open: bool, page: &Page) -> Html {
+fn menu(theme: Theme, open: bool, page: &AppContext) -> Html {
     let name = match theme {
         Theme::Auto => key!("header.theme_auto"),
         Theme::Light => key!("header.theme_light"),
@@ -127,29 +137,29 @@ fn menu(theme: Theme, open: bool, page: &Page) -> Html {
     let other = page.lang.other();
     html! {
         <div class="menu">
-            <Button id="menu" class="quiet square" wants={Intent::Panel((!open).then_some(Panel::Menu))}
+            <Button id="menu" class="quiet square" intent={Intent::Panel((!open).then_some(Panel::Menu))}
                 label={page.t(key!("bar.more"))} pressed={open}>
-                { sign(Sign::More) }
+                { outline_icon(Icon::More) }
             </Button>
             <div class="menu-list" hidden={!open} data-testid="menu-list">
-                <Button id="menu-learn" class="narrow-only" wants={Intent::View(View::Learn)}>{ page.t(key!("bar.learn")) }</Button>
-                <Button id="menu-explore" class="narrow-only" wants={Intent::View(View::Explore)}>{ page.t(key!("bar.explore")) }</Button>
-                <Button id="menu-present" class="narrow-only" wants={Intent::View(View::Present)}>{ page.t(key!("bar.present")) }<kbd>{ "F" }</kbd></Button>
-                <Button id="share" wants={Intent::Use(Tool::Share)}>{ page.t(key!("header.share")) }<kbd>{ "Q" }</kbd></Button>
-                <Button id="slides" wants={Intent::Use(Tool::Slides)}>{ page.t(key!("slides.title")) }</Button>
-                <Button id="files" wants={Intent::Use(Tool::Files)}>{ page.t(key!("header.files_hint")) }<kbd>{ "E" }</kbd></Button>
-                <Button id="lectures" wants={Intent::Lecture(LectureIntent::Open(true))}>{ page.t(key!("lecture.title")) }<kbd>{ "⇧ W" }</kbd></Button>
-                <Button id="diagram-open" wants={Intent::Use(Tool::Diagram)}>{ page.t(key!("transport.diagram")) }<kbd>{ "D" }</kbd></Button>
-                <Button id="menu-numbers" wants={Intent::Panel(Some(Panel::Numbers(0)))}>{ page.t(key!("numbers.title")) }</Button>
-                <Button id="menu-undo" wants={Intent::Undo}>{ page.t(key!("transport.undo")) }<kbd>{ "Z" }</kbd></Button>
+                <Button id="menu-learn" class="narrow-only" intent={Intent::View(View::Learn)}>{ page.t(key!("bar.learn")) }</Button>
+                <Button id="menu-explore" class="narrow-only" intent={Intent::View(View::Explore)}>{ page.t(key!("bar.explore")) }</Button>
+                <Button id="menu-present" class="narrow-only" intent={Intent::View(View::Present)}>{ page.t(key!("bar.present")) }<kbd>{ "F" }</kbd></Button>
+                <Button id="share" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("header.share")) }<kbd>{ "Q" }</kbd></Button>
+                <Button id="slides" intent={Intent::OpenTool(Tool::Slides)}>{ page.t(key!("slides.title")) }</Button>
+                <Button id="files" intent={Intent::OpenTool(Tool::Files)}>{ page.t(key!("header.files_hint")) }<kbd>{ "E" }</kbd></Button>
+                <Button id="lectures" intent={Intent::Lecture(LectureIntent::Open(true))}>{ page.t(key!("lecture.title")) }<kbd>{ "⇧ W" }</kbd></Button>
+                <Button id="diagram-open" intent={Intent::OpenTool(Tool::Diagram)}>{ page.t(key!("transport.diagram")) }<kbd>{ "D" }</kbd></Button>
+                <Button id="menu-numbers" intent={Intent::Panel(Some(Panel::Experiments(0)))}>{ page.t(key!("numbers.title")) }</Button>
+                <Button id="menu-undo" intent={Intent::Undo}>{ page.t(key!("transport.undo")) }<kbd>{ "Z" }</kbd></Button>
                 <hr />
-                <Button id="language" wants={Intent::Language(other)}><span lang={other.tag()}>{ other.name() }</span><kbd>{ "L" }</kbd></Button>
-                <Button id="theme" wants={Intent::Theme(theme.next())}>{ page.t(name) }<kbd>{ "T" }</kbd></Button>
+                <Button id="language" intent={Intent::Language(other)}><span lang={other.tag()}>{ other.native_name() }</span><kbd>{ "L" }</kbd></Button>
+                <Button id="theme" intent={Intent::Theme(theme.next())}>{ page.t(name) }<kbd>{ "T" }</kbd></Button>
                 <hr />
-                { open.then(one_file).flatten().map(|address| html! {
-                    <a class="download" href={address} download="quorate.html" data-testid="one-file">{ page.t(key!("bar.one_file")) }</a>
+                { open.then(single_file_url).flatten().map(|url| html! {
+                    <a class="download" href={url} download="quorate.html" data-testid="one-file">{ page.t(key!("bar.one_file")) }</a>
                 }) }
-                <Button id="help" wants={Intent::Use(Tool::Help)}>{ page.t(key!("header.help")) }<kbd>{ "?" }</kbd></Button>
+                <Button id="help" intent={Intent::OpenTool(Tool::Help)}>{ page.t(key!("header.help")) }<kbd>{ "?" }</kbd></Button>
             </div>
         </div>
     }

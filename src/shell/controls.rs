@@ -1,17 +1,17 @@
 //! The playback controls: step, play and speed.
 
-use quorate_core::i18n::{Lang, span};
+use quorate_core::i18n::{Lang, format_duration};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_session::playback::speed::Speed;
 use quorate_session::{Intent, View};
 use yew::prelude::*;
 
-use crate::context::{Button, Page, use_page};
-use crate::widgets::icons::{Sign, sign};
+use crate::context::{AppContext, Button, use_app_context};
+use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct ControlsProps {
+pub struct PlaybackControlsProps {
     pub playing: bool,
     /// A question is waiting for its answer, so the run cannot advance.
     pub asking: bool,
@@ -21,12 +21,12 @@ pub struct ControlsProps {
 }
 
 #[component]
-pub fn Controls(props: &ControlsProps) -> Html {
-    let page = &use_page();
-    let (playing, waits) = (props.playing, props.asking);
+pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
+    let page = &use_app_context();
+    let (playing, blocked) = (props.playing, props.asking);
     let (key, icon) = match playing {
-        true => (key!("transport.pause"), Sign::Pause),
-        false => (key!("transport.play"), Sign::Play),
+        true => (key!("transport.pause"), Icon::Pause),
+        false => (key!("transport.play"), Icon::Play),
     };
     // In the other views, another button is the primary action.
     let kind = match props.view {
@@ -35,38 +35,38 @@ pub fn Controls(props: &ControlsProps) -> Html {
     };
     html! {
         <div class="controls" role="toolbar" aria-label={page.t(key!("transport.label"))} data-playing={playing.to_string()}>
-            <Button id="step-back" class="quiet square" wants={Intent::StepBack} label={page.t(key!("transport.back"))}>
-                { sign(Sign::Back) }
+            <Button id="step-back" class="quiet square" intent={Intent::StepBack} label={page.t(key!("transport.back"))}>
+                { outline_icon(Icon::Back) }
             </Button>
-            <Button id="play" class={classes!("play", kind)} wants={Intent::TogglePlay} disabled={waits}
+            <Button id="play" class={classes!("play", kind)} intent={Intent::TogglePlay} disabled={blocked}
                 hint={page.t(key)}>
-                { sign(icon) }<span>{ page.t(key) }</span>
+                { outline_icon(icon) }<span>{ page.t(key) }</span>
             </Button>
-            <Button id="step-on" class="quiet square" wants={Intent::StepOn} label={page.t(key!("transport.step"))} disabled={waits}>
-                { sign(Sign::Forward) }
+            <Button id="step-on" class="quiet square" intent={Intent::StepForward} label={page.t(key!("transport.step"))} disabled={blocked}>
+                { outline_icon(Icon::Forward) }
             </Button>
-            { pace(props.speed, props.automatic_pace, page) }
+            { speed_picker(props.speed, props.automatic_pace, page) }
         </div>
     }
 }
 
-fn pace(chosen: Speed, automatic: bool, page: &Page) -> Html {
+fn speed_picker(chosen: Speed, automatic: bool, page: &AppContext) -> Html {
     let onchange = page.on_intent.reform(move |event: Event| {
         let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
-        let at = usize::try_from(select.selected_index()).unwrap_or_default();
-        match Speed::ALL.get(at) {
-            Some(chosen) => Intent::Speed(*chosen),
+        let index = usize::try_from(select.selected_index()).unwrap_or_default();
+        match Speed::ALL.get(index) {
+            Some(speed) => Intent::Speed(*speed),
             // The last option toggles automatic pacing and leaves the speed unchanged.
             None => {
                 select.set_selected_index(chosen as i32);
-                Intent::AutoPace(!automatic)
+                Intent::AutoSpeed(!automatic)
             }
         }
     });
     let option = |speed: Speed| {
         html! {
             <option key={speed as usize} selected={speed == chosen}>
-                { speed.sign().unwrap_or(page.t(key!("transport.max"))) }
+                { speed.label().unwrap_or(page.t(key!("transport.max"))) }
             </option>
         }
     };
@@ -81,5 +81,5 @@ fn pace(chosen: Speed, automatic: bool, page: &Page) -> Html {
 
 /// Formats the clock, rounded to whole milliseconds so that its width stays steady.
 pub fn clock_text(at: Micros, lang: Lang) -> String {
-    span(Micros((at.0 + 500) / 1_000 * 1_000), lang)
+    format_duration(Micros((at.0 + 500) / 1_000 * 1_000), lang)
 }

@@ -2,42 +2,45 @@
 
 use quorate_core::i18n::render;
 use quorate_core::key;
-use quorate_session::intersection::OverlapIntent;
-use quorate_session::intro::{Mood, Told};
+use quorate_session::intersection::IntersectionIntent;
+use quorate_session::intro::{IntroPrompt, PromptTone};
 use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
-use crate::context::{Button, Page};
+use crate::context::{AppContext, Button};
 use crate::shell::notice;
-use crate::widgets::icons::{Sign, sign};
+use crate::widgets::icons::{Icon, outline_icon};
 
-pub fn welcome(session: &Session, told: &Told, page: &Page) -> Html {
-    let mood = match told.mood {
-        Mood::Plain => "",
-        Mood::Good => "good",
-        Mood::Waits => "waits",
+pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Html {
+    let mood = match prompt.tone {
+        PromptTone::Neutral => "",
+        PromptTone::Success => "good",
+        PromptTone::Blocked => "waits",
     };
-    let (icon, label) = match session.stage().playing {
-        true => (Sign::Pause, key!("transport.pause")),
-        false => (Sign::Play, key!("transport.play")),
+    let (icon, label) = match session.active_run().playing {
+        true => (Icon::Pause, key!("transport.pause")),
+        false => (Icon::Play, key!("transport.play")),
     };
     // Each sentence is a keyed element, so that it animates in separately.
-    let what = render(&told.what, page.lang);
-    let more = told.more.as_ref().map(|more| render(more, page.lang));
+    let heading = render(&prompt.headline, page.lang);
+    let detail = prompt
+        .detail
+        .as_ref()
+        .map(|detail| render(detail, page.lang));
     html! {
         <section class="welcome" aria-label={page.t(key!("welcome.label"))}>
             <p class="welcome-say" aria-live="polite" data-testid="welcome-say">
-                <b class={mood} key={what.clone()}>{ what }</b>
+                <b class={mood} key={heading.clone()}>{ heading }</b>
                 { " " }
-                { more.map(|more| html! { <span key={more.clone()}>{ more }</span> }) }
+                { detail.map(|detail| html! { <span key={detail.clone()}>{ detail }</span> }) }
             </p>
-            if told.why {
-                <Button id="welcome-why" class="primary large" wants={Intent::Overlap(OverlapIntent::Why)}>
+            if prompt.offers_explanation {
+                <Button id="welcome-why" class="primary large" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>
                     { page.t(key!("overlap.why_three")) }
                 </Button>
             }
             { notice(session.toasts().latest(), page) }
-            <Button id="play" class="quiet square" wants={Intent::TogglePlay} label={page.t(label)}>{ sign(icon) }</Button>
+            <Button id="play" class="quiet square" intent={Intent::TogglePlay} label={page.t(label)}>{ outline_icon(icon) }</Button>
         </section>
     }
 }

@@ -8,8 +8,8 @@ pub mod skeleton;
 pub mod status_line;
 pub mod tools;
 
-pub use bar::Bar;
-pub use controls::{Controls, clock_text};
-pub use logo::{mark, seats};
-pub use status_line::{Verdict, notice, spoken};
-pub use tools::{Faults, Tools, layouts};
+pub use bar::TopBar;
+pub use controls::{PlaybackControls, clock_text};
+pub use logo::{logo, mini_gauge};
+pub use status_line::{StatusLineView, notice, status_announcement};
+pub use tools::{FaultSummary, Toolbar, layout_switcher};

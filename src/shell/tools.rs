@@ -2,23 +2,23 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, TextKey, headline, render, t};
-use quorate_core::ids::{NodeId, NodeSet, Peer};
-use quorate_core::localized::Say;
+use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
-use quorate_protocols::view_model::Condition;
-use quorate_run::view_model::{Stage, cut_off};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_run::view_model::{ClusterView, cut_off_components};
 use quorate_session::input::commands::heal_all;
-use quorate_session::intersection::OverlapIntent;
-use quorate_session::{Arm, Intent, Panel, PointerMode, Tool};
-use quorate_sim::scenario::file::Layout;
+use quorate_session::intersection::IntersectionIntent;
+use quorate_session::{Intent, Panel, PendingTool, PointerMode, Tool};
+use quorate_sim::scenario::file::LayoutName;
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
-use crate::widgets::icons::{Sign, sign};
+use crate::context::{Button, use_app_context};
+use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct ToolsProps {
+pub struct ToolbarProps {
     pub pointer: PointerMode,
     /// The selected node is down, so the kill tool restarts it.
     pub selected_node_down: bool,
@@ -27,16 +27,20 @@ pub struct ToolsProps {
 }
 
 #[component]
-pub fn Tools(props: &ToolsProps) -> Html {
-    let page = use_page();
-    let tool =
-        |id: &'static str, icon: Sign, key: TextKey, hint: TextKey, wants: Intent, on: bool| {
-            html! {
-                <Button {id} class="tool" {wants} pressed={on} hint={page.t(hint)}>
-                    { sign(icon) }<span>{ page.t(key) }</span>
-                </Button>
-            }
-        };
+pub fn Toolbar(props: &ToolbarProps) -> Html {
+    let page = use_app_context();
+    let tool = |id: &'static str,
+                icon: Icon,
+                key: TextKey,
+                hint: TextKey,
+                intent: Intent,
+                pressed: bool| {
+        html! {
+            <Button {id} class="tool" {intent} pressed={pressed} hint={page.t(hint)}>
+                { outline_icon(icon) }<span>{ page.t(key) }</span>
+            </Button>
+        }
+    };
     let kill = if props.selected_node_down {
         key!("stage.restart")
     } else {
@@ -44,38 +48,38 @@ pub fn Tools(props: &ToolsProps) -> Html {
     };
     let settings = props.settings_open;
     let open = Intent::Panel((!settings).then_some(Panel::Settings));
-    let numbers = Intent::Panel(Some(Panel::Numbers(0)));
+    let open_experiments = Intent::Panel(Some(Panel::Experiments(0)));
     html! {
         <nav class="tools float left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
-            { tool("tool-kill", Sign::Kill, kill, key!("tools.kill_hint"), Intent::Arm(Arm::Kill), props.pointer.armed() == Some(Arm::Kill)) }
-            { tool("split", Sign::Split, key!("tools.split"), key!("tools.split_hint"), Intent::Splitting(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
-            { tool("tool-cut", Sign::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::Arm(Arm::Cut), props.pointer.armed() == Some(Arm::Cut)) }
-            { tool("request", Sign::Request, key!("tools.request"), key!("tools.request_hint"), Intent::RequestNext, false) }
+            { tool("tool-kill", Icon::Kill, kill, key!("tools.kill_hint"), Intent::ArmTool(PendingTool::Kill), props.pointer.armed() == Some(PendingTool::Kill)) }
+            { tool("split", Icon::Partition, key!("tools.split"), key!("tools.split_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
+            { tool("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::ArmTool(PendingTool::Cut), props.pointer.armed() == Some(PendingTool::Cut)) }
+            { tool("request", Icon::Request, key!("tools.request"), key!("tools.request_hint"), Intent::WriteNextValue, false) }
             <hr />
-            { tool("compare", Sign::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::Use(Tool::Compare), props.comparing) }
-            { tool("branches", Sign::Branches, key!("tools.branches"), key!("transport.branches"), Intent::Use(Tool::Branches), false) }
+            { tool("compare", Icon::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::OpenTool(Tool::Compare), props.comparing) }
+            { tool("branches", Icon::Branches, key!("tools.branches"), key!("transport.branches"), Intent::OpenTool(Tool::Branches), false) }
             <hr />
-            { tool("hunt-open", Sign::Break, key!("tools.hunt"), key!("tools.hunt_hint"), Intent::Use(Tool::Hunt), false) }
-            { tool("overlap-open", Sign::Overlap, key!("overlap.tool"), key!("overlap.tool_hint"), Intent::Overlap(OverlapIntent::OfRun(0)), false) }
-            { tool("numbers-open", Sign::Numbers, key!("numbers.title"), key!("numbers.hint"), numbers, false) }
-            { tool("settings-open", Sign::Settings, key!("tools.settings"), key!("tools.settings_hint"), open, settings) }
+            { tool("hunt-open", Icon::BrokenShield, key!("tools.hunt"), key!("tools.hunt_hint"), Intent::OpenTool(Tool::Search), false) }
+            { tool("overlap-open", Icon::Intersection, key!("overlap.tool"), key!("overlap.tool_hint"), Intent::Intersection(IntersectionIntent::OpenForRun(0)), false) }
+            { tool("numbers-open", Icon::Chart, key!("numbers.title"), key!("numbers.hint"), open_experiments, false) }
+            { tool("settings-open", Icon::Settings, key!("tools.settings"), key!("tools.settings_hint"), open, settings) }
         </nav>
     }
 }
 
-pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
-    let offered = Layout::ALL
+pub fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -> Html {
+    let offered = LayoutName::ALL
         .into_iter()
-        .filter(|layout| *layout != Layout::Logs || has_logs);
-    let layout = |layout: Layout| {
+        .filter(|layout| *layout != LayoutName::Logs || has_logs);
+    let layout = |layout: LayoutName| {
         let name = match layout {
-            Layout::Ring => key!("layout.ring"),
-            Layout::Chart => key!("layout.chart"),
-            Layout::Logs => key!("layout.logs"),
+            LayoutName::Ring => key!("layout.ring"),
+            LayoutName::Chart => key!("layout.chart"),
+            LayoutName::Logs => key!("layout.logs"),
         };
         html! {
-            <Button key={layout.word()} id={format!("layout-{}", layout.word())} wants={Intent::Layout(layout)}
-                pressed={layout == shown}>{ t(lang, name) }</Button>
+            <Button key={layout.name()} id={format!("layout-{}", layout.name())} intent={Intent::Layout(layout)}
+                pressed={layout == current}>{ t(lang, name) }</Button>
         }
     };
     html! {
@@ -84,48 +88,52 @@ pub fn layouts(shown: Layout, has_logs: bool, lang: Lang) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct FaultsProps {
-    pub stage: Rc<Stage>,
+pub struct FaultSummaryProps {
+    pub stage: Rc<ClusterView>,
     pub pointer: PointerMode,
     pub selected_nodes: NodeSet,
 }
 
 /// Lists the current faults with a button that heals them, or prompts for a tool's target.
 #[component]
-pub fn Faults(props: &FaultsProps) -> Html {
-    let (stage, lang) = (&props.stage, use_page().lang);
+pub fn FaultSummary(props: &FaultSummaryProps) -> Html {
+    let (stage, lang) = (&props.stage, use_app_context().lang);
     if props.pointer.is_partitioning() {
-        let chosen = props.selected_nodes;
-        let some = !chosen.is_empty() && usize::from(chosen.len()) < stage.nodes.len();
-        let prompt = match chosen.is_empty() {
+        let selected = props.selected_nodes;
+        let is_proper_subset =
+            !selected.is_empty() && usize::from(selected.len()) < stage.nodes.len();
+        let prompt = match selected.is_empty() {
             true => t(lang, key!("tools.choose")).to_owned(),
-            false => render(&say!("tools.chosen", nodes = chosen), lang),
+            false => render(&say!("tools.chosen", nodes = selected), lang),
         };
         return html! {
             <div class="faults asks" data-testid="splitting">
                 <span>{ prompt }</span>
-                <Button id="cut-off" wants={Intent::CutOff} disabled={!some}>{ t(lang, key!("tools.cut_off")) }</Button>
-                <Button id="cut-cancel" class="quiet" wants={Intent::Splitting(false)}>{ t(lang, key!("tools.cancel")) }</Button>
+                <Button id="cut-off" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.cut_off")) }</Button>
+                <Button id="cut-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
     }
-    if let Some(arm) = props.pointer.armed() {
-        let prompt = match arm {
-            Arm::Kill => key!("tools.choose_node"),
-            Arm::Cut => key!("tools.choose_link"),
+    if let Some(tool) = props.pointer.armed() {
+        let prompt = match tool {
+            PendingTool::Kill => key!("tools.choose_node"),
+            PendingTool::Cut => key!("tools.choose_link"),
         };
         return html! {
             <div class="faults asks" data-testid="armed">
                 <span>{ t(lang, prompt) }</span>
-                <Button id="arm-cancel" class="quiet" wants={Intent::Disarm}>{ t(lang, key!("tools.cancel")) }</Button>
+                <Button id="arm-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
     }
-    let wrong: Vec<String> = wrong(stage).iter().map(|say| headline(say, lang)).collect();
+    let descriptions: Vec<String> = describe_faults(stage)
+        .iter()
+        .map(|message| render_capitalized(message, lang))
+        .collect();
     html! {
-        <div class="faults" data-testid="faults" hidden={wrong.is_empty()}>
-            <span>{ wrong.join(" ") }</span>
-            <Button id="heal" wants={Intent::ActTogether(heal_all(stage))} hint={t(lang, key!("tools.heal_hint"))}>
+        <div class="faults" data-testid="faults" hidden={descriptions.is_empty()}>
+            <span>{ descriptions.join(" ") }</span>
+            <Button id="heal" intent={Intent::ActTogether(heal_all(stage))} hint={t(lang, key!("tools.heal_hint"))}>
                 { t(lang, key!("tools.heal")) }
             </Button>
         </div>
@@ -133,45 +141,42 @@ pub fn Faults(props: &FaultsProps) -> Html {
 }
 
 /// Describes the current node and link faults in at most three sentences.
-fn wrong(stage: &Stage) -> Vec<Say> {
-    let of = |condition: Condition| -> NodeSet {
-        let nodes = stage
-            .nodes
-            .iter()
-            .filter(|node| node.condition == condition);
+fn describe_faults(stage: &ClusterView) -> Vec<LocalizedMsg> {
+    let nodes_with = |condition: NodeStatus| -> NodeSet {
+        let nodes = stage.nodes.iter().filter(|node| node.status == condition);
         nodes.map(|node| node.id).collect()
     };
-    let (down, paused) = (of(Condition::Down), of(Condition::Paused));
+    let (down, paused) = (nodes_with(NodeStatus::Down), nodes_with(NodeStatus::Paused));
     // Crashed nodes are not also reported as partitioned.
-    let apart = cut_off(&stage.islands).iter();
-    let apart = apart
+    let partitioned = cut_off_components(&stage.components).iter();
+    let partitioned = partitioned
         .fold(NodeSet::EMPTY, |all, side| all.union(*side))
         .difference(down);
-    let mut wrong = Vec::new();
+    let mut messages = Vec::new();
     if !down.is_empty() {
-        wrong.push(say!("faults.down", nodes = down));
+        messages.push(say!("faults.down", nodes = down));
     }
     if !paused.is_empty() {
-        wrong.push(say!("faults.paused", nodes = paused));
+        messages.push(say!("faults.paused", nodes = paused));
     }
-    match first_link(stage) {
-        _ if !apart.is_empty() => wrong.push(say!("faults.apart", nodes = apart)),
+    match first_faulty_link(stage) {
+        _ if !partitioned.is_empty() => messages.push(say!("faults.apart", nodes = partitioned)),
         Some((from, to)) if stage.faults.len() <= 2 => {
-            wrong.push(say!("faults.link", from = from, to = to));
+            messages.push(say!("faults.link", from = from, to = to));
         }
-        Some(_) if !stage.is_split() => wrong.push(say!("faults.links")),
+        Some(_) if !stage.is_partitioned() => messages.push(say!("faults.links")),
         _ => {}
     }
-    wrong
+    messages
 }
 
 /// Returns the endpoints of the first faulty link between two nodes.
-fn first_link(stage: &Stage) -> Option<(NodeId, NodeId)> {
+fn first_faulty_link(stage: &ClusterView) -> Option<(NodeId, NodeId)> {
     stage
         .faults
         .iter()
         .find_map(|fault| match (fault.from, fault.to) {
-            (Peer::Node(from), Peer::Node(to)) => Some((from.min(to), from.max(to))),
+            (Endpoint::Node(from), Endpoint::Node(to)) => Some((from.min(to), from.max(to))),
             _ => None,
         })
 }

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;
 use quorate_core::{key, say};
-use quorate_protocols::view_model::Condition;
+use quorate_protocols::view_model::NodeStatus;
 use quorate_render::geometry::Rect;
 use quorate_session::Intent;
 use quorate_sim::action::Action;
@@ -11,14 +11,14 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::context::{Button, use_page};
+use crate::context::{Button, use_app_context};
 
 #[derive(PartialEq, Properties)]
 pub struct ActionBarProps {
     pub node: NodeId,
-    pub condition: Condition,
+    pub status: NodeStatus,
     /// Position in CSS pixels.
-    pub place: Rect,
+    pub bounds: Rect,
 }
 
 /// A power symbol, because a cross would suggest "close".
@@ -30,24 +30,24 @@ const ISOLATE: &str = "M8 5.2A2.8 2.8 0 1 0 8 10.8A2.8 2.8 0 1 0 8 5.2M1.6 1.6 4
 
 #[component]
 pub fn ActionBar(props: &ActionBarProps) -> Html {
-    let lang = use_page().lang;
+    let lang = use_app_context().lang;
     let bar = use_node_ref();
     // The Content Security Policy forbids `style` attributes but allows the CSSOM.
-    use_effect_with((bar.clone(), props.place), |(bar, place)| {
+    use_effect_with((bar.clone(), props.bounds), |(bar, bounds)| {
         let Some(element) = bar
             .get()
             .and_then(|node| node.dyn_into::<HtmlElement>().ok())
         else {
             return;
         };
-        let (left, top) = (place.centre().x, place.y);
+        let (left, top) = (bounds.center().x, bounds.y);
         let style = element.style();
         style.set_property("left", &format!("{left:.0}px")).ok();
         style.set_property("top", &format!("{top:.0}px")).ok();
     });
     let button = |id: &'static str, action: Action, path: &'static str, label: TextKey| {
         html! {
-            <Button key={id} {id} wants={Intent::Act(action)} label={t(lang, label)}>
+            <Button key={id} {id} intent={Intent::Act(action)} label={t(lang, label)}>
                 <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d={path} /></svg>
             </Button>
         }
@@ -56,23 +56,23 @@ pub fn ActionBar(props: &ActionBarProps) -> Html {
     html! {
         <div class="node-bar" role="toolbar" aria-label={render(&say!("stage.actions", node = node), lang)}
             ref={bar}>
-            { match props.condition {
-                Condition::Down => button(
+            { match props.status {
+                NodeStatus::Down => button(
                     "bar-restart",
                     Action::Restart(node),
                     RESTART,
                     key!("stage.restart"),
                 ),
-                Condition::Up | Condition::Paused => {
+                NodeStatus::Up | NodeStatus::Paused => {
                     button("bar-kill", Action::Kill(node), KILL, key!("stage.kill"))
                 }
             } }
-            { match props.condition {
-                Condition::Down => html! { <span key="bar-pause" hidden=true /> },
-                Condition::Paused => {
+            { match props.status {
+                NodeStatus::Down => html! { <span key="bar-pause" hidden=true /> },
+                NodeStatus::Paused => {
                     button("bar-resume", Action::Resume(node), RESUME, key!("stage.resume"))
                 }
-                Condition::Up => button("bar-pause", Action::Pause(node), PAUSE, key!("stage.pause")),
+                NodeStatus::Up => button("bar-pause", Action::Pause(node), PAUSE, key!("stage.pause")),
             } }
             { button("bar-isolate", Action::Isolate(node), ISOLATE, key!("stage.isolate")) }
         </div>

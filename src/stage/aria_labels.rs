@@ -2,73 +2,83 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::Condition;
-use quorate_render::layout::caption::down;
+use quorate_protocols::view_model::NodeStatus;
+use quorate_render::layout::caption::down_label;
 use quorate_render::picture::Shape;
-use quorate_render::stage::{Group, tally_words};
-use quorate_run::view_model::{ClientDetail, NodeDetail, Stage};
+use quorate_render::stage::{ShapeGroup, tally_text};
+use quorate_run::view_model::{ClientDetail, ClusterView, NodeDetail};
 
 /// Describes everything that a node's position, shape and badges convey visually.
-pub fn node_name(node: &NodeDetail, stage: &Stage, chosen: bool, lang: Lang) -> String {
-    parts(node, stage, chosen, lang).join(", ")
+pub fn node_aria_label(
+    node: &NodeDetail,
+    stage: &ClusterView,
+    in_selection: bool,
+    lang: Lang,
+) -> String {
+    parts(node, stage, in_selection, lang).join(", ")
 }
 
-/// Like [`node_name`], but with the visible text first, so that voice control users can say what
+/// Like [`node_aria_label`], but with the visible text first, so that voice control users can say what
 /// they see.
-pub fn drawn_name(
-    groups: &[Group],
+pub fn drawn_node_aria_label(
+    groups: &[ShapeGroup],
     node: &NodeDetail,
-    stage: &Stage,
-    chosen: bool,
+    stage: &ClusterView,
+    in_selection: bool,
     lang: Lang,
 ) -> String {
     let number = node.id.label().to_string();
     let shapes = groups.iter().flat_map(|group| &group.shapes);
-    let words = shapes.filter_map(|shape| match shape {
+    let visible_text = shapes.filter_map(|shape| match shape {
         Shape::Text { text, .. } if *text != number => Some(text.clone()),
         _ => None,
     });
-    let mut all = parts(node, stage, chosen, lang);
-    let others = all.split_off(1);
-    all.extend(words);
-    let others = others.into_iter().filter(|part| !all.contains(part));
+    let mut label = parts(node, stage, in_selection, lang);
+    let others = label.split_off(1);
+    label.extend(visible_text);
+    let others = others.into_iter().filter(|part| !label.contains(part));
     let others: Vec<String> = others.collect();
-    all.extend(others);
-    all.join(", ")
+    label.extend(others);
+    label.join(", ")
 }
 
-fn parts(node: &NodeDetail, stage: &Stage, chosen: bool, lang: Lang) -> Vec<String> {
+fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang) -> Vec<String> {
     let mut parts = vec![
         render(&say!("stage.node", node = node.id), lang),
-        render(&node.face.role, lang),
+        render(&node.view.role, lang),
     ];
-    match node.condition {
-        Condition::Up => {}
-        Condition::Paused => parts.push(t(lang, key!("stage.paused")).to_owned()),
-        Condition::Down => parts.push(t(lang, down(node)).to_owned()),
+    match node.status {
+        NodeStatus::Up => {}
+        NodeStatus::Paused => parts.push(t(lang, key!("stage.paused")).to_owned()),
+        NodeStatus::Down => parts.push(t(lang, down_label(node)).to_owned()),
     }
     // The role may repeat the status.
     parts.dedup();
-    let marks = [
+    let flags = [
         (stage.is_cut_off(node.id), key!("stage.cut_off")),
         (node.skew_permille != 0, key!("stage.skewed")),
-        (!node.stories.is_empty(), key!("stage.lies")),
+        (!node.twins.is_empty(), key!("stage.lies")),
     ];
-    let marks = marks.into_iter().filter(|(shows, _)| *shows);
-    parts.extend(marks.map(|(_, key)| t(lang, key).to_owned()));
-    parts.extend(node.face.caption.as_ref().map(|say| render(say, lang)));
-    if let Some(tally) = &node.face.tally {
-        parts.push(tally_words(tally, lang));
+    let flags = flags.into_iter().filter(|(applies, _)| *applies);
+    parts.extend(flags.map(|(_, key)| t(lang, key).to_owned()));
+    parts.extend(
+        node.view
+            .caption
+            .as_ref()
+            .map(|message| render(message, lang)),
+    );
+    if let Some(tally) = &node.view.tally {
+        parts.push(tally_text(tally, lang));
     }
-    if chosen {
+    if in_selection {
         parts.push(t(lang, key!("stage.chosen")).to_owned());
     }
     parts
 }
 
-pub fn client_name(client: &ClientDetail, lang: Lang) -> String {
+pub fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
     let mut parts = vec![render(&say!("stage.client", client = client.id), lang)];
-    match client.waiting {
+    match client.pending {
         Some((command, node, _)) => {
             parts.push(render(
                 &say!("stage.asks", what = command, node = node),

@@ -3,10 +3,10 @@
 use quorate_session::{Intent, Side};
 use yew::prelude::*;
 
-use crate::context::{Page, use_page};
+use crate::context::{AppContext, use_app_context};
 
 #[derive(PartialEq, Properties)]
-pub struct OnSideProps {
+pub struct SideScopeProps {
     /// `None` when there is no comparison.
     pub side: Option<Side>,
     pub children: Html,
@@ -14,25 +14,27 @@ pub struct OnSideProps {
 
 /// Directs its children's selection and settings intents to one side of a comparison.
 #[component]
-pub fn OnSide(props: &OnSideProps) -> Html {
-    let page = use_page();
+pub fn SideScope(props: &SideScopeProps) -> Html {
+    let page = use_app_context();
     // Memoized, because a new context would re-render all children.
     let page = use_memo((page, props.side), |(page, side)| match *side {
         None => page.clone(),
-        Some(side) => Page {
+        Some(side) => AppContext {
             lang: page.lang,
-            on_intent: page.on_intent.reform(move |intent| meant_for(side, intent)),
+            on_intent: page
+                .on_intent
+                .reform(move |intent| route_to_side(side, intent)),
         },
     });
     html! {
-        <ContextProvider<Page> context={(*page).clone()}>{ props.children.clone() }</ContextProvider<Page>>
+        <ContextProvider<AppContext> context={(*page).clone()}>{ props.children.clone() }</ContextProvider<AppContext>>
     }
 }
 
-fn meant_for(side: Side, intent: Intent) -> Intent {
+fn route_to_side(side: Side, intent: Intent) -> Intent {
     match intent {
         Intent::Select(selection) => Intent::SelectOn(side, selection),
-        Intent::Reopen(_) | Intent::BreakRule(..) => Intent::SetUp(side, Box::new(intent)),
+        Intent::Reopen(_) | Intent::DisableRule(..) => Intent::Configure(side, Box::new(intent)),
         intent => intent,
     }
 }

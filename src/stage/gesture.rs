@@ -2,12 +2,12 @@
 //! the background draws a line that cuts links, or a lasso that selects nodes.
 
 use gloo::events::EventListener;
-use quorate_core::ids::{NodeSet, Peer};
+use quorate_core::ids::{Endpoint, NodeSet};
 use quorate_render::geometry::Point;
 use quorate_render::geometry::outline::Outline;
-use quorate_render::interaction::cut::{self, Cut};
-use quorate_render::interaction::hit::{Reach, Target};
-use quorate_render::layout::Plan;
+use quorate_render::interaction::cut::{self, CutEffect};
+use quorate_render::interaction::hit::{HitTarget, HitTolerance};
+use quorate_render::layout::StageLayout;
 
 #[derive(Default)]
 pub enum Gesture {
@@ -15,7 +15,7 @@ pub enum Gesture {
     Idle,
     Pressed {
         at: Point,
-        on: Option<Target>,
+        target: Option<HitTarget>,
         lasso: bool,
     },
     Cutting {
@@ -34,30 +34,30 @@ pub struct Drag {
 }
 
 #[derive(Debug)]
-pub enum Outcome {
+pub enum GestureResult {
     Nothing,
-    Click(Option<Target>),
-    Cut(Cut),
-    Chosen(NodeSet),
+    Click(Option<HitTarget>),
+    Cut(CutEffect),
+    Selected(NodeSet),
 }
 
 /// Shorter movements are treated as jitter.
-const SLACK: f64 = 7.0;
+const DRAG_THRESHOLD: f64 = 7.0;
 
 impl Drag {
-    pub fn press(&mut self, at: Point, on: Option<Target>, lasso: bool) {
+    pub fn press(&mut self, at: Point, target: Option<HitTarget>, lasso: bool) {
         self.cancel();
-        self.gesture = Gesture::Pressed { at, on, lasso };
+        self.gesture = Gesture::Pressed { at, target, lasso };
     }
 
     /// Follows the pointer. Returns `true` if this movement starts a cut or lasso.
     pub fn move_to(&mut self, p: Point) -> bool {
         match &mut self.gesture {
             Gesture::Idle => false,
-            Gesture::Pressed { at, on, lasso } => {
+            Gesture::Pressed { at, target, lasso } => {
                 // Nodes cannot be dragged, and a drag that starts on one does not cut.
-                let on_ground = matches!(on, None | Some(Target::Link(..)));
-                if !on_ground || at.distance(p) < SLACK {
+                let on_background = matches!(target, None | Some(HitTarget::Link(..)));
+                if !on_background || at.distance(p) < DRAG_THRESHOLD {
                     return false;
                 }
                 let from = *at;
@@ -81,17 +81,26 @@ impl Drag {
         }
     }
 
-    pub fn release(&mut self, plan: &Plan, links: &[(Peer, Peer)]) -> Outcome {
+    pub fn release(
+        &mut self,
+        layout: &StageLayout,
+        links: &[(Endpoint, Endpoint)],
+    ) -> GestureResult {
         self.escape = None;
-        let cut = |line| Outcome::Cut(cut::meaning(plan, cut::crossed(plan, links, line)));
+        let cut = |line| {
+            GestureResult::Cut(cut::classify_cut(
+                layout,
+                cut::crossed_links(layout, links, line),
+            ))
+        };
         match std::mem::take(&mut self.gesture) {
-            Gesture::Idle => Outcome::Nothing,
-            Gesture::Pressed { on, .. } => Outcome::Click(on),
+            Gesture::Idle => GestureResult::Nothing,
+            Gesture::Pressed { target, .. } => GestureResult::Click(target),
             Gesture::Cutting { from, to } => cut([from, to]),
-            Gesture::Lasso(points) => match (cut::caught(plan, &points), &points[..]) {
+            Gesture::Lasso(points) => match (cut::nodes_in_lasso(layout, &points), &points[..]) {
                 // A lasso that encloses no node is treated as a cut.
                 (NodeSet::EMPTY, [from, .., to]) => cut([*from, *to]),
-                (caught, _) => Outcome::Chosen(caught),
+                (enclosed, _) => GestureResult::Selected(enclosed),
             },
         }
     }
@@ -106,27 +115,27 @@ impl Drag {
     }
 
     /// Returns SVG path data for the line drawn so far.
-    pub fn line(&self) -> String {
+    pub fn line_path(&self) -> String {
         match &self.gesture {
-            Gesture::Lasso(points) => Outline::Polygon(points.clone()).path(),
-            Gesture::Cutting { from, to } => Outline::line(*from, *to).path(),
+            Gesture::Lasso(points) => Outline::Polygon(points.clone()).svg_path(),
+            Gesture::Cutting { from, to } => Outline::line(*from, *to).svg_path(),
             _ => String::new(),
         }
     }
 
     /// Returns SVG path data that highlights the links or nodes that releasing would affect.
-    pub fn victims(&self, plan: &Plan, links: &[(Peer, Peer)]) -> String {
+    pub fn affected_path(&self, layout: &StageLayout, links: &[(Endpoint, Endpoint)]) -> String {
         match &self.gesture {
             Gesture::Cutting { from, to } => {
-                let crossed = cut::crossed(plan, links, [*from, *to]);
-                plan.links_path(crossed)
+                let crossed = cut::crossed_links(layout, links, [*from, *to]);
+                layout.links_path(crossed)
             }
             Gesture::Lasso(points) => {
-                let caught = cut::caught(plan, points);
-                let rings = caught
+                let enclosed = cut::nodes_in_lasso(layout, points);
+                let rings = enclosed
                     .iter()
-                    .filter_map(|node| plan.node(node))
-                    .map(|disc| Outline::Circle(disc.at, disc.r + 6.0).path());
+                    .filter_map(|node| layout.node(node))
+                    .map(|disc| Outline::Circle(disc.center, disc.r + 6.0).svg_path());
                 rings.collect()
             }
             _ => String::new(),
@@ -135,10 +144,10 @@ impl Drag {
 }
 
 /// Returns the hit tolerance for a `PointerEvent.pointerType`.
-pub fn reach(pointer_type: &str) -> Reach {
+pub fn hit_tolerance(pointer_type: &str) -> HitTolerance {
     if pointer_type == "touch" {
-        Reach::TOUCH
+        HitTolerance::TOUCH
     } else {
-        Reach::MOUSE
+        HitTolerance::MOUSE
     }
 }

@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use quorate_core::ids::NodeSet;
 use quorate_render::geometry::Point;
-use quorate_render::interaction::hit::Target;
+use quorate_render::interaction::hit::HitTarget;
 use quorate_run::Run;
-use quorate_run::view_model::MessageNo;
+use quorate_run::view_model::MessageId;
 use yew::Callback;
 
 use super::painter::StagePainter;
@@ -21,8 +21,8 @@ pub struct StageHandle(Rc<Inner>);
 #[derive(Default)]
 struct Inner {
     painter: RefCell<StagePainter>,
-    on_stale: RefCell<Option<Callback<()>>>,
-    on_point: RefCell<Option<Callback<Option<Target>>>>,
+    on_repaint: RefCell<Option<Callback<()>>>,
+    on_hover: RefCell<Option<Callback<Option<HitTarget>>>>,
 }
 
 impl PartialEq for StageHandle {
@@ -38,57 +38,60 @@ impl StageHandle {
 
     /// Sets the callback that requests a repaint when something other than the run changes, such as
     /// the size.
-    pub fn on_stale(&self, callback: Callback<()>) {
-        *self.0.on_stale.borrow_mut() = Some(callback);
+    pub fn on_repaint(&self, callback: Callback<()>) {
+        *self.0.on_repaint.borrow_mut() = Some(callback);
     }
 
     /// Paints the messages in flight at the run's cursor. Called on every frame.
-    pub fn paint(&self, player: &Run) {
-        self.0.painter.borrow_mut().paint(player);
+    pub fn paint(&self, run: &Run) {
+        self.0.painter.borrow_mut().paint(run);
     }
 
     pub fn theme_changed(&self) {
-        self.tell(|painter| painter.palette = Palette::read("--stage"));
+        self.update_painter(|painter| painter.palette = Palette::read("--stage"));
     }
 
     /// Sets the callback that receives the element under the pointer.
-    pub fn on_point(&self, callback: Callback<Option<Target>>) {
-        *self.0.on_point.borrow_mut() = Some(callback);
+    pub fn on_hover(&self, callback: Callback<Option<HitTarget>>) {
+        *self.0.on_hover.borrow_mut() = Some(callback);
     }
 
-    pub(super) fn point(&self, target: Option<Target>) {
-        if let Some(callback) = &*self.0.on_point.borrow() {
+    pub(super) fn emit_hover(&self, target: Option<HitTarget>) {
+        if let Some(callback) = &*self.0.on_hover.borrow() {
             callback.emit(target);
         }
     }
 
     /// Marks the nodes that differ from the compared run.
-    pub fn mark(&self, nodes: NodeSet) {
+    pub fn mark_differing(&self, nodes: NodeSet) {
         if self.0.painter.borrow().differing != nodes {
-            self.tell(|painter| painter.differing = nodes);
+            self.update_painter(|painter| painter.differing = nodes);
         }
     }
 
     /// Highlights the element that is hovered in the diagram.
-    pub fn light(&self, target: Option<Target>) {
-        if self.0.painter.borrow().lit != target {
-            self.tell(|painter| painter.lit = target);
+    pub fn highlight(&self, target: Option<HitTarget>) {
+        if self.0.painter.borrow().diagram_hover != target {
+            self.update_painter(|painter| painter.diagram_hover = target);
         }
     }
 
     /// Mutates the painter and requests a repaint.
-    pub(super) fn tell(&self, change: impl FnOnce(&mut StagePainter)) {
+    pub(super) fn update_painter(&self, change: impl FnOnce(&mut StagePainter)) {
         {
             let mut painter = self.0.painter.borrow_mut();
             change(&mut painter);
-            painter.soil();
+            painter.invalidate();
         }
-        if let Some(callback) = &*self.0.on_stale.borrow() {
+        if let Some(callback) = &*self.0.on_repaint.borrow() {
             callback.emit(());
         }
     }
 
-    pub(super) fn with_places<T>(&self, look: impl FnOnce(&[(MessageNo, Point)]) -> T) -> T {
-        look(self.0.painter.borrow().places())
+    pub(super) fn with_message_positions<T>(
+        &self,
+        read: impl FnOnce(&[(MessageId, Point)]) -> T,
+    ) -> T {
+        read(self.0.painter.borrow().message_positions())
     }
 }

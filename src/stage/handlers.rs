@@ -4,72 +4,77 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use quorate_core::ids::{ClientId, NodeId, Peer};
-use quorate_render::geometry::{Point, at};
-use quorate_render::interaction::cut::Cut;
-use quorate_render::interaction::hit::{Reach, Target, target};
-use quorate_render::interaction::keyboard_nav::{self, Way};
-use quorate_render::layout::Plan;
+use quorate_core::ids::{ClientId, Endpoint, NodeId};
+use quorate_render::geometry::{Point, point};
+use quorate_render::interaction::cut::CutEffect;
+use quorate_render::interaction::hit::{HitTarget, HitTolerance, hit_test};
+use quorate_render::interaction::keyboard_nav::{self, Direction};
+use quorate_render::layout::StageLayout;
 use quorate_session::{Intent, Selection};
 use quorate_sim::action::Action;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, SvgElement};
 use yew::prelude::*;
 
-use super::body::peer_word;
-use super::gesture::{Drag, Outcome, reach};
+use super::body::peer_key;
+use super::gesture::{Drag, GestureResult, hit_tolerance};
 use super::handle::StageHandle;
 
 #[derive(Clone)]
-pub struct Handlers {
+pub struct StageHandlers {
     pub wrapper: NodeRef,
     pub line: NodeRef,
-    pub victims: NodeRef,
-    pub plan: Rc<Plan>,
-    pub links: Rc<Vec<(Peer, Peer)>>,
-    pub clickable: Rc<Vec<(Peer, Peer)>>,
+    pub affected: NodeRef,
+    pub layout: Rc<StageLayout>,
+    pub links: Rc<Vec<(Endpoint, Endpoint)>>,
+    pub clickable: Rc<Vec<(Endpoint, Endpoint)>>,
     pub handle: StageHandle,
     pub selection: Selection,
-    pub splitting: bool,
+    pub partitioning: bool,
     pub drag: Rc<RefCell<Drag>>,
     pub on_intent: Callback<Intent>,
 }
 
-impl Handlers {
-    fn place(&self, event: &PointerEvent) -> Option<Point> {
+impl StageHandlers {
+    fn pointer_position(&self, event: &PointerEvent) -> Option<Point> {
         let rect = self.wrapper.cast::<Element>()?.get_bounding_client_rect();
-        let scale = self.plan.frame.scale;
-        Some(at(
+        let scale = self.layout.viewport.scale;
+        Some(point(
             (f64::from(event.client_x()) - rect.left()) / scale,
             (f64::from(event.client_y()) - rect.top()) / scale,
         ))
     }
 
-    fn hit(&self, p: Point, reach: Reach) -> Option<Target> {
-        self.handle
-            .with_places(|places| target(&self.plan, places, &self.clickable, p, reach))
+    fn hit_test(&self, p: Point, tolerance: HitTolerance) -> Option<HitTarget> {
+        self.handle.with_message_positions(|positions| {
+            hit_test(&self.layout, positions, &self.clickable, p, tolerance)
+        })
     }
 
     pub fn press(&self, event: &PointerEvent) {
-        if !event.is_primary() || event.button() != 0 || on_bar(event) {
+        if !event.is_primary() || event.button() != 0 || is_on_toolbar(event) {
             return;
         }
-        let Some(p) = self.place(event) else { return };
-        let on = self.hit(p, reach(&event.pointer_type()));
-        let lasso = self.splitting || event.shift_key();
-        self.drag.borrow_mut().press(p, on, lasso);
+        let Some(p) = self.pointer_position(event) else {
+            return;
+        };
+        let target = self.hit_test(p, hit_tolerance(&event.pointer_type()));
+        let lasso = self.partitioning || event.shift_key();
+        self.drag.borrow_mut().press(p, target, lasso);
     }
 
     pub fn move_to(&self, event: &PointerEvent) {
-        let Some(p) = self.place(event) else { return };
-        let begins = self.drag.borrow_mut().move_to(p);
-        if begins {
+        let Some(p) = self.pointer_position(event) else {
+            return;
+        };
+        let drag_started = self.drag.borrow_mut().move_to(p);
+        if drag_started {
             self.begin_drawing(event.pointer_id());
         }
         if self.drag.borrow().is_drawing() {
-            self.show_drawing();
+            self.update_preview();
         } else if event.pointer_type() == "mouse" && event.buttons() == 0 {
-            self.show_what_is_under(p);
+            self.update_hover(p);
         }
     }
 
@@ -85,7 +90,7 @@ impl Handlers {
                 .map(web_sys::KeyboardEvent::key);
             if key.as_deref() == Some("Escape") {
                 handlers.drag.borrow_mut().gesture = Default::default();
-                handlers.show_drawing();
+                handlers.update_preview();
             }
         });
         self.drag.borrow_mut().escape = Some(escape);
@@ -95,27 +100,30 @@ impl Handlers {
         if !event.is_primary() {
             return;
         }
-        let outcome = self.drag.borrow_mut().release(&self.plan, &self.links);
-        self.show_drawing();
-        let is_cut = matches!(outcome, Outcome::Cut(Cut::Split(_) | Cut::Links(_)));
-        if self.splitting && is_cut {
-            self.on_intent.emit(Intent::Splitting(false));
+        let outcome = self.drag.borrow_mut().release(&self.layout, &self.links);
+        self.update_preview();
+        let is_cut = matches!(
+            outcome,
+            GestureResult::Cut(CutEffect::Partition(_) | CutEffect::Links(_))
+        );
+        if self.partitioning && is_cut {
+            self.on_intent.emit(Intent::PartitionMode(false));
         }
         match outcome {
-            Outcome::Nothing | Outcome::Cut(Cut::Nothing) => {}
-            Outcome::Click(target) => self.choose(target),
-            Outcome::Cut(Cut::Split(nodes)) => {
-                self.on_intent.emit(Intent::Act(Action::Split(nodes)));
+            GestureResult::Nothing | GestureResult::Cut(CutEffect::Nothing) => {}
+            GestureResult::Click(target) => self.select(target),
+            GestureResult::Cut(CutEffect::Partition(nodes)) => {
+                self.on_intent.emit(Intent::Act(Action::Partition(nodes)));
             }
-            Outcome::Cut(Cut::Links(links)) => {
+            GestureResult::Cut(CutEffect::Links(links)) => {
                 let both = true;
                 let cuts = links.into_iter();
                 let cuts = cuts.map(|(from, to)| Action::Cut { from, to, both });
                 self.on_intent.emit(Intent::ActTogether(cuts.collect()));
             }
-            Outcome::Chosen(nodes) => {
-                if !self.splitting {
-                    self.on_intent.emit(Intent::Splitting(true));
+            GestureResult::Selected(nodes) => {
+                if !self.partitioning {
+                    self.on_intent.emit(Intent::PartitionMode(true));
                 }
                 self.on_intent.emit(Intent::Select(Selection::Nodes(nodes)));
             }
@@ -124,11 +132,11 @@ impl Handlers {
 
     pub fn cancel(&self, _: &PointerEvent) {
         self.drag.borrow_mut().cancel();
-        self.show_drawing();
+        self.update_preview();
     }
 
     /// Handles the synthetic clicks of screen readers, which come without pointer events.
-    pub fn press_of_a_reader(&self, event: &MouseEvent) {
+    pub fn synthetic_click(&self, event: &MouseEvent) {
         if event.detail() != 0 {
             return;
         }
@@ -137,13 +145,13 @@ impl Handlers {
             .and_then(|target| target.dyn_into::<Element>().ok());
         let button = target.and_then(|target| target.closest("[data-peer]").ok().flatten());
         if let Some(peer) = button.and_then(|button| peer_of(&button)) {
-            self.choose(Some(Target::from(peer)));
+            self.select(Some(HitTarget::from(peer)));
         }
     }
 
-    fn choose(&self, target: Option<Target>) {
-        if self.splitting {
-            if let Some(Target::Node(node)) = target {
+    fn select(&self, target: Option<HitTarget>) {
+        if self.partitioning {
+            if let Some(HitTarget::Node(node)) = target {
                 self.toggle(node);
             }
             return;
@@ -155,25 +163,24 @@ impl Handlers {
     }
 
     fn toggle(&self, node: NodeId) {
-        let chosen = match self.selection {
+        let nodes = match self.selection {
             Selection::Nodes(nodes) => nodes,
             _ => Default::default(),
         };
-        let chosen = if chosen.contains(node) {
-            chosen.without(node)
+        let nodes = if nodes.contains(node) {
+            nodes.without(node)
         } else {
-            chosen.with(node)
+            nodes.with(node)
         };
-        self.on_intent
-            .emit(Intent::Select(Selection::Nodes(chosen)));
+        self.on_intent.emit(Intent::Select(Selection::Nodes(nodes)));
     }
 
-    pub fn key(&self, event: &KeyboardEvent) {
-        let way = match event.key().as_str() {
-            "ArrowLeft" => Some(Way::Left),
-            "ArrowRight" => Some(Way::Right),
-            "ArrowUp" => Some(Way::Up),
-            "ArrowDown" => Some(Way::Down),
+    pub fn key_down(&self, event: &KeyboardEvent) {
+        let direction = match event.key().as_str() {
+            "ArrowLeft" => Some(Direction::Left),
+            "ArrowRight" => Some(Direction::Right),
+            "ArrowUp" => Some(Direction::Up),
+            "ArrowDown" => Some(Direction::Down),
             "Enter" | " " => None,
             _ => return,
         };
@@ -189,18 +196,18 @@ impl Handlers {
         // Otherwise the global handler would also play, step or scroll.
         event.prevent_default();
         event.stop_propagation();
-        match way {
-            None => self.choose(Some(Target::from(peer))),
-            Some(way) => {
-                if let Some(next) = keyboard_nav::next(&self.plan, peer, way) {
+        match direction {
+            None => self.select(Some(HitTarget::from(peer))),
+            Some(direction) => {
+                if let Some(next) = keyboard_nav::neighbor(&self.layout, peer, direction) {
                     self.focus(next);
                 }
             }
         }
     }
 
-    fn focus(&self, peer: Peer) {
-        let selector = format!("[data-peer={}]", peer_word(peer));
+    fn focus(&self, peer: Endpoint) {
+        let selector = format!("[data-peer={}]", peer_key(peer));
         let element = self
             .wrapper
             .cast::<Element>()
@@ -213,21 +220,24 @@ impl Handlers {
 
     /// Updates the gesture preview in the DOM directly, because pointer moves are too frequent for
     /// a Yew render.
-    fn show_drawing(&self) {
+    fn update_preview(&self) {
         let drag = self.drag.borrow();
         let set = |node: &NodeRef, path: &str| {
             if let Some(element) = node.cast::<Element>() {
                 element.set_attribute("d", path).ok();
             }
         };
-        set(&self.line, &drag.line());
-        set(&self.victims, &drag.victims(&self.plan, &self.links));
+        set(&self.line, &drag.line_path());
+        set(
+            &self.affected,
+            &drag.affected_path(&self.layout, &self.links),
+        );
     }
 
     /// Reports the hovered element, and sets the cursor style if it is selectable.
-    fn show_what_is_under(&self, p: Point) {
-        let target = self.hit(p, Reach::MOUSE);
-        self.handle.point(target);
+    fn update_hover(&self, p: Point) {
+        let target = self.hit_test(p, HitTolerance::MOUSE);
+        self.handle.emit_hover(target);
         let over = target.is_some();
         if let Some(wrapper) = self.wrapper.cast::<Element>()
             && wrapper.has_attribute("data-over") != over
@@ -238,17 +248,17 @@ impl Handlers {
 }
 
 /// Parses an element's `data-peer` attribute.
-fn peer_of(element: &Element) -> Option<Peer> {
-    let word = element.get_attribute("data-peer")?;
-    let number = word.get(1..)?.parse().ok()?;
-    Some(match word.starts_with('n') {
-        true => Peer::Node(NodeId(number)),
-        false => Peer::Client(ClientId(number)),
+fn peer_of(element: &Element) -> Option<Endpoint> {
+    let key = element.get_attribute("data-peer")?;
+    let number = key.get(1..)?.parse().ok()?;
+    Some(match key.starts_with('n') {
+        true => Endpoint::Node(NodeId(number)),
+        false => Endpoint::Client(ClientId(number)),
     })
 }
 
 /// Returns whether the event targets the node toolbar.
-fn on_bar(event: &PointerEvent) -> bool {
+fn is_on_toolbar(event: &PointerEvent) -> bool {
     event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok())

@@ -9,27 +9,27 @@ use web_sys::{Element, ResizeObserver};
 use yew::prelude::*;
 
 /// Returns an element's font size relative to the default. It is larger in presentation mode.
-pub fn type_scale(element: Option<&Element>) -> f64 {
-    const USUAL: f64 = 15.0;
+pub fn font_scale(element: Option<&Element>) -> f64 {
+    const BASE_FONT_PX: f64 = 15.0;
     // Used before mounting and in server-side rendering.
-    const PAGE: f64 = 16.0;
+    const FALLBACK_FONT_PX: f64 = 16.0;
     let size = element.and_then(|element| {
         let style = gloo::utils::window().get_computed_style(element);
         let size = style.ok()??.get_property_value("font-size").ok()?;
         // A hidden iframe may have no computed font size.
         Some(js_sys::parse_float(&size)).filter(|size| size.is_finite())
     });
-    (size.unwrap_or(PAGE) / USUAL).clamp(0.8, 2.5)
+    (size.unwrap_or(FALLBACK_FONT_PX) / BASE_FONT_PX).clamp(0.8, 2.5)
 }
 
 /// Observes an element's size until dropped.
-struct Watch {
+struct SizeObserver {
     observer: ResizeObserver,
     // Must live as long as the observer.
     _on_change: Closure<dyn FnMut()>,
 }
 
-impl Drop for Watch {
+impl Drop for SizeObserver {
     fn drop(&mut self) {
         self.observer.disconnect();
     }
@@ -48,24 +48,24 @@ pub fn use_size(node: NodeRef) -> Option<(f64, f64)> {
     let size = use_state(|| None);
     let set = size.setter();
     use_effect_with(node, move |node| {
-        let watch = node.cast::<Element>().and_then(|element| {
+        let size_observer = node.cast::<Element>().and_then(|element| {
             let last = Rc::new(Cell::new(size_of(&element)));
             set.set(Some(last.get()));
             let watched = element.clone();
             let on_change = Closure::<dyn FnMut()>::new(move || {
-                let now = size_of(&watched);
-                if last.replace(now) != now {
-                    set.set(Some(now));
+                let current = size_of(&watched);
+                if last.replace(current) != current {
+                    set.set(Some(current));
                 }
             });
             let observer = ResizeObserver::new(on_change.as_ref().unchecked_ref()).ok()?;
             observer.observe(&element);
-            Some(Watch {
+            Some(SizeObserver {
                 observer,
                 _on_change: on_change,
             })
         });
-        move || drop(watch)
+        move || drop(size_observer)
     });
     *size
 }

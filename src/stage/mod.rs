@@ -17,8 +17,8 @@ pub mod quorum_gauge;
 pub mod svg;
 pub mod view;
 
-pub use aria_labels::{client_name, node_name};
+pub use aria_labels::{client_aria_label, node_aria_label};
 pub use handle::StageHandle;
-pub use quorum_gauge::Hemicycle;
-pub use svg::num;
+pub use quorum_gauge::QuorumGaugeView;
+pub use svg::format_coord;
 pub use view::StageView;

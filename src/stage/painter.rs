@@ -3,16 +3,16 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{NodeSet, Peer};
+use quorate_core::ids::{Endpoint, NodeSet};
 use quorate_render::geometry::outline::Outline;
 use quorate_render::geometry::{Point, Rect};
-use quorate_render::interaction::hit::Target;
-use quorate_render::layout::Plan;
-use quorate_render::picture::{Ink, Paint};
-use quorate_render::stage::quorum_highlight::{self, Areas};
-use quorate_render::stage::{Backdrop, Flight, RADIUS};
+use quorate_render::interaction::hit::HitTarget;
+use quorate_render::layout::StageLayout;
+use quorate_render::picture::{ColorToken, Paint};
+use quorate_render::stage::quorum_highlight::{self, QuorumHighlights};
+use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 use quorate_run::Run;
-use quorate_run::view_model::{Gathering, MessageNo};
+use quorate_run::view_model::{MessageId, QuorumFormation};
 
 use crate::browser::canvas::{Palette, Surface};
 
@@ -20,94 +20,98 @@ use crate::browser::canvas::{Palette, Surface};
 pub struct StagePainter {
     pub surface: Option<Surface>,
     /// The canvas below the nodes.
-    pub ground: Option<Surface>,
-    pub gatherings: Vec<Gathering>,
-    areas: Areas,
-    pub plan: Option<Rc<Plan>>,
+    pub background: Option<Surface>,
+    pub quorum_formations: Vec<QuorumFormation>,
+    areas: QuorumHighlights,
+    pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
-    pub selected: Option<MessageNo>,
+    pub selected: Option<MessageId>,
     /// The element hovered in the diagram.
-    pub lit: Option<Target>,
+    pub diagram_hover: Option<HitTarget>,
     /// Nodes that differ from the compared run.
     pub differing: NodeSet,
     /// The bounds of the SVG's text labels, which canvas labels avoid.
-    pub words: Vec<Rect>,
-    pub calm: bool,
+    pub label_bounds: Vec<Rect>,
+    pub reduced_motion: bool,
     pub lang: Lang,
-    flight: Flight,
+    flight: MessageLayer,
     is_blank: bool,
     /// The background canvas is up to date with `areas`.
-    is_grounded: bool,
+    background_is_current: bool,
 }
 
 impl StagePainter {
     /// Forces the next frame to be painted even if no message is in flight.
-    pub fn soil(&mut self) {
+    pub fn invalidate(&mut self) {
         self.is_blank = false;
-        self.is_grounded = false;
+        self.background_is_current = false;
     }
 
     /// Returns where each message was last painted, for hit testing.
-    pub fn places(&self) -> &[(MessageNo, Point)] {
-        &self.flight.places
+    pub fn message_positions(&self) -> &[(MessageId, Point)] {
+        &self.flight.positions
     }
 
     /// Paints the run at its cursor.
-    pub fn paint(&mut self, player: &Run) {
-        let (Some(plan), Some(surface)) = (&self.plan, &mut self.surface) else {
+    pub fn paint(&mut self, run: &Run) {
+        let (Some(layout), Some(surface)) = (&self.layout, &mut self.surface) else {
             return;
         };
-        let ground = Backdrop {
-            plan,
-            words: &self.words,
+        let backdrop = DrawContext {
+            layout,
+            occupied: &self.label_bounds,
             lang: self.lang,
-            calm: self.calm,
+            reduced_motion: self.reduced_motion,
             selected: self.selected,
         };
-        if let Some(under) = &mut self.ground {
-            let now = player.moment().at;
-            let areas = quorum_highlight::draw(&self.gatherings, now, ground);
-            if areas != self.areas || !self.is_grounded {
-                under.show(&areas.ground, &self.palette, plan.frame.scale);
+        if let Some(background) = &mut self.background {
+            let now = run.position().at;
+            let areas = quorum_highlight::draw(&self.quorum_formations, now, backdrop);
+            if areas != self.areas || !self.background_is_current {
+                background.show(&areas.regions, &self.palette, layout.viewport.scale);
                 self.areas = areas;
-                self.is_grounded = true;
+                self.background_is_current = true;
             }
         }
-        let words = self.words.iter().copied().chain(self.areas.words());
-        let words: Vec<Rect> = words.collect();
-        self.flight.draw(player, ground.over(&words));
+        let label_bounds = self
+            .label_bounds
+            .iter()
+            .copied()
+            .chain(self.areas.text_bounds());
+        let label_bounds: Vec<Rect> = label_bounds.collect();
+        self.flight.draw(run, backdrop.with_occupied(&label_bounds));
         let picture = &mut self.flight.picture;
         // Drawn last, so that messages do not hide the vote counts.
-        picture.shapes.extend(self.areas.counts.iter().cloned());
+        picture.shapes.extend(self.areas.labels.iter().cloned());
         let is_blank = picture.shapes.is_empty();
         if is_blank && self.is_blank {
             return;
         }
         self.is_blank = is_blank;
-        let of_peer = |peer: Peer| Some((plan.place(peer)?, plan.radius() + 6.0));
-        let of_message = |no: MessageNo| {
-            let mut places = self.flight.places.iter();
-            let (_, place) = places.find(|(known, _)| *known == no)?;
-            Some((*place, RADIUS + 5.5))
+        let peer_ring = |peer: Endpoint| Some((layout.position(peer)?, layout.node_radius() + 6.0));
+        let message_ring = |number: MessageId| {
+            let mut positions = self.flight.positions.iter();
+            let (_, center) = positions.find(|(id, _)| *id == number)?;
+            Some((*center, MESSAGE_RADIUS + 5.5))
         };
-        let lit = self.lit.and_then(|target| match target {
-            Target::Message(no) => of_message(no),
-            Target::Node(node) => of_peer(node.into()),
-            Target::Client(client) => of_peer(client.into()),
-            Target::Link(..) => None,
+        let diagram_hover = self.diagram_hover.and_then(|target| match target {
+            HitTarget::Message(number) => message_ring(number),
+            HitTarget::Node(node) => peer_ring(node.into()),
+            HitTarget::Client(client) => peer_ring(client.into()),
+            HitTarget::Link(..) => None,
         });
-        let selected = self.selected.and_then(of_message);
+        let selected = self.selected.and_then(message_ring);
         let differing = self.differing.iter();
-        let differing = differing.filter_map(|node| of_peer(node.into()));
-        let dashed = Paint::line(Ink::Wait, 3.0).dashed(&[3.0, 5.0]);
+        let differing = differing.filter_map(|node| peer_ring(node.into()));
+        let dashed = Paint::line(ColorToken::Pending, 3.0).dashed(&[3.0, 5.0]);
         let rings = selected
-            .map(|ring| (ring, Paint::line(Ink::Ink, 2.0)))
+            .map(|ring| (ring, Paint::line(ColorToken::Foreground, 2.0)))
             .into_iter()
             .chain(differing.map(|ring| (ring, dashed)))
-            .chain(lit.map(|ring| (ring, Paint::line(Ink::Accent, 3.0))));
-        for ((place, r), paint) in rings {
-            picture.draw(Outline::Circle(place, r), paint);
+            .chain(diagram_hover.map(|ring| (ring, Paint::line(ColorToken::Accent, 3.0))));
+        for ((center, r), paint) in rings {
+            picture.draw(Outline::Circle(center, r), paint);
         }
-        surface.show(picture, &self.palette, plan.frame.scale);
+        surface.show(picture, &self.palette, layout.viewport.scale);
     }
 }

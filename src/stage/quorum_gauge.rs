@@ -3,39 +3,39 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
 use quorate_protocols::view_model::Tally;
-use quorate_render::quorum_gauge::Seating;
+use quorate_render::quorum_gauge::QuorumGauge;
 use yew::prelude::*;
 
-use super::svg::{draw, num};
-use crate::context::use_page;
+use super::svg::{draw, format_coord};
+use crate::context::use_app_context;
 
 #[derive(Properties, PartialEq)]
-pub struct HemicycleProps {
+pub struct QuorumGaugeProps {
     pub tally: Option<Tally>,
     /// The width in CSS pixels. The style sheet may override it.
     pub size: u32,
 }
 
 #[component]
-pub fn Hemicycle(props: &HemicycleProps) -> Html {
-    let (size, lang) = (props.size, use_page().lang);
+pub fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
+    let (size, lang) = (props.size, use_app_context().lang);
     let Some(tally) = &props.tally else {
         return empty(size, lang);
     };
-    let seating = Seating::new(tally);
-    let words = say!(
+    let seating = QuorumGauge::new(tally);
+    let label = say!(
         "stage.hemicycle",
         title = tally.title.clone(),
-        have = seating.have,
-        need = seating.need,
+        have = seating.yes_votes,
+        need = seating.required,
         seats = seating.seats.len() as u32
     );
-    let height = num(f64::from(size) * seating.size.h / seating.size.w);
+    let height = format_coord(f64::from(size) * seating.bounds.h / seating.bounds.w);
     html! {
-        <svg class="hemicycle" role="img" aria-label={render(&words, lang)}
-            data-testid="hemicycle" data-have={seating.have.to_string()} data-need={seating.need.to_string()}
+        <svg class="hemicycle" role="img" aria-label={render(&label, lang)}
+            data-testid="hemicycle" data-have={seating.yes_votes.to_string()} data-need={seating.required.to_string()}
             width={size.to_string()} {height}
-            viewBox={format!("0 0 {:.1} {:.1}", seating.size.w, seating.size.h)}>
+            viewBox={format!("0 0 {:.1} {:.1}", seating.bounds.w, seating.bounds.h)}>
             { for seating.shapes().iter().map(draw) }
         </svg>
     }
@@ -43,7 +43,7 @@ pub fn Hemicycle(props: &HemicycleProps) -> Html {
 
 /// Renders an empty gauge, so that the layout does not shift when voting starts.
 fn empty(size: u32, lang: Lang) -> Html {
-    let height = num(f64::from(size) * 86.0 / 150.0);
+    let height = format_coord(f64::from(size) * 86.0 / 150.0);
     html! {
         <svg class="hemicycle idle" role="img" aria-label={t(lang, key!("stage.no_tally"))}
             data-testid="hemicycle" width={size.to_string()} {height} viewBox="0 0 150 86">

@@ -2,56 +2,63 @@
 
 use std::rc::Rc;
 
-use quorate_render::picture::{Ink, Shape};
-use quorate_render::stage::{Group, Kind};
+use quorate_render::picture::{ColorToken, Shape};
+use quorate_render::stage::{GroupKind, ShapeGroup};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]
-pub struct DrawnProps {
-    pub groups: Rc<Vec<Group>>,
+pub struct ShapeGroupsProps {
+    pub groups: Rc<Vec<ShapeGroup>>,
 }
 
 /// Renders groups of shapes. As a component, it re-renders only when they change.
 #[component]
-pub fn Drawn(props: &DrawnProps) -> Html {
+pub fn ShapeGroups(props: &ShapeGroupsProps) -> Html {
     html! { <g>{ for props.groups.iter().map(draw_group) }</g> }
 }
 
-pub fn draw_group(group: &Group) -> Html {
+pub fn draw_group(group: &ShapeGroup) -> Html {
     // Hidden from screen readers, which get the same information as text elsewhere.
-    let is_aside = matches!(group.kind, Kind::Trouble | Kind::Chart | Kind::Commit);
+    let is_decorative = matches!(
+        group.kind,
+        GroupKind::DegradedLink | GroupKind::Chart | GroupKind::CommitBox
+    );
     html! {
-        <g class={group.kind.name()} aria-hidden={is_aside.then_some("true")}>
+        <g class={group.kind.class_name()} aria-hidden={is_decorative.then_some("true")}>
             { for group.shapes.iter().map(draw) }
         </g>
     }
 }
 
 pub fn draw(shape: &Shape) -> Html {
-    let faint = |opacity: f64| (opacity < 1.0).then(|| format!("{opacity:.2}"));
+    let opacity_attribute = |opacity: f64| (opacity < 1.0).then(|| format!("{opacity:.2}"));
     match shape {
-        Shape::Drawn(outline, paint) => {
-            let is_lined = paint.stroke != Ink::None;
+        Shape::Path(outline, paint) => {
+            let has_stroke = paint.stroke != ColorToken::None;
             html! {
-                <path d={outline.path()} fill={paint.fill.css()} stroke={is_lined.then(|| paint.stroke.css())}
-                    stroke-width={is_lined.then(|| num(paint.width))}
+                <path d={outline.svg_path()} fill={paint.fill.css()} stroke={has_stroke.then(|| paint.stroke.css())}
+                    stroke-width={has_stroke.then(|| format_coord(paint.stroke_width))}
                     stroke-dasharray={(!paint.dashes.is_empty()).then(|| paint.dash_array())}
-                    stroke-linecap={paint.round.then_some("round")} opacity={faint(paint.opacity)} />
+                    stroke-linecap={paint.round_caps.then_some("round")} opacity={opacity_attribute(paint.opacity)} />
             }
         }
-        Shape::Text { at, text, style } => {
+        Shape::Text {
+            position,
+            text,
+            style,
+        } => {
             let has_halo = style.halo > 0.0;
             html! {
-                <text x={num(at.x)} y={num(at.y)} font-size={num(style.size)} text-anchor={style.anchor.name()}
-                    fill={style.ink.css()} font-weight={style.bold.then_some("600")}
-                    stroke={has_halo.then(|| Ink::Paper.css())} stroke-width={has_halo.then(|| num(style.halo))}
-                    paint-order={has_halo.then_some("stroke")} opacity={faint(style.opacity)}>{ text }</text>
+                <text x={format_coord(position.x)} y={format_coord(position.y)} font-size={format_coord(style.size)} text-anchor={style.anchor.svg_name()}
+                    fill={style.color.css()} font-weight={style.bold.then_some("600")}
+                    stroke={has_halo.then(|| ColorToken::Background.css())} stroke-width={has_halo.then(|| format_coord(style.halo))}
+                    paint-order={has_halo.then_some("stroke")} opacity={opacity_attribute(style.opacity)}>{ text }</text>
             }
         }
     }
 }
 
 /// Formats a coordinate with one decimal, which is finer than is visible.
-pub fn num(value: f64) -> String {
+pub fn format_coord(value: f64) -> String {
     format!("{value:.1}")
 }

@@ -4,21 +4,21 @@
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Sign {
+pub enum Icon {
     Back,
     Branches,
-    Break,
+    BrokenShield,
     Close,
     Compare,
     Cut,
     Down,
     Forward,
-    Keep,
+    Bookmark,
     Kill,
     Library,
     More,
-    Numbers,
-    Overlap,
+    Chart,
+    Intersection,
     Pause,
     Play,
     Present,
@@ -26,80 +26,80 @@ pub enum Sign {
     Search,
     Settings,
     Shield,
-    Split,
-    Tick,
+    Partition,
+    Check,
     Undo,
     Up,
-    Write,
+    Edit,
 }
 
-impl Sign {
+impl Icon {
     /// Returns the stroked path and the filled path.
     fn paths(self) -> (&'static str, &'static str) {
         match self {
-            Sign::Back => ("M6 6v12", "M18 6.5v11L9.5 12z"),
-            Sign::Branches => (
+            Icon::Back => ("M6 6v12", "M18 6.5v11L9.5 12z"),
+            Icon::Branches => (
                 "M6 4v16M6 14c8 0 11-2 11-7M15.2 5.5a1.8 1.8 0 1 0 3.6 0 1.8 1.8 0 1 0-3.6 0",
                 "",
             ),
-            Sign::Break => (
+            Icon::BrokenShield => (
                 "M12 3l7.5 2.8v5.7c0 4.7-3.2 8-7.5 9.5-4.3-1.5-7.5-4.8-7.5-9.5V5.8zM12.5 7l-2.3 4.5h3.6L11.5 16",
                 "",
             ),
-            Sign::Close => ("M6 6l12 12M18 6L6 18", ""),
-            Sign::Compare => ("M4 5h6.5v14H4zM13.5 5H20v14h-6.5z", ""),
-            Sign::Cut => (
+            Icon::Close => ("M6 6l12 12M18 6L6 18", ""),
+            Icon::Compare => ("M4 5h6.5v14H4zM13.5 5H20v14h-6.5z", ""),
+            Icon::Cut => (
                 "M3.5 7a2.5 2.5 0 1 0 5 0 2.5 2.5 0 1 0-5 0M3.5 17a2.5 2.5 0 1 0 5 0 2.5 2.5 0 1 0-5 0M8.2 8.3L20 16.5M8.2 15.7L20 7.5",
                 "",
             ),
-            Sign::Down => ("M6 9.5l6 6 6-6", ""),
-            Sign::Forward => ("M18 6v12", "M6 6.5v11l8.5-5.5z"),
-            Sign::Keep => ("M7 4h10v16l-5-4-5 4zM12 7.5v5M9.5 10h5", ""),
-            Sign::Kill => ("M12 3.5v8M7.3 6.5a7.5 7.5 0 1 0 9.4 0", ""),
-            Sign::Library => (
+            Icon::Down => ("M6 9.5l6 6 6-6", ""),
+            Icon::Forward => ("M18 6v12", "M6 6.5v11l8.5-5.5z"),
+            Icon::Bookmark => ("M7 4h10v16l-5-4-5 4zM12 7.5v5M9.5 10h5", ""),
+            Icon::Kill => ("M12 3.5v8M7.3 6.5a7.5 7.5 0 1 0 9.4 0", ""),
+            Icon::Library => (
                 "M4 5h4.5v14H4zM8.5 5H13v14H8.5zM14.5 6.2l3.7-1 3.3 13-3.7 1z",
                 "",
             ),
-            Sign::More => ("M4.5 12h1M11.5 12h1M18.5 12h1", ""),
-            Sign::Overlap => (
+            Icon::More => ("M4.5 12h1M11.5 12h1M18.5 12h1", ""),
+            Icon::Intersection => (
                 "M3 12a6 6 0 1 0 12 0 6 6 0 1 0-12 0M9 12a6 6 0 1 0 12 0 6 6 0 1 0-12 0",
                 "",
             ),
-            Sign::Pause => ("M9 6.5v11M15 6.5v11", ""),
-            Sign::Play => ("", "M8 5.5v13l10.5-6.5z"),
-            Sign::Present => ("M3 5h18v11H3zM12 16v4M8 20h8", ""),
-            Sign::Request => ("M4 5h16v11H10l-4.5 4v-4H4zM12 8v5M9.5 10.5h5", ""),
-            Sign::Search => (
+            Icon::Pause => ("M9 6.5v11M15 6.5v11", ""),
+            Icon::Play => ("", "M8 5.5v13l10.5-6.5z"),
+            Icon::Present => ("M3 5h18v11H3zM12 16v4M8 20h8", ""),
+            Icon::Request => ("M4 5h16v11H10l-4.5 4v-4H4zM12 8v5M9.5 10.5h5", ""),
+            Icon::Search => (
                 "M4.5 11a6.5 6.5 0 1 0 13 0 6.5 6.5 0 1 0-13 0M16 16l4.5 4.5",
                 "",
             ),
-            Sign::Numbers => ("M4 4v16h16M7 16c3 0 4-9 7-9 2 0 3 2 6 2", ""),
-            Sign::Settings => (
+            Icon::Chart => ("M4 4v16h16M7 16c3 0 4-9 7-9 2 0 3 2 6 2", ""),
+            Icon::Settings => (
                 "M4 7h9M17 7h3M4 17h3M11 17h9M13 7a2 2 0 1 0 4 0 2 2 0 1 0-4 0M7 17a2 2 0 1 0 4 0 2 2 0 1 0-4 0",
                 "",
             ),
-            Sign::Shield => (
+            Icon::Shield => (
                 "M12 3l7.5 2.8v5.7c0 4.7-3.2 8-7.5 9.5-4.3-1.5-7.5-4.8-7.5-9.5V5.8zM8.7 12l2.4 2.4 4.4-4.8",
                 "",
             ),
-            Sign::Split => (
+            Icon::Partition => (
                 "M13 3l-2.5 5L14 12l-3.5 4 2.5 5M3 12a2 2 0 1 0 4 0 2 2 0 1 0-4 0M17 12a2 2 0 1 0 4 0 2 2 0 1 0-4 0",
                 "",
             ),
-            Sign::Tick => ("M5 12.5l4.5 4.5L19 7.5", ""),
-            Sign::Undo => ("M8.5 5L4 9.5 8.5 14M4.5 9.5H14a5 5 0 0 1 0 10H9", ""),
-            Sign::Up => ("M6 14.5l6-6 6 6", ""),
-            Sign::Write => ("M4.5 19.5l1-4.5L15.5 5l3.5 3.5L9 18.5zM13.5 7l3.5 3.5", ""),
+            Icon::Check => ("M5 12.5l4.5 4.5L19 7.5", ""),
+            Icon::Undo => ("M8.5 5L4 9.5 8.5 14M4.5 9.5H14a5 5 0 0 1 0 10H9", ""),
+            Icon::Up => ("M6 14.5l6-6 6 6", ""),
+            Icon::Edit => ("M4.5 19.5l1-4.5L15.5 5l3.5 3.5L9 18.5zM13.5 7l3.5 3.5", ""),
         }
     }
 }
 
-pub fn sign(sign: Sign) -> Html {
-    let (lines, shape) = sign.paths();
+pub fn outline_icon(icon: Icon) -> Html {
+    let (stroked, filled) = icon.paths();
     html! {
         <svg class="sign" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
-            <path d={lines} />
-            <path class="solid" d={shape} />
+            <path d={stroked} />
+            <path class="solid" d={filled} />
         </svg>
     }
 }

@@ -3,15 +3,15 @@
 pub mod icons;
 pub mod number_field;
 
-use quorate_core::i18n::{Lang, headline};
-use quorate_core::ids::Peer;
+use quorate_core::i18n::{Lang, render_capitalized};
+use quorate_core::ids::Endpoint;
 use quorate_core::say;
-use quorate_protocols::view_model::{Tone, VerdictKind};
+use quorate_protocols::view_model::{SemanticColor, StatusKind};
 use yew::prelude::*;
 
 /// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.
-pub fn rich(text: &str) -> Html {
-    let part = |(at, part): (usize, &str)| match at % 2 {
+pub fn inline_markup(text: &str) -> Html {
+    let part = |(index, part): (usize, &str)| match index % 2 {
         1 => html! { <code>{ part }</code> },
         _ => strong(part),
     };
@@ -19,25 +19,25 @@ pub fn rich(text: &str) -> Html {
 }
 
 fn strong(text: &str) -> Html {
-    let text = unbroken(text);
+    let text = non_breaking(text);
     html! {
-        for (at, part) in text.split("**").enumerate() {
-            if at % 2 == 1 {
-                <strong key={at}>{ part }</strong>
+        for (index, part) in text.split("**").enumerate() {
+            if index % 2 == 1 {
+                <strong key={index}>{ part }</strong>
             } else {
-                <span key={at}>{ part }</span>
+                <span key={index}>{ part }</span>
             }
         }
     }
 }
 
 /// Uses non-breaking spaces around `=`, so that `x = 7` stays on one line.
-pub fn unbroken(text: &str) -> String {
+pub fn non_breaking(text: &str) -> String {
     text.replace(" = ", "\u{a0}=\u{a0}")
 }
 
 /// Renders a 16×16 path as a decorative icon. The enclosing button must have its own label.
-pub fn icon(path: &'static str) -> Html {
+pub fn filled_icon(path: &'static str) -> Html {
     html! {
         <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true" focusable="false">
             <path d={path} />
@@ -67,12 +67,12 @@ pub fn Switch(props: &SwitchProps) -> Html {
 }
 
 /// Returns the selected index of the `<select>` that fired `event`.
-pub fn chosen_option(event: &Event) -> usize {
+pub fn selected_index(event: &Event) -> usize {
     let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
     usize::try_from(select.selected_index()).unwrap_or_default()
 }
 
-/// Filled paths for [`icon`].
+/// Filled paths for [`filled_icon`].
 pub mod filled_icons {
     pub const PLAY: &str = "M4 2.5v11l9.5-5.5z";
     pub const PAUSE: &str = "M3.5 2.5h3.2v11H3.5zM9.3 2.5h3.2v11H9.3z";
@@ -104,33 +104,33 @@ pub mod filled_icons {
 }
 
 /// Returns the CSS class for a semantic color.
-pub fn tone_class(tone: Tone) -> &'static str {
-    match tone {
-        Tone::Plain => "plain",
-        Tone::Accent => "accent",
-        Tone::Yes => "yes",
-        Tone::No => "no",
-        Tone::Wait => "wait",
-        Tone::Dead => "dead",
-        Tone::Client => "client",
+pub fn color_class(color: SemanticColor) -> &'static str {
+    match color {
+        SemanticColor::Neutral => "plain",
+        SemanticColor::Accent => "accent",
+        SemanticColor::Yes => "yes",
+        SemanticColor::No => "no",
+        SemanticColor::Wait => "wait",
+        SemanticColor::Dead => "dead",
+        SemanticColor::Client => "client",
     }
 }
 
 /// Returns the identifier of a status kind, for attributes and the embedding API.
-pub fn kind_word(kind: VerdictKind) -> &'static str {
+pub fn status_kind_id(kind: StatusKind) -> &'static str {
     match kind {
-        VerdictKind::Idle => "idle",
-        VerdictKind::Working => "working",
-        VerdictKind::Committed => "committed",
-        VerdictKind::Blocked => "blocked",
-        VerdictKind::Broken => "broken",
+        StatusKind::Idle => "idle",
+        StatusKind::Working => "working",
+        StatusKind::Committed => "committed",
+        StatusKind::Blocked => "blocked",
+        StatusKind::Broken => "broken",
     }
 }
 
 /// Returns a name such as "Node 3" or "Client A".
-pub fn peer_name(peer: Peer, lang: Lang) -> String {
+pub fn peer_name(peer: Endpoint, lang: Lang) -> String {
     match peer {
-        Peer::Node(who) => headline(&say!("peer.node", who = who), lang),
-        Peer::Client(who) => headline(&say!("peer.client", who = who), lang),
+        Endpoint::Node(id) => render_capitalized(&say!("peer.node", who = id), lang),
+        Endpoint::Client(id) => render_capitalized(&say!("peer.client", who = id), lang),
     }
 }

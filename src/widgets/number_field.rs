@@ -5,7 +5,7 @@ use quorate_core::i18n::{render, t};
 use quorate_core::{key, say};
 use yew::prelude::*;
 
-use crate::context::use_page;
+use crate::context::use_app_context;
 
 #[derive(Clone, PartialEq, Properties)]
 pub struct NumberFieldProps {
@@ -24,34 +24,34 @@ pub struct NumberFieldProps {
     pub value: u32,
     /// A validation error from the enclosing form.
     #[prop_or_default]
-    pub refused: Option<AttrValue>,
+    pub error: Option<AttrValue>,
     pub on_change: Callback<u32>,
     /// Receives whether the text is invalid, for forms with a submit button. If set, valid input is
     /// reported on every keystroke and invalid input stays after blur.
     #[prop_or_default]
-    pub on_wrong: Option<Callback<bool>>,
+    pub on_invalid: Option<Callback<bool>>,
 }
 
 #[component]
 pub fn NumberField(props: &NumberFieldProps) -> Html {
-    let lang = use_page().lang;
+    let lang = use_app_context().lang;
     // The text while it is being edited.
     let draft = use_state_eq(|| None::<String>);
     let (min, max) = (props.min, props.max);
-    let fits = move |text: &str| {
+    let parse = move |text: &str| {
         let number = text.trim().parse::<u32>().ok();
         number.filter(|number| (min..=max).contains(number))
     };
 
     let oninput = {
-        let (draft, on_wrong) = (draft.setter(), props.on_wrong.clone());
+        let (draft, on_invalid) = (draft.setter(), props.on_invalid.clone());
         let change = props.on_change.clone();
         Callback::from(move |event: InputEvent| {
             let input: web_sys::HtmlInputElement = event.target_unchecked_into();
             let text = input.value();
-            if let Some(on_wrong) = &on_wrong {
-                let number = fits(&text);
-                on_wrong.emit(number.is_none());
+            if let Some(on_invalid) = &on_invalid {
+                let number = parse(&text);
+                on_invalid.emit(number.is_none());
                 // Report immediately, because the submit button's label shows the value.
                 number.into_iter().for_each(|number| change.emit(number));
             }
@@ -63,7 +63,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         let (draft, change, value) = (draft.setter(), props.on_change.clone(), props.value);
         Callback::from(move |event: Event| {
             let input: web_sys::HtmlInputElement = event.target_unchecked_into();
-            if let Some(number) = fits(&input.value()) {
+            if let Some(number) = parse(&input.value()) {
                 draft.set(None);
                 if number != value {
                     change.emit(number);
@@ -73,65 +73,65 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     };
     // On blur, invalid text reverts to the current value.
     let onblur = {
-        let (draft, kept) = (draft.setter(), props.on_wrong.is_some());
+        let (draft, keep_draft) = (draft.setter(), props.on_invalid.is_some());
         Callback::from(move |_: FocusEvent| {
-            if !kept {
+            if !keep_draft {
                 draft.set(None);
             }
         })
     };
     // Stepping discards the draft.
     let reset = {
-        let (draft, on_wrong) = (draft.setter(), props.on_wrong.clone());
+        let (draft, on_invalid) = (draft.setter(), props.on_invalid.clone());
         Callback::from(move |()| {
             draft.set(None);
-            if let Some(on_wrong) = &on_wrong {
-                on_wrong.emit(false);
+            if let Some(on_invalid) = &on_invalid {
+                on_invalid.emit(false);
             }
         })
     };
-    let go = |to: u32| {
+    let step_to = |target: u32| {
         let (reset, change) = (reset.clone(), props.on_change.clone());
-        let possible = (min..=max).contains(&to) && to != props.value;
+        let possible = (min..=max).contains(&target) && target != props.value;
         Callback::from(move |_: MouseEvent| {
             reset.emit(());
             if possible {
-                change.emit(to);
+                change.emit(target);
             }
         })
     };
-    let wrong = draft.as_ref().is_some_and(|text| fits(text).is_none());
-    let why = if wrong {
+    let is_invalid = draft.as_ref().is_some_and(|text| parse(text).is_none());
+    let error_text = if is_invalid {
         Some(render(&say!("field.range", min = min, max = max), lang))
     } else {
-        props.refused.as_ref().map(ToString::to_string)
+        props.error.as_ref().map(ToString::to_string)
     };
     let text = (*draft).clone().unwrap_or_else(|| props.value.to_string());
-    let why_id = format!("{}-why", props.id);
+    let error_id = format!("{}-why", props.id);
     html! {
-        <div class={classes!("param", why.is_some().then_some("refused"))} title={&props.hint}>
+        <div class={classes!("param", error_text.is_some().then_some("refused"))} title={&props.hint}>
             <label for={&props.id}>{ &props.label }</label>
             <span class="stepper">
                 <button type="button" tabindex="-1" aria-label={t(lang, key!("field.less"))}
                     aria-disabled={(props.value <= min).then_some("true")}
-                    onclick={go(props.value.saturating_sub(props.step).max(min))}>
+                    onclick={step_to(props.value.saturating_sub(props.step).max(min))}>
                     { "−" }
                 </button>
                 <input id={&props.id} data-testid={&props.id} type="text" inputmode="numeric"
                     autocomplete="off" size="4" role="spinbutton" aria-valuemin={min.to_string()}
                     aria-valuemax={max.to_string()} aria-valuenow={props.value.to_string()}
-                    aria-invalid={why.is_some().then_some("true")} aria-describedby={why_id.clone()}
+                    aria-invalid={error_text.is_some().then_some("true")} aria-describedby={error_id.clone()}
                     value={text} {oninput} {onchange} {onblur} onkeydown={arrow_keys(props, reset.clone())} />
                 <span class="unit" hidden={props.unit.is_none()}>
                     { props.unit.clone().unwrap_or_default() }
                 </span>
                 <button type="button" tabindex="-1" aria-label={t(lang, key!("field.more"))}
                     aria-disabled={(props.value >= max).then_some("true")}
-                    onclick={go(props.value.saturating_add(props.step).min(max))}>
+                    onclick={step_to(props.value.saturating_add(props.step).min(max))}>
                     { "+" }
                 </button>
             </span>
-            <p class="why" id={why_id} role="alert" hidden={why.is_none()}>{ why.unwrap_or_default() }</p>
+            <p class="why" id={error_id} role="alert" hidden={error_text.is_none()}>{ error_text.unwrap_or_default() }</p>
         </div>
     }
 }
@@ -147,15 +147,15 @@ fn arrow_keys(props: &NumberFieldProps, reset: Callback<()>) -> Callback<Keyboar
     } = *props;
     let change = props.on_change.clone();
     Callback::from(move |event: KeyboardEvent| {
-        let to = match event.key().as_str() {
+        let target = match event.key().as_str() {
             "ArrowUp" => value.saturating_add(step).min(max),
             "ArrowDown" => value.saturating_sub(step).max(min),
             _ => return,
         };
         event.prevent_default();
         reset.emit(());
-        if to != value {
-            change.emit(to);
+        if target != value {
+            change.emit(target);
         }
     })
 }

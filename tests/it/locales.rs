@@ -29,7 +29,7 @@ fn macro_keys(code: &str) -> Vec<String> {
     let mut keys = Vec::new();
     for name in ["param", "rule", "phase", "words", "spec", "promise"] {
         for call in code.split(&format!("{name}!(")).skip(1) {
-            // Only the arguments of `words!` can contain parentheses.
+            // Only the arguments of `text!` can contain parentheses.
             let end = if name == "words" { ");" } else { ")" };
             let arguments = call.split(end).next().unwrap_or_default();
             let (head, choices) = arguments.split_once(':').unwrap_or((arguments, ""));
@@ -42,7 +42,7 @@ fn macro_keys(code: &str) -> Vec<String> {
                     keys.extend(["name", "hint"].map(|part| format!("promise.{id}.{part}")));
                 }
                 ("words", [protocol, param]) => {
-                    let choices = choices.split(',').filter_map(|it| it.split_once('='));
+                    let choices = choices.split(',').filter_map(|item| item.split_once('='));
                     keys.extend(choices.map(|(id, _)| format!("{protocol}.{param}.{}", id.trim())));
                 }
                 (kind, [protocol, id]) => {
@@ -78,17 +78,19 @@ fn every_message_is_used() {
 
 /// User files may have a single language, but bundled content must have both.
 #[test]
-fn all_that_comes_with_the_page_is_in_both_languages() {
+fn bundled_content_has_both_languages() {
     fn walk(value: &serde_json::Value, file: &Path, missing: &mut Vec<String>) {
         match value {
             serde_json::Value::Object(fields) => {
-                let said = |lang| fields.get(lang).and_then(|words| words.as_str());
-                if said("en").is_some() != said("zh").is_some() {
+                let text_in = |lang| fields.get(lang).and_then(|text| text.as_str());
+                if text_in("en").is_some() != text_in("zh").is_some() {
                     missing.push(format!("{}: {value}", file.display()));
                 }
-                fields.values().for_each(|it| walk(it, file, missing));
+                fields.values().for_each(|item| walk(item, file, missing));
             }
-            serde_json::Value::Array(all) => all.iter().for_each(|it| walk(it, file, missing)),
+            serde_json::Value::Array(items) => {
+                items.iter().for_each(|item| walk(item, file, missing))
+            }
             _ => {}
         }
     }

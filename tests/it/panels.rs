@@ -2,143 +2,147 @@
 
 use std::rc::Rc;
 
-use quorate_app::context::Page;
+use quorate_app::context::AppContext;
 use quorate_app::inspector::{Inspector, InspectorProps, properties};
-use quorate_app::shell::Verdict;
+use quorate_app::shell::StatusLineView;
 use quorate_app::widgets::number_field::NumberField;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_run::Run;
-use quorate_run::probe::advice_on;
-use quorate_session::{Selection, Shown};
+use quorate_run::probe::diagnose;
+use quorate_session::{PanelData, Selection};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
 use yew::prelude::*;
 
-/// Renders `shown` and returns its text, without tags and with whitespace collapsed.
-fn words(lang: Lang, shown: Html) -> String {
-    let html = html(lang, shown);
-    let mut words = String::new();
-    let mut within = false;
+/// Renders `content` and returns its text, without tags and with whitespace collapsed.
+fn render_text(lang: Lang, content: Html) -> String {
+    let html = render_html(lang, content);
+    let mut text = String::new();
+    let mut in_tag = false;
     for c in html.chars() {
         match c {
             '<' => {
-                within = true;
-                words.push(' ');
+                in_tag = true;
+                text.push(' ');
             }
-            '>' => within = false,
-            _ if within => {}
-            _ => words.push(c),
+            '>' => in_tag = false,
+            _ if in_tag => {}
+            _ => text.push(c),
         }
     }
-    words.split_whitespace().collect::<Vec<_>>().join(" ")
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[derive(Clone, PartialEq, Properties)]
 struct PanelProps {
     lang: Lang,
-    shown: Html,
+    content: Html,
 }
 
 #[component]
 fn Panel(props: &PanelProps) -> Html {
-    let page = Page {
+    let page = AppContext {
         lang: props.lang,
         on_intent: Callback::noop(),
     };
-    html! { <ContextProvider<Page> context={page}>{ props.shown.clone() }</ContextProvider<Page>> }
+    html! { <ContextProvider<AppContext> context={page}>{ props.content.clone() }</ContextProvider<AppContext>> }
 }
 
-fn html(lang: Lang, shown: Html) -> String {
+fn render_html(lang: Lang, content: Html) -> String {
     let runtime = tokio::runtime::Builder::new_current_thread()
         .build()
         .expect("a runtime without any drivers can always be built");
-    let props = PanelProps { lang, shown };
+    let props = PanelProps { lang, content };
     let renderer = yew::LocalServerRenderer::<Panel>::with_props(props).hydratable(false);
     tokio::task::LocalSet::new().block_on(&runtime, renderer.render())
 }
 
 /// Runs the default scenario until `millis`, applying `actions` at 300 ms or at `millis` if that is
 /// earlier.
-fn opening(actions: &[Action], millis: u64) -> Run {
-    let mut player = quorate_run::open(&catalog::opening()).expect("the default scenario is valid");
-    player.advance_to(Micros::from_millis(millis.min(300)));
+fn default_run(actions: &[Action], millis: u64) -> Run {
+    let mut run =
+        quorate_run::open(&catalog::default_scenario()).expect("the default scenario is valid");
+    run.advance_to(Micros::from_millis(millis.min(300)));
     for action in actions {
-        player.act(*action).expect("the action is valid");
+        run.act(*action).expect("the action is valid");
     }
-    player.advance_to(Micros::from_millis(millis));
-    player
+    run.advance_to(Micros::from_millis(millis));
+    run
 }
 
-fn inspector(selection: Selection, player: &Run, lang: Lang) -> String {
-    let shown = Shown::of(player, Some(Rc::new(advice_on(player))));
-    let now = shown.moment.at;
+fn inspector(selection: Selection, run: &Run, lang: Lang) -> String {
+    let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
+    let now = panel_data.moment.at;
     let props = InspectorProps {
         selection,
-        stage: shown.stage,
-        spec: shown.spec,
+        stage: panel_data.cluster,
+        spec: panel_data.spec,
         message: None,
         now,
-        splitting: false,
+        partitioning: false,
         next_value: 8,
     };
-    words(lang, html! { <Inspector ..props /> })
+    render_text(lang, html! { <Inspector ..props /> })
 }
 
-fn promises(player: &Run) -> String {
-    let shown = Shown::of(player, None);
-    words(Lang::En, properties::promises(&shown.promises, Lang::En))
-}
-
-fn history(player: &Run, lang: Lang) -> String {
-    let shown = Shown::of(player, None);
-    words(lang, properties::history(&shown.history, false, lang))
-}
-
-fn verdict(player: &Run, lang: Lang) -> String {
-    let shown = Shown::of(player, Some(Rc::new(advice_on(player))));
-    words(
-        lang,
-        html! { <Verdict scene={shown.stage.scene.clone()} spec={shown.spec} /> },
+fn properties_text(run: &Run) -> String {
+    let panel_data = PanelData::capture(run, None);
+    render_text(
+        Lang::En,
+        properties::property_list(&panel_data.properties, Lang::En),
     )
 }
 
-fn number(refused: Option<&'static str>) -> String {
-    html(
+fn history(run: &Run, lang: Lang) -> String {
+    let panel_data = PanelData::capture(run, None);
+    render_text(lang, properties::history(&panel_data.history, false, lang))
+}
+
+fn status_text(run: &Run, lang: Lang) -> String {
+    let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
+    render_text(
+        lang,
+        html! { <StatusLineView scene={panel_data.cluster.summary.clone()} spec={panel_data.spec} /> },
+    )
+}
+
+fn number_field(error: Option<&'static str>) -> String {
+    render_html(
         Lang::En,
         html! {
-            <NumberField id="nodes" label="Nodes" min={1} max={9} value={5} {refused}
+            <NumberField id="nodes" label="Nodes" min={1} max={9} value={5} {error}
                 on_change={Callback::noop()} />
         },
     )
 }
 
 #[test]
-fn a_node_shows_what_it_has_and_what_can_be_done() {
-    let player = opening(&[Action::Kill(NodeId(3))], 400);
-    let dead = inspector(Selection::Node(NodeId(3)), &player, Lang::En);
+fn node_panel_shows_state_and_actions() {
+    let run = default_run(&[Action::Kill(NodeId(3))], 400);
+    let dead = inspector(Selection::Node(NodeId(3)), &run, Lang::En);
     assert!(dead.starts_with("Node 4"), "{dead}");
     assert!(dead.contains("Restart") && !dead.contains("Kill"), "{dead}");
     assert!(dead.contains("only what is on disk"), "{dead}");
-    let leader = inspector(Selection::Node(NodeId(0)), &player, Lang::Zh);
+    let leader = inspector(Selection::Node(NodeId(0)), &run, Lang::Zh);
     assert!(leader.starts_with("节点 1 协调者 "), "{leader}");
 }
 
 #[test]
-fn what_is_no_longer_there_gives_way_to_the_hint() {
-    let player = opening(&[], 100);
-    let gone = Selection::Node(NodeId(60));
-    let none_yet = Selection::Nodes(NodeSet::EMPTY);
-    for selection in [gone, none_yet] {
-        let hint = inspector(selection, &player, Lang::En);
+fn missing_or_empty_selection_shows_hint() {
+    let run = default_run(&[], 100);
+    let missing_node = Selection::Node(NodeId(60));
+    let empty_set = Selection::Nodes(NodeSet::EMPTY);
+    for selection in [missing_node, empty_set] {
+        let hint = inspector(selection, &run, Lang::En);
         assert!(hint.starts_with("Inspector Click a"), "{hint}");
     }
 }
 
 #[test]
-fn a_client_can_be_asked_for_what_the_protocol_serves() {
-    let player = opening(&[], 100);
-    let client = inspector(Selection::Client(ClientId(0)), &player, Lang::En);
+fn client_panel_offers_only_supported_requests() {
+    let run = default_run(&[], 100);
+    let client = inspector(Selection::Client(ClientId(0)), &run, Lang::En);
     assert!(client.contains("Client A waiting"), "{client}");
     assert!(client.contains("Write x = 8"), "{client}");
     assert!(
@@ -148,51 +152,51 @@ fn a_client_can_be_asked_for_what_the_protocol_serves() {
 }
 
 #[test]
-fn the_history_tells_waiting_from_committed() {
-    let early = history(&opening(&[], 100), Lang::En);
+fn history_distinguishes_pending_from_committed() {
+    let early = history(&default_run(&[], 100), Lang::En);
     assert!(early.ends_with("write x = 7 waiting"), "{early}");
-    let late = history(&opening(&[], 400), Lang::Zh);
+    let late = history(&default_run(&[], 400), Lang::Zh);
     assert!(late.ends_with("写入 x = 7 153 毫秒 查看 已提交"), "{late}");
 }
 
 #[test]
-fn promises_say_how_they_stand_and_why() {
-    let player = opening(&[], 400);
-    let seen = promises(&player);
-    assert!(seen.contains("All nodes agree holds"), "{seen}");
-    assert!(seen.contains("Something is committed seen"), "{seen}");
+fn property_list_shows_each_status() {
+    let run = default_run(&[], 400);
+    let text = properties_text(&run);
+    assert!(text.contains("All nodes agree holds"), "{text}");
+    assert!(text.contains("Something is committed seen"), "{text}");
 }
 
 #[test]
-fn the_verdict_says_what_is_possible() {
+fn status_line_reports_blocked_and_voting() {
     let kills = [2, 3, 4].map(|node| Action::Kill(NodeId(node)));
-    let said = verdict(&opening(&kills, 400), Lang::En);
-    assert!(said.contains("Blocked."), "{said}");
-    let said = verdict(&opening(&[], 150), Lang::Zh);
-    assert!(said.contains("收集选票。"), "{said}");
+    let text = status_text(&default_run(&kills, 400), Lang::En);
+    assert!(text.contains("Blocked."), "{text}");
+    let text = status_text(&default_run(&[], 150), Lang::Zh);
+    assert!(text.contains("收集选票。"), "{text}");
 }
 
 #[test]
-fn a_broken_promise_comes_first() {
-    let story = catalog::ENTRIES
+fn status_line_leads_with_violation() {
+    let entry = catalog::EMBEDDED_SCENARIOS
         .iter()
         .find(|entry| entry.id == "count-replies-only");
-    let scenario = story.expect("the scenario is in the catalog").scenario();
-    let mut player = quorate_run::open(&scenario).expect("the scenario is valid");
-    player.advance_to(Micros::from_millis(5_000));
-    let said = verdict(&player, Lang::En);
-    assert!(said.contains("A guarantee is broken."), "{said}");
-    assert!(said.contains("Meanwhile:"), "{said}");
+    let scenario = entry.expect("the scenario is in the catalog").scenario();
+    let mut run = quorate_run::open(&scenario).expect("the scenario is valid");
+    run.advance_to(Micros::from_millis(5_000));
+    let text = status_text(&run, Lang::En);
+    assert!(text.contains("A guarantee is broken."), "{text}");
+    assert!(text.contains("Meanwhile:"), "{text}");
 }
 
 #[test]
-fn a_number_says_why_it_was_refused() {
-    assert!(number(None).contains(r#"aria-valuenow="5""#));
-    assert!(!number(None).contains("aria-invalid"));
-    let refused = number(Some("no <b>more</b>"));
-    assert!(refused.contains("aria-invalid"));
+fn number_field_shows_escaped_error() {
+    assert!(number_field(None).contains(r#"aria-valuenow="5""#));
+    assert!(!number_field(None).contains("aria-invalid"));
+    let error = number_field(Some("no <b>more</b>"));
+    assert!(error.contains("aria-invalid"));
     assert!(
-        refused.contains("no &lt;b&gt;more"),
-        "the error must be escaped: {refused}"
+        error.contains("no &lt;b&gt;more"),
+        "the error must be escaped: {error}"
     );
 }

@@ -1,8 +1,8 @@
 //! `index.html` shows a skeleton of the page until the app has loaded. It is rendered from the app's
 //! own components. To update it, run `UPDATE_EXPECT=1 cargo test -p quorate-app skeleton`.
 
-use quorate_app::context::Page;
-use quorate_app::shell::skeleton::FirstFrame;
+use quorate_app::context::AppContext;
+use quorate_app::shell::skeleton::Skeleton;
 use quorate_core::i18n::Lang;
 use yew::prelude::*;
 
@@ -11,35 +11,35 @@ const END: &str = "<!-- Its end. -->";
 
 #[component]
 fn Root() -> Html {
-    let page = Page {
+    let page = AppContext {
         lang: Lang::En,
         on_intent: Callback::noop(),
     };
-    html! { <ContextProvider<Page> context={page}><FirstFrame /></ContextProvider<Page>> }
+    html! { <ContextProvider<AppContext> context={page}><Skeleton /></ContextProvider<AppContext>> }
 }
 
 /// Removes text and the attributes used for scripting or accessibility, since the skeleton is not
 /// interactive.
-fn bare(html: &str) -> String {
-    let mut bare = String::new();
+fn strip_to_skeleton(html: &str) -> String {
+    let mut stripped = String::new();
     for part in html.split('<').skip(1) {
         let (tag, text) = part.split_once('>').expect("a tag is closed");
         let (name, mut rest) = tag.split_once(' ').unwrap_or((tag, ""));
-        bare.push_str(&format!("<{name}"));
+        stripped.push_str(&format!("<{name}"));
         while let Some((key, after)) = rest.split_once("=\"") {
             let (value, next) = after.split_once('"').expect("a value is closed");
             let key = key.trim();
-            let told = ["data-", "aria-"].iter().any(|part| key.starts_with(part));
-            let seen = !told || ["data-view", "aria-hidden"].contains(&key);
-            if seen && !["role", "tabindex"].contains(&key) {
-                bare.push_str(&format!(" {key}=\"{value}\""));
+            let is_metadata = ["data-", "aria-"].iter().any(|part| key.starts_with(part));
+            let affects_rendering = !is_metadata || ["data-view", "aria-hidden"].contains(&key);
+            if affects_rendering && !["role", "tabindex"].contains(&key) {
+                stripped.push_str(&format!(" {key}=\"{value}\""));
             }
             rest = next;
         }
-        let is_word = text.chars().any(char::is_alphabetic) && text != "Quorate";
-        bare.push_str(&format!(">{}", if is_word { "" } else { text }));
+        let is_text = text.chars().any(char::is_alphabetic) && text != "Quorate";
+        stripped.push_str(&format!(">{}", if is_text { "" } else { text }));
     }
-    bare
+    stripped
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn index_html_contains_the_rendered_skeleton() {
         .expect("a runtime without any drivers can always be built");
     let renderer = yew::LocalServerRenderer::<Root>::new().hydratable(false);
     let html = tokio::task::LocalSet::new().block_on(&runtime, renderer.render());
-    let frame = bare(&html);
+    let skeleton = strip_to_skeleton(&html);
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/index.html");
     let page = std::fs::read_to_string(path).expect("index.html is readable");
     let (head, rest) = page
@@ -58,5 +58,5 @@ fn index_html_contains_the_rendered_skeleton() {
     let (_, tail) = rest
         .split_once(END)
         .expect("the skeleton has an end marker");
-    expect_test::expect_file![path].assert_eq(&format!("{head}{BEGIN}\n{frame}\n{END}{tail}"));
+    expect_test::expect_file![path].assert_eq(&format!("{head}{BEGIN}\n{skeleton}\n{END}{tail}"));
 }

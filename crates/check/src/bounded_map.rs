@@ -3,26 +3,26 @@
 //! It is a sorted vector because it is small and is cloned with every snapshot.
 
 /// The maximum number of entries. Older slots have long been compacted.
-pub const KEPT: usize = 128;
+pub const MAX_ENTRIES: usize = 128;
 
-/// A map from `u32` keys that evicts its lowest key when it exceeds [`KEPT`] entries.
+/// A map from `u32` keys that evicts its lowest key when it exceeds [`MAX_ENTRIES`] entries.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Latest<T>(Vec<(u32, T)>);
+pub struct BoundedMap<T>(Vec<(u32, T)>);
 
-impl<T> Default for Latest<T> {
-    fn default() -> Latest<T> {
-        Latest(Vec::new())
+impl<T> Default for BoundedMap<T> {
+    fn default() -> BoundedMap<T> {
+        BoundedMap(Vec::new())
     }
 }
 
-impl<T> Latest<T> {
-    fn find(&self, number: u32) -> Result<usize, usize> {
-        self.0.binary_search_by(|(known, _)| known.cmp(&number))
+impl<T> BoundedMap<T> {
+    fn find(&self, key: u32) -> Result<usize, usize> {
+        self.0.binary_search_by(|(existing, _)| existing.cmp(&key))
     }
 
-    pub fn get(&self, number: u32) -> Option<&T> {
-        let at = self.find(number).ok()?;
-        Some(&self.0[at].1)
+    pub fn get(&self, key: u32) -> Option<&T> {
+        let index = self.find(key).ok()?;
+        Some(&self.0[index].1)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = &T> {
@@ -33,41 +33,41 @@ impl<T> Latest<T> {
         self.0.last().map(|(_, value)| value)
     }
 
-    pub fn get_mut(&mut self, number: u32) -> Option<&mut T> {
-        let at = self.find(number).ok()?;
-        Some(&mut self.0[at].1)
+    pub fn get_mut(&mut self, key: u32) -> Option<&mut T> {
+        let index = self.find(key).ok()?;
+        Some(&mut self.0[index].1)
     }
 
     /// Inserts `value` unless the key is present, and evicts the lowest key if the map overflows.
-    pub fn insert(&mut self, number: u32, value: T) {
-        if let Err(at) = self.find(number) {
-            self.0.insert(at, (number, value));
+    pub fn insert(&mut self, key: u32, value: T) {
+        if let Err(index) = self.find(key) {
+            self.0.insert(index, (key, value));
         }
-        if self.0.len() > KEPT {
+        if self.0.len() > MAX_ENTRIES {
             self.0.remove(0);
         }
     }
 
-    pub fn remove(&mut self, number: u32) {
-        if let Ok(at) = self.find(number) {
-            self.0.remove(at);
+    pub fn remove(&mut self, key: u32) {
+        if let Ok(index) = self.find(key) {
+            self.0.remove(index);
         }
     }
 
     /// Returns whether the map is full and the key is lower than all of its keys.
-    pub fn is_past(&self, number: u32) -> bool {
-        self.0.len() >= KEPT && number < self.0[0].0
+    pub fn is_too_old(&self, key: u32) -> bool {
+        self.0.len() >= MAX_ENTRIES && key < self.0[0].0
     }
 
     /// Removes all entries whose key is at least `from`.
-    pub fn forget(&mut self, from: u32) {
-        self.0.retain(|(known, _)| *known < from);
+    pub fn remove_from(&mut self, from: u32) {
+        self.0.retain(|(existing, _)| *existing < from);
     }
 
     /// Returns the keys that are at least `from`, in ascending order.
-    pub fn numbers(&self, from: u32) -> Vec<u32> {
-        let numbers = self.0.iter().map(|(number, _)| *number);
-        numbers.filter(|number| *number >= from).collect()
+    pub fn keys_from(&self, from: u32) -> Vec<u32> {
+        let keys = self.0.iter().map(|(key, _)| *key);
+        keys.filter(|key| *key >= from).collect()
     }
 }
 
@@ -76,21 +76,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_latest_are_kept_in_order() {
-        let mut latest = Latest::default();
-        for number in (0..300).rev().step_by(2).chain((0..300).step_by(2)) {
-            if !latest.is_past(number) {
-                latest.insert(number, number * 10);
+    fn retains_highest_keys_in_order() {
+        let mut map = BoundedMap::default();
+        for key in (0..300).rev().step_by(2).chain((0..300).step_by(2)) {
+            if !map.is_too_old(key) {
+                map.insert(key, key * 10);
             }
         }
-        assert_eq!(latest.numbers(0), (172..300).collect::<Vec<u32>>());
-        assert_eq!(latest.numbers(297), [297, 298, 299]);
-        assert_eq!((latest.get(171), latest.get(172)), (None, Some(&1720)));
-        assert_eq!(latest.get(174), Some(&1740));
-        latest.insert(174, 1);
-        assert_eq!(latest.get(174), Some(&1740), "insert must not overwrite");
-        assert_eq!(latest.get(299), Some(&2990));
-        latest.forget(298);
-        assert_eq!(latest.numbers(296), [296, 297]);
+        assert_eq!(map.keys_from(0), (172..300).collect::<Vec<u32>>());
+        assert_eq!(map.keys_from(297), [297, 298, 299]);
+        assert_eq!((map.get(171), map.get(172)), (None, Some(&1720)));
+        assert_eq!(map.get(174), Some(&1740));
+        map.insert(174, 1);
+        assert_eq!(map.get(174), Some(&1740), "insert must not overwrite");
+        assert_eq!(map.get(299), Some(&2990));
+        map.remove_from(298);
+        assert_eq!(map.keys_from(296), [296, 297]);
     }
 }

@@ -6,34 +6,34 @@
 //! back to checking sequential consistency.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_core::say;
-use quorate_linearizability::incremental::{KeyState, Live, Ticket};
-use quorate_linearizability::sequential::{self, Sequential};
-use quorate_linearizability::{Action, Clash, Model, Value};
+use quorate_linearizability::incremental::{IncrementalChecker, KeyStatus, OperationId};
+use quorate_linearizability::sequential::{self, SequentialResult};
+use quorate_linearizability::{Action, Conflict, Model, Value};
 
 /// The search budget for checking one response.
-const STEPS: u64 = 20_000;
+const MAX_STEPS_PER_RESPONSE: u64 = 20_000;
 
-/// A longer history is pruned to the operations that the checker still needs and the [`LATEST`]
+/// A longer history is pruned to the operations that the checker still needs and the [`RETAINED_OPERATIONS`]
 /// most recent ones.
-const OPERATIONS_MAX: usize = 6_000;
-const LATEST: usize = 1_000;
+const MAX_OPERATIONS: usize = 6_000;
+const RETAINED_OPERATIONS: usize = 1_000;
 
 /// The longest history that is checked for sequential consistency.
-const SEQUENTIAL_MAX: usize = 80;
+const MAX_SEQUENTIAL_OPERATIONS: usize = 80;
 /// The maximum number of search states for that check.
-const PLACES_MAX: usize = 3_000;
+const MAX_SEQUENTIAL_STATES: usize = 3_000;
 
 /// A linearizability violation.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Contradiction {
+pub struct ConsistencyViolation {
     pub step: u64,
     pub at: Micros,
-    pub why: Say,
+    pub message: LocalizedMsg,
     /// The conflicting operations, starting with the one that could not be linearized.
-    pub between: Vec<RequestId>,
+    pub operations: Vec<RequestId>,
 }
 
 /// The result of checking a history against a consistency model.
@@ -46,71 +46,71 @@ pub enum Consistency {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Asked {
+struct Invocation {
     id: RequestId,
     command: Command,
 }
 
 /// Checks the operations of all clients as they complete.
 #[derive(Clone, Debug)]
-pub struct Judge {
+pub struct ConsistencyMonitor {
     /// Models each key as a compare-and-set register.
-    registers: Live,
+    registers: IncrementalChecker,
     /// Models each key as a string of digits that supports append, which is slower. Both checkers
     /// receive every operation.
-    strings: Live,
+    strings: IncrementalChecker,
     /// Whether each key has been appended to, in which case `strings` determines its result.
     appended: [bool; Key::COUNT as usize],
     /// The invocations, indexed by ticket.
-    invocations: Vec<Asked>,
+    invocations: Vec<Invocation>,
     /// Operations that have neither completed nor been abandoned; at most one per client.
-    open: Vec<Ticket>,
+    pending: Vec<OperationId>,
     /// The history was pruned, so a value may stem from a write that is no longer known.
-    forgot: bool,
+    pruned: bool,
     /// The search budget was exceeded, or the history is incomplete.
-    too_much: bool,
-    pub broken: Option<Contradiction>,
+    inconclusive: bool,
+    pub violation: Option<ConsistencyViolation>,
     /// `Ok` while the history is sequentially consistent; otherwise the result, and the step and
     /// time at which it was reached.
     sequential: Result<(), (Consistency, u64, Micros)>,
-    pub answers: u64,
+    pub response_count: u64,
 }
 
-impl Default for Judge {
+impl Default for ConsistencyMonitor {
     fn default() -> Self {
-        Judge {
-            registers: Live::new(Model::Cas, STEPS),
-            strings: Live::new(Model::Kv, STEPS),
+        ConsistencyMonitor {
+            registers: IncrementalChecker::new(Model::Cas, MAX_STEPS_PER_RESPONSE),
+            strings: IncrementalChecker::new(Model::Kv, MAX_STEPS_PER_RESPONSE),
             appended: [false; Key::COUNT as usize],
             invocations: Vec::new(),
-            open: Vec::new(),
-            forgot: false,
-            too_much: false,
-            broken: None,
+            pending: Vec::new(),
+            pruned: false,
+            inconclusive: false,
+            violation: None,
             sequential: Ok(()),
-            answers: 0,
+            response_count: 0,
         }
     }
 }
 
-impl Judge {
+impl ConsistencyMonitor {
     /// Returns a monitor with an empty history.
-    pub fn begin() -> Option<Judge> {
-        Some(Judge::default())
+    pub fn begin() -> Option<ConsistencyMonitor> {
+        Some(ConsistencyMonitor::default())
     }
 
     /// Returns the first linearizability violation.
-    pub fn broken(&self) -> Option<&Contradiction> {
-        self.broken.as_ref()
+    pub fn violation(&self) -> Option<&ConsistencyViolation> {
+        self.violation.as_ref()
     }
 
     /// Returns the number of responses checked.
-    pub fn answers(&self) -> u64 {
-        self.answers
+    pub fn response_count(&self) -> u64 {
+        self.response_count
     }
 
     pub fn verdict(&self) -> Consistency {
-        match (&self.broken, self.too_much) {
+        match (&self.violation, self.inconclusive) {
             (Some(_), _) => Consistency::Violated,
             (None, true) => Consistency::Unknown,
             (None, false) => Consistency::Consistent,
@@ -121,187 +121,216 @@ impl Judge {
     /// being `Consistent`.
     pub fn sequential(&self) -> (Consistency, Option<(u64, Micros)>) {
         match self.sequential {
-            _ if self.broken.is_none() => (self.verdict(), None),
+            _ if self.violation.is_none() => (self.verdict(), None),
             Ok(()) => (Consistency::Consistent, None),
             Err((verdict, step, at)) => (verdict, Some((step, at))),
         }
     }
 
     /// Returns the number of operations retained.
-    pub fn remembered(&self) -> usize {
+    pub fn history_len(&self) -> usize {
         self.invocations.len()
     }
 
     /// Marks the history as incomplete, so that it is no longer reported as consistent.
-    pub fn lost_its_beginning(&mut self) {
-        self.too_much = true;
+    pub fn mark_incomplete(&mut self) {
+        self.inconclusive = true;
     }
 
     /// Records an invocation. Commands without a key are ignored.
-    pub fn asked(&mut self, id: RequestId, command: Command) {
+    pub fn on_invoke(&mut self, id: RequestId, command: Command) {
         let Some(key) = command.key() else { return };
-        let place = usize::from(key.0 % Key::COUNT);
-        self.appended[place] |= matches!(command, Command::Append { .. });
-        let (client, number) = (id.client.0.into(), key.0.into());
+        let index = usize::from(key.0 % Key::COUNT);
+        self.appended[index] |= matches!(command, Command::Append { .. });
+        let (client, key_id) = (id.client.0.into(), key.0.into());
         let action = action(&mut self.registers, Model::Cas, command, None);
-        let ticket = self.registers.call(client, number, action);
+        let ticket = self.registers.record_call(client, key_id, action);
         let action = self::action(&mut self.strings, Model::Kv, command, None);
-        assert_eq!(ticket, self.strings.call(client, number, action));
+        assert_eq!(ticket, self.strings.record_call(client, key_id, action));
         assert_eq!(ticket, self.invocations.len(), "tickets are consecutive");
-        self.invocations.push(Asked { id, command });
-        self.open.push(ticket);
+        self.invocations.push(Invocation { id, command });
+        self.pending.push(ticket);
     }
 
-    /// Records and checks the outcome of a request. `Response::Unsure` means that the client gave
+    /// Records and checks the outcome of a request. `Response::Indeterminate` means that the client gave
     /// up.
-    pub fn settled(&mut self, id: RequestId, response: Response, step: u64, at: Micros) {
-        let is_it = |ticket: &Ticket| self.invocations[*ticket].id == id;
-        let Some(place) = self.open.iter().position(is_it) else {
+    pub fn on_response(&mut self, id: RequestId, response: Response, step: u64, at: Micros) {
+        let is_request = |ticket: &OperationId| self.invocations[*ticket].id == id;
+        let Some(index) = self.pending.iter().position(is_request) else {
             return;
         };
-        let ticket = self.open.swap_remove(place);
+        let ticket = self.pending.swap_remove(index);
         let command = self.invocations[ticket].command;
-        self.answers += 1;
-        let settle = |live: &mut Live, model| -> KeyState {
-            let standing = match response {
-                Response::Unsure => live.give_up(ticket),
-                Response::Failed => live.deny(ticket),
+        self.response_count += 1;
+        let settle = |checker: &mut IncrementalChecker, model| -> KeyStatus {
+            let key_state = match response {
+                Response::Indeterminate => checker.abandon(ticket),
+                Response::Failed => checker.record_failure(ticket),
                 _ => {
-                    let action = action(live, model, command, Some(response));
-                    live.answer(ticket, action)
+                    let action = action(checker, model, command, Some(response));
+                    checker.record_response(ticket, action)
                 }
             };
-            standing.clone()
+            key_state.clone()
         };
         let as_register = settle(&mut self.registers, Model::Cas);
         let as_string = settle(&mut self.strings, Model::Kv);
         let key = command.key().expect("only keyed commands are recorded");
-        let place = usize::from(key.0 % Key::COUNT);
-        let standing = match self.appended[place] {
+        let index = usize::from(key.0 % Key::COUNT);
+        let key_state = match self.appended[index] {
             true => as_string,
             false => as_register,
         };
-        match standing {
-            KeyState::Fine => {}
-            KeyState::Lost => self.too_much = true,
-            KeyState::Broken { blocked, clash } if self.broken.is_none() => {
-                let (why, between) = self.in_words(key, blocked, &clash);
-                self.broken = Some(Contradiction {
+        match key_state {
+            KeyStatus::Linearizable => {}
+            KeyStatus::Undecided => self.inconclusive = true,
+            KeyStatus::NotLinearizable {
+                failed_op,
+                conflict,
+            } if self.violation.is_none() => {
+                let (reason, operations) = self.describe_conflict(key, failed_op, &conflict);
+                self.violation = Some(ConsistencyViolation {
                     step,
                     at,
-                    why,
-                    between,
+                    message: reason,
+                    operations,
                 });
             }
-            KeyState::Broken { .. } => {}
+            KeyStatus::NotLinearizable { .. } => {}
         }
-        if self.broken.is_some() && self.sequential.is_ok() {
-            self.ask_less(step, at);
+        if self.violation.is_some() && self.sequential.is_ok() {
+            self.check_sequential(step, at);
         }
-        if self.invocations.len() > OPERATIONS_MAX {
-            self.forget();
+        if self.invocations.len() > MAX_OPERATIONS {
+            self.prune();
         }
     }
 
-    fn ask_less(&mut self, step: u64, at: Micros) {
-        let short = self.invocations.len() <= SEQUENTIAL_MAX && !self.forgot;
+    fn check_sequential(&mut self, step: u64, at: Micros) {
+        let is_checkable = self.invocations.len() <= MAX_SEQUENTIAL_OPERATIONS && !self.pruned;
         let history = match self.appended.contains(&true) {
             true => self.strings.history(),
             false => self.registers.history(),
         };
-        let answer = short.then(|| sequential::check(history, PLACES_MAX));
-        let verdict = match answer {
-            Some(Sequential::Consistent(_)) => return,
-            Some(Sequential::Inconsistent) => Consistency::Violated,
-            Some(Sequential::Undecided) | None => Consistency::Unknown,
+        let result = is_checkable.then(|| sequential::check(history, MAX_SEQUENTIAL_STATES));
+        let verdict = match result {
+            Some(SequentialResult::Consistent(_)) => return,
+            Some(SequentialResult::Inconsistent) => Consistency::Violated,
+            Some(SequentialResult::Undecided) | None => Consistency::Unknown,
         };
         self.sequential = Err((verdict, step, at));
     }
 
     /// Drops old operations that the checkers no longer need, and renumbers the tickets.
-    fn forget(&mut self) {
+    fn prune(&mut self) {
         let total = self.invocations.len();
-        let mut kept: Vec<Ticket> = (total.saturating_sub(LATEST)..total).collect();
-        kept.extend(self.registers.needed().chain(self.strings.needed()));
-        kept.extend(&self.open);
+        let mut kept: Vec<OperationId> =
+            (total.saturating_sub(RETAINED_OPERATIONS)..total).collect();
+        kept.extend(
+            self.registers
+                .needed_operations()
+                .chain(self.strings.needed_operations()),
+        );
+        kept.extend(&self.pending);
         kept.sort();
         kept.dedup();
-        self.registers.keep(&kept);
-        self.strings.keep(&kept);
+        self.registers.retain(&kept);
+        self.strings.retain(&kept);
         self.invocations = kept
             .iter()
             .map(|&ticket| self.invocations[ticket])
             .collect();
-        for ticket in &mut self.open {
+        for ticket in &mut self.pending {
             *ticket = kept
                 .binary_search(ticket)
                 .expect("pending operations are retained");
         }
-        self.forgot = true;
+        self.pruned = true;
     }
 
     /// Returns a description of the conflict and the operations involved.
-    fn in_words(&self, key: Key, blocked: Ticket, clash: &Clash) -> (Say, Vec<RequestId>) {
-        let id = |ticket: Ticket| self.invocations[ticket].id;
-        let shown = |value: Value| self.shown(key, value);
-        let plain = || {
-            let why = say!("clash.no_order", who = id(blocked).client);
-            (why, vec![id(blocked)])
+    fn describe_conflict(
+        &self,
+        key: Key,
+        blocked: OperationId,
+        conflict: &Conflict,
+    ) -> (LocalizedMsg, Vec<RequestId>) {
+        let id = |ticket: OperationId| self.invocations[ticket].id;
+        let shown = |value: Value| self.value_label(key, value);
+        let generic_conflict = || {
+            let reason = say!("clash.no_order", who = id(blocked).client);
+            (reason, vec![id(blocked)])
         };
-        match *clash {
-            Clash::NeverWritten { .. } if self.forgot => plain(),
-            Clash::NeverWritten { value } => {
-                let who = id(blocked).client;
-                let why = say!("clash.never_written", who = who, what = shown(value));
-                (why, vec![id(blocked)])
+        match *conflict {
+            Conflict::NeverWritten { .. } if self.pruned => generic_conflict(),
+            Conflict::NeverWritten { value } => {
+                let client = id(blocked).client;
+                let reason = say!("clash.never_written", who = client, what = shown(value));
+                (reason, vec![id(blocked)])
             }
-            Clash::NotYetWritten { value, write } => {
-                let (who, writer) = (id(blocked).client, id(write).client);
-                let what = shown(value);
-                let why = say!("clash.not_yet", who = who, what = what, writer = writer);
-                (why, vec![id(blocked), id(write)])
+            Conflict::NotYetWritten { value, write } => {
+                let (client, writer) = (id(blocked).client, id(write).client);
+                let label = shown(value);
+                let reason = say!("clash.not_yet", who = client, what = label, writer = writer);
+                (reason, vec![id(blocked), id(write)])
             }
-            Clash::Stale { old, new, seen, .. } => {
-                let first = match self.invocations[seen].command {
+            Conflict::StaleRead {
+                old, new, newer_op, ..
+            } => {
+                let first = match self.invocations[newer_op].command {
                     Command::Read { .. } => {
-                        say!("clash.had_read", who = id(seen).client, what = shown(new))
+                        say!(
+                            "clash.had_read",
+                            who = id(newer_op).client,
+                            what = shown(new)
+                        )
                     }
                     _ => say!(
                         "clash.had_written",
-                        who = id(seen).client,
+                        who = id(newer_op).client,
                         what = shown(new)
                     ),
                 };
-                let who = id(blocked).client;
-                let why = match self.invocations[blocked].command {
-                    Command::Swap { .. } => {
+                let client = id(blocked).client;
+                let reason = match self.invocations[blocked].command {
+                    Command::CompareAndSwap { .. } => {
                         say!(
                             "clash.stale_swap",
-                            who = who,
+                            who = client,
                             what = shown(old),
                             first = first
                         )
                     }
-                    _ => say!("clash.stale", who = who, what = shown(old), first = first),
+                    _ => say!(
+                        "clash.stale",
+                        who = client,
+                        what = shown(old),
+                        first = first
+                    ),
                 };
-                (why, vec![id(blocked), id(seen)])
+                (reason, vec![id(blocked), id(newer_op)])
             }
-            Clash::TakenTwice { value, other } => {
-                let (who, with) = (id(blocked).client, id(other).client);
-                let why = say!("clash.twice", who = who, with = with, what = shown(value));
-                (why, vec![id(blocked), id(other)])
+            Conflict::SwappedTwice { value, other } => {
+                let (client, other_client) = (id(blocked).client, id(other).client);
+                let reason = say!(
+                    "clash.twice",
+                    who = client,
+                    with = other_client,
+                    what = shown(value)
+                );
+                (reason, vec![id(blocked), id(other)])
             }
-            Clash::NoOrder => plain(),
+            Conflict::NoValidOrder => generic_conflict(),
         }
     }
 
     /// Formats a value of `key` for a violation message.
-    fn shown(&self, key: Key, value: Value) -> Say {
-        let live = match self.appended[usize::from(key.0 % Key::COUNT)] {
+    fn value_label(&self, key: Key, value: Value) -> LocalizedMsg {
+        let checker = match self.appended[usize::from(key.0 % Key::COUNT)] {
             true => &self.strings,
             false => &self.registers,
         };
-        match live.history().values.spelling(value).parse() {
+        match checker.history().values.text(value).parse() {
             Ok(value) => say!("clash.value", what = Command::Write { key, value }),
             Err(_) => say!("clash.nothing", key = &*key.letter().to_string()),
         }
@@ -310,26 +339,31 @@ impl Judge {
 
 /// Converts a command and its response to an action of `model`. The register model treats an append
 /// as a no-op, since its result is ignored for keys that are appended to.
-fn action(live: &mut Live, model: Model, command: Command, response: Option<Response>) -> Action {
-    let mut spelt = |value: Option<u32>| match value {
-        None => live.value(model.initial()),
-        Some(value) => live.value(&value.to_string()),
+fn action(
+    checker: &mut IncrementalChecker,
+    model: Model,
+    command: Command,
+    response: Option<Response>,
+) -> Action {
+    let mut intern = |value: Option<u32>| match value {
+        None => checker.intern(model.initial()),
+        Some(value) => checker.intern(&value.to_string()),
     };
     match (command, model) {
-        (Command::Write { value, .. }, _) => Action::Write(spelt(Some(value))),
+        (Command::Write { value, .. }, _) => Action::Write(intern(Some(value))),
         (Command::Read { .. }, _) => match response {
-            Some(Response::Done { value }) => Action::Read(Some(spelt(value))),
+            Some(Response::Done { value }) => Action::Read(Some(intern(value))),
             _ => Action::Read(None),
         },
-        (Command::Swap { from, to, .. }, _) => Action::Cas {
-            from: spelt(from),
-            to: spelt(Some(to)),
-            worked: match response {
-                Some(Response::Swapped { worked }) => Some(worked),
+        (Command::CompareAndSwap { from, to, .. }, _) => Action::Cas {
+            from: intern(from),
+            to: intern(Some(to)),
+            succeeded: match response {
+                Some(Response::Swapped { succeeded }) => Some(succeeded),
                 _ => None,
             },
         },
-        (Command::Append { digit, .. }, Model::Kv) => Action::Append(spelt(Some(digit))),
+        (Command::Append { digit, .. }, Model::Kv) => Action::Append(intern(Some(digit))),
         _ => Action::Read(None),
     }
 }

@@ -5,41 +5,41 @@
 //! global view of all durable state and records the first violation of each property.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, Key, LogCommand};
 use quorate_core::say;
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::Condition;
-use quorate_protocols::view_model::input::Last;
-use quorate_protocols::{Held, Note, Protocol, Slot};
-use quorate_sim::world::{NodeSlot, World};
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::view_model::NodeStatus;
+use quorate_protocols::view_model::input::LastDecision;
+use quorate_protocols::{Protocol, ProtocolEvent, Slot, SlotContent};
+use quorate_sim::world::{SimNode, World};
 
-use crate::bounded_map::Latest;
+use crate::bounded_map::BoundedMap;
 use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
 
 /// An occurrence within a simulation step that is relevant to a property.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Fact {
-    Noted(NodeId, Note),
+pub enum MonitorEvent {
+    Protocol(NodeId, ProtocolEvent),
     Started(NodeId),
     DiskLost(NodeId),
     /// An action was applied to the cluster.
-    Disturbed,
+    ActionApplied,
 }
 
 /// A property violation and the step and time at which it occurred.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Break {
+pub struct Violation {
     pub step: u64,
     pub at: Micros,
-    pub why: Say,
+    pub message: LocalizedMsg,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-struct Watched {
-    decree: Decree,
+struct DecidedSlot {
+    value: LogCommand,
     /// The first node to decide the value.
-    first: NodeId,
+    decided_by: NodeId,
     /// The nodes that store the value durably.
     holders: NodeSet,
 }
@@ -47,95 +47,100 @@ struct Watched {
 /// The state of all monitored properties. It is cloned with every snapshot.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Monitor {
-    decided: Latest<Watched>,
+    decided: BoundedMap<DecidedSlot>,
     /// Two different values were decided for one slot.
-    pub agreement: Option<Break>,
+    pub agreement: Option<Violation>,
     /// A quorum existed in which no node stored a decided value.
-    pub survival: Option<Break>,
+    pub survival: Option<Violation>,
     /// The slot that the `survival` message refers to.
-    unsafe_slot: Slot,
+    survival_slot: Slot,
     /// A node's durable state violated a protocol-specific invariant.
-    pub unsound: Option<Break>,
+    pub invariant: Option<Violation>,
     /// A decision was revoked and its value lost.
-    pub taken_back: Option<Break>,
+    pub revoked: Option<Violation>,
     /// The leader of each recent term.
-    leaders: Latest<NodeId>,
+    leaders: BoundedMap<NodeId>,
     /// Two nodes were leader in the same term.
-    pub one_leader: Option<Break>,
+    pub election_safety: Option<Violation>,
     /// The number of terms that have had a leader.
-    pub led: u64,
+    pub terms_with_leader: u64,
     membership: Option<Membership>,
     /// The number of slots decided so far.
     pub commits: u64,
     /// The number of completed writes, for protocols without log slots.
     pub writes: u64,
     /// The most recent such write.
-    written: Option<Command>,
+    last_write: Option<Command>,
     lost_disks: Vec<(Micros, NodeId)>,
     /// The time of the last action applied to the cluster.
-    pub calm_since: Micros,
+    pub last_action_at: Micros,
 }
 
 impl Monitor {
     /// Processes the events of the simulation step that produced `world`.
-    pub fn take_in<P: Teach>(&mut self, world: &World<P>, facts: &[Fact]) {
-        for fact in facts {
-            match *fact {
-                Fact::Noted(node, Note::Decided { slot, decree }) => {
+    pub fn observe<P: Inspect>(&mut self, world: &World<P>, events: &[MonitorEvent]) {
+        for event in events {
+            match *event {
+                MonitorEvent::Protocol(node, ProtocolEvent::Decided { slot, decree }) => {
                     self.on_decided(world, node, slot, decree);
                 }
-                Fact::Noted(node, Note::Holds { slot, decree }) => {
-                    self.hold(world, node, slot, Held::Value(decree));
-                    self.judge_disk(world, node);
+                MonitorEvent::Protocol(node, ProtocolEvent::Stored { slot, decree }) => {
+                    self.update_holder(world, node, slot, SlotContent::Value(decree));
+                    self.check_invariants(world, node);
                 }
-                Fact::Noted(node, Note::TakenBack { slot, decree, lost }) => {
+                MonitorEvent::Protocol(node, ProtocolEvent::Reverted { slot, decree, lost }) => {
                     self.on_revoked(world, node, (slot, decree), lost);
                 }
-                Fact::Noted(node, Note::Settled { .. }) => {
-                    self.look_at_disk(world, node);
-                    self.judge_disk(world, node);
+                MonitorEvent::Protocol(node, ProtocolEvent::Compacted { .. }) => {
+                    self.rescan_disk(world, node);
+                    self.check_invariants(world, node);
                 }
-                Fact::Noted(node, Note::Cleared { from }) => {
-                    for slot in self.decided.numbers(from) {
-                        self.hold(world, node, slot, Held::Nothing);
+                MonitorEvent::Protocol(node, ProtocolEvent::Truncated { from }) => {
+                    for slot in self.decided.keys_from(from) {
+                        self.update_holder(world, node, slot, SlotContent::Empty);
                     }
                 }
-                Fact::Noted(
+                MonitorEvent::Protocol(
                     _,
-                    Note::Voters {
+                    ProtocolEvent::VotersCommitted {
                         below,
                         voters,
-                        joining,
+                        new_voters,
                     },
                 ) => self.reconfigure(
                     world,
                     Membership {
                         below,
                         voters,
-                        joining,
+                        joining: new_voters,
                     },
                 ),
-                Fact::Noted(node, Note::Leads { term }) => self.leads(world, node, term),
-                Fact::Noted(_, Note::Wrote { command }) => {
+                MonitorEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
+                    self.on_leader_elected(world, node, term)
+                }
+                MonitorEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
                     self.writes += 1;
-                    self.written = Some(command);
+                    self.last_write = Some(command);
                 }
-                Fact::Noted(_, Note::Dropped { .. } | Note::GaveUp { .. }) => {}
-                Fact::Started(node) => self.look_at_disk(world, node),
-                Fact::DiskLost(node) => {
+                MonitorEvent::Protocol(
+                    _,
+                    ProtocolEvent::Discarded { .. } | ProtocolEvent::Abandoned { .. },
+                ) => {}
+                MonitorEvent::Started(node) => self.rescan_disk(world, node),
+                MonitorEvent::DiskLost(node) => {
                     self.lost_disks.push((world.now(), node));
-                    self.look_at_disk(world, node);
+                    self.rescan_disk(world, node);
                 }
-                Fact::Disturbed => self.calm_since = world.now(),
+                MonitorEvent::ActionApplied => self.last_action_at = world.now(),
             }
         }
     }
 
     /// Recomputes which decided values a node stores, after its durable state changed without
     /// per-slot events.
-    fn look_at_disk<P: Teach>(&mut self, world: &World<P>, node: NodeId) {
-        for slot in self.decided.numbers(0) {
-            self.hold(world, node, slot, disk(world, node, slot));
+    fn rescan_disk<P: Inspect>(&mut self, world: &World<P>, node: NodeId) {
+        for slot in self.decided.keys_from(0) {
+            self.update_holder(world, node, slot, durable_content(world, node, slot));
         }
     }
 
@@ -145,43 +150,44 @@ impl Monitor {
         lost.map(|(_, node)| *node).collect()
     }
 
-    fn judge_disk<P: Protocol>(&mut self, world: &World<P>, node: NodeId) {
+    fn check_invariants<P: Protocol>(&mut self, world: &World<P>, node: NodeId) {
         let durable = &world.nodes[node.index()].durable;
-        if let (None, Some(why)) = (&self.unsound, world.protocol.unsound(durable)) {
-            self.unsound = Some(Break {
+        if let (None, Some(reason)) = (&self.invariant, world.protocol.invariant_violation(durable))
+        {
+            self.invariant = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                why,
+                message: reason,
             });
         }
     }
 
     /// Handles a revoked decision. Another value may now be decided for the slot without violating
     /// agreement.
-    fn on_revoked<P: Teach>(
+    fn on_revoked<P: Inspect>(
         &mut self,
         world: &World<P>,
         node: NodeId,
-        (slot, decree): (Slot, Decree),
+        (slot, decree): (Slot, LogCommand),
         lost: bool,
     ) {
         if self
             .decided
             .get(slot)
-            .is_some_and(|watched| watched.decree == decree)
+            .is_some_and(|decision| decision.value == decree)
         {
             self.decided.remove(slot);
         }
-        if lost && self.taken_back.is_none() {
-            let place = world.protocol.labels().slot_label(slot);
-            self.taken_back = Some(Break {
+        if lost && self.revoked.is_none() {
+            let label = world.protocol.labels().slot_label(slot);
+            self.revoked = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                why: say!(
+                message: say!(
                     "broken.final",
                     who = node,
                     what = decree.command,
-                    place = place
+                    place = label
                 ),
             });
         }
@@ -196,103 +202,115 @@ impl Monitor {
         self.leaders.last().copied()
     }
 
-    fn leads<P: Protocol>(&mut self, world: &World<P>, node: NodeId, term: u32) {
+    fn on_leader_elected<P: Protocol>(&mut self, world: &World<P>, node: NodeId, term: u32) {
         let first = match self.leaders.get(term) {
             Some(first) => *first,
             None => {
-                self.led += 1;
+                self.terms_with_leader += 1;
                 self.leaders.insert(term, node);
                 node
             }
         };
-        if first != node && self.one_leader.is_none() {
-            self.one_leader = Some(Break {
+        if first != node && self.election_safety.is_none() {
+            self.election_safety = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                why: say!("broken.one_leader", one = first, other = node, term = term),
+                message: say!("broken.one_leader", one = first, other = node, term = term),
             });
         }
     }
 
-    fn on_decided<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, decree: Decree) {
-        if let Some(watched) = self.decided.get(slot) {
-            if watched.decree == decree {
+    fn on_decided<P: Inspect>(
+        &mut self,
+        world: &World<P>,
+        node: NodeId,
+        slot: Slot,
+        value: LogCommand,
+    ) {
+        if let Some(decision) = self.decided.get(slot) {
+            if decision.value == value {
                 return;
             }
             if self.agreement.is_none() {
-                let why = say!(
+                let reason = say!(
                     "broken.agreement",
-                    one = watched.first,
-                    this = world.protocol.labels().decision_label(watched.decree),
+                    one = decision.decided_by,
+                    this = world.protocol.labels().decision_label(decision.value),
                     other = node,
-                    that = world.protocol.labels().decision_label(decree),
+                    that = world.protocol.labels().decision_label(value),
                     place = world.protocol.labels().slot_label(slot),
                 );
-                self.agreement = Some(Break {
+                self.agreement = Some(Violation {
                     step: world.steps(),
                     at: world.now(),
-                    why,
+                    message: reason,
                 });
             }
             if world
                 .protocol
-                .could_go_on_without(watched.holders)
+                .quorum_disjoint_from(decision.holders)
                 .is_none()
             {
                 return;
             }
             // The first value was not on a quorum, so the cluster continues with the new one and
             // the later slots are lost as well.
-            self.decided.forget(slot);
+            self.decided.remove_from(slot);
         }
-        if self.decided.is_past(slot) {
+        if self.decided.is_too_old(slot) {
             return; // older than every tracked slot
         }
         self.commits += 1;
-        let all = (0..world.protocol.size()).map(NodeId);
-        let holders = all
-            .filter(|&n| preserves(disk(world, n, slot), decree))
+        let nodes = (0..world.protocol.size()).map(NodeId);
+        let holders = nodes
+            .filter(|&n| preserves(durable_content(world, n, slot), value))
             .collect();
         self.decided.insert(
             slot,
-            Watched {
-                decree,
-                first: node,
+            DecidedSlot {
+                value,
+                decided_by: node,
                 holders,
             },
         );
-        self.check_copies(world, slot);
+        self.check_survival(world, slot);
     }
 
     /// Records what a node durably stores for a slot.
-    fn hold<P: Teach>(&mut self, world: &World<P>, node: NodeId, slot: Slot, held: Held) {
-        let Some(watched) = self.decided.get_mut(slot) else {
+    fn update_holder<P: Inspect>(
+        &mut self,
+        world: &World<P>,
+        node: NodeId,
+        slot: Slot,
+        held: SlotContent,
+    ) {
+        let Some(decision) = self.decided.get_mut(slot) else {
             return;
         };
-        let before = watched.holders;
-        if preserves(held, watched.decree) {
-            watched.holders.insert(node);
+        let before = decision.holders;
+        if preserves(held, decision.value) {
+            decision.holders.insert(node);
         } else {
-            watched.holders.remove(node);
+            decision.holders.remove(node);
         }
-        if watched.holders != before {
-            self.check_copies(world, slot);
+        if decision.holders != before {
+            self.check_survival(world, slot);
         }
     }
 
     /// Returns the most recently decided client command and the nodes that store it.
-    pub fn last<P: Protocol>(&self, world: &World<P>) -> Option<Last> {
-        if let Some(Command::Write { key, value }) = self.written {
-            return Some(written(world, key, value));
+    pub fn last_decision<P: Protocol>(&self, world: &World<P>) -> Option<LastDecision> {
+        if let Some(Command::Write { key, value }) = self.last_write {
+            return Some(locate_write(world, key, value));
         }
-        let mut latest = self.decided.numbers(0).into_iter().rev();
+        let mut latest = self.decided.keys_from(0).into_iter().rev();
         latest.find_map(|slot| {
-            let watched = self.decided.get(slot)?;
-            watched.decree.request?;
-            Some(Last {
+            let decision = self.decided.get(slot)?;
+            decision.value.request?;
+            Some(LastDecision {
                 slot: Some(slot),
-                decree: watched.decree,
-                holders: watched.holders,
+                decree: decision.value,
+                holders: decision.holders,
             })
         })
     }
@@ -306,55 +324,61 @@ impl Monitor {
     }
 
     /// Returns a key on which two running, honest voters disagree, and those two nodes.
-    pub fn apart<P: Protocol>(&self, world: &World<P>) -> Option<(Key, NodeId, NodeId)> {
-        let is_voter = |node| self.membership.is_none_or(|it| it.voters.contains(node));
+    pub fn find_divergence<P: Protocol>(&self, world: &World<P>) -> Option<(Key, NodeId, NodeId)> {
+        let is_voter = |node| {
+            self.membership
+                .is_none_or(|membership| membership.voters.contains(node))
+        };
         let nodes = (0u8..)
             .map(NodeId)
             .zip(&world.nodes)
             .filter(|(node, slot)| {
-                slot.condition == Condition::Up && !slot.lies() && is_voter(*node)
+                slot.status == NodeStatus::Up && !slot.is_byzantine() && is_voter(*node)
             })
             .map(|(node, slot)| (node, &slot.durable, &slot.volatile));
         divergent_replicas(&*world.protocol, nodes)
     }
 
     /// Adopts a newer configuration and checks that all decided values survive under it.
-    fn reconfigure<P: Teach>(&mut self, world: &World<P>, membership: Membership) {
+    fn reconfigure<P: Inspect>(&mut self, world: &World<P>, membership: Membership) {
         if !membership.supersedes(self.membership) {
             return;
         }
         self.membership = Some(membership);
-        for slot in self.decided.numbers(0) {
-            self.check_copies(world, slot);
+        for slot in self.decided.keys_from(0) {
+            self.check_survival(world, slot);
         }
     }
 
-    fn check_copies<P: Teach>(&mut self, world: &World<P>, slot: Slot) {
+    fn check_survival<P: Inspect>(&mut self, world: &World<P>, slot: Slot) {
         // Keep the time of the first violation but describe the highest affected slot, since
         // earlier slots may have been replicated by now.
-        if self.survival.is_some() && slot <= self.unsafe_slot {
+        if self.survival.is_some() && slot <= self.survival_slot {
             return;
         }
-        let Some(watched) = self.decided.get(slot) else {
+        let Some(decision) = self.decided.get(slot) else {
             return;
         };
-        let holders = watched.holders;
-        let Some(group) =
-            survival_violation(&*world.protocol, self.membership, holders, world.liars())
-        else {
+        let holders = decision.holders;
+        let Some(group) = survival_violation(
+            &*world.protocol,
+            self.membership,
+            holders,
+            world.byzantine_nodes(),
+        ) else {
             return;
         };
-        let what = watched.decree.command;
-        let why = if holders.is_empty() {
+        let command = decision.value.command;
+        let reason = if holders.is_empty() {
             say!(
                 "broken.survival.none",
-                what = what,
+                what = command,
                 place = world.protocol.labels().slot_label(slot)
             )
         } else {
             say!(
                 "broken.survival",
-                what = what,
+                what = command,
                 place = world.protocol.labels().slot_label(slot),
                 holders = holders,
                 group = group,
@@ -364,28 +388,36 @@ impl Monitor {
             Some(first) => (first.step, first.at),
             None => (world.steps(), world.now()),
         };
-        self.unsafe_slot = slot;
-        self.survival = Some(Break { step, at, why });
+        self.survival_slot = slot;
+        self.survival = Some(Violation {
+            step,
+            at,
+            message: reason,
+        });
     }
 }
 
 /// Returns the nodes that store a write, for protocols without log slots. If a concurrent write has
 /// overwritten it everywhere, reports the most widely stored value instead.
-fn written<P: Protocol>(world: &World<P>, key: Key, value: u32) -> Last {
-    let stored = |slot: &NodeSlot<P>| world.protocol.stored(&slot.durable, &slot.volatile, key);
+fn locate_write<P: Protocol>(world: &World<P>, key: Key, value: u32) -> LastDecision {
+    let stored = |slot: &SimNode<P>| {
+        world
+            .protocol
+            .local_value(&slot.durable, &slot.volatile, key)
+    };
     let stored: Vec<Option<u32>> = world.nodes.iter().map(stored).collect();
     let holders = |value: u32| -> NodeSet {
         let nodes = (0u8..).map(NodeId).zip(&stored);
-        let have = nodes.filter(|(_, held)| **held == Some(value));
-        have.map(|(node, _)| node).collect()
+        let matching = nodes.filter(|(_, held)| **held == Some(value));
+        matching.map(|(node, _)| node).collect()
     };
-    let there = stored.iter().flatten().copied();
-    let there = there.max_by_key(|held| (*held == value, holders(*held).len()));
-    let value = there.unwrap_or(value);
+    let surviving = stored.iter().flatten().copied();
+    let surviving = surviving.max_by_key(|held| (*held == value, holders(*held).len()));
+    let value = surviving.unwrap_or(value);
     let command = Command::Write { key, value };
-    Last {
+    LastDecision {
         slot: None,
-        decree: Decree {
+        decree: LogCommand {
             request: None,
             command,
         },
@@ -393,8 +425,8 @@ fn written<P: Protocol>(world: &World<P>, key: Key, value: u32) -> Last {
     }
 }
 
-fn disk<P: Protocol>(world: &World<P>, node: NodeId, slot: Slot) -> Held {
+fn durable_content<P: Protocol>(world: &World<P>, node: NodeId, slot: Slot) -> SlotContent {
     world
         .protocol
-        .held(&world.nodes[node.index()].durable, slot)
+        .slot_content(&world.nodes[node.index()].durable, slot)
 }

@@ -4,9 +4,9 @@
 //! evaluates each state from scratch. What it means for a property to hold is defined once, here.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Decree, Key};
+use quorate_core::op::{Key, LogCommand};
 use quorate_protocols::common::quorum::majority;
-use quorate_protocols::{Held, Protocol, Slot};
+use quorate_protocols::{Protocol, Slot, SlotContent};
 
 /// The latest committed cluster configuration, for protocols that support membership changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -39,11 +39,11 @@ impl Membership {
 }
 
 /// Returns whether a slot's durable content preserves `decided`. A compacted slot does.
-pub(crate) fn preserves(content: Held, decided: Decree) -> bool {
+pub(crate) fn preserves(content: SlotContent, decided: LogCommand) -> bool {
     match content {
-        Held::Nothing => false,
-        Held::Value(value) => value == decided,
-        Held::Forgotten => true,
+        SlotContent::Empty => false,
+        SlotContent::Value(value) => value == decided,
+        SlotContent::Compacted => true,
     }
 }
 
@@ -60,7 +60,7 @@ pub(crate) fn survival_violation<P: Protocol>(
     let excluded = holders.union(byzantine);
     match membership {
         Some(membership) => membership.quorum_without(excluded),
-        None => protocol.could_go_on_without(excluded),
+        None => protocol.quorum_disjoint_from(excluded),
     }
 }
 
@@ -74,7 +74,7 @@ pub(crate) fn divergent_replicas<'a, P: Protocol>(
         let mut values = nodes
             .clone()
             .filter(|(node, ..)| protocol.is_replica(*node, key))
-            .map(|(node, durable, volatile)| (node, protocol.stored(durable, volatile, key)));
+            .map(|(node, durable, volatile)| (node, protocol.local_value(durable, volatile, key)));
         let (first, expected) = values.next()?;
         let (other, _) = values.find(|(_, value)| *value != expected)?;
         Some((key, first, other))

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Error, Result, anyhow};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_run::{Run, open};
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::parse;
@@ -80,7 +80,7 @@ impl Input {
 
     /// Reads a scenario, lesson, lecture or task file.
     pub fn read_document(&self) -> Result<Vec<u8>> {
-        self.read_up_to(parse::FILE_MAX)
+        self.read_up_to(parse::MAX_FILE_BYTES)
     }
 
     pub fn read_scenario(&self, lang: Lang) -> Result<ScenarioFile> {
@@ -96,7 +96,7 @@ impl Input {
     }
 
     /// Converts a localizable message about this input into an error.
-    pub fn error(&self, message: &Say, lang: Lang) -> Error {
+    pub fn error(&self, message: &LocalizedMsg, lang: Lang) -> Error {
         anyhow!("{self}: {}", render(message, lang))
     }
 }
@@ -107,7 +107,7 @@ pub fn default_end(file: &ScenarioFile) -> Micros {
         Some(expect) => expect.until,
         None => {
             let last_action = file.plan.last().map_or(Micros::ZERO, |action| action.at);
-            last_action.plus(SETTLE_TIME)
+            last_action.saturating_add(SETTLE_TIME)
         }
     }
 }

@@ -5,8 +5,8 @@
 
 use std::fmt;
 
-use crate::ids::{CLIENTS_MAX, ClientId, NODES_MAX};
-use crate::localized::Say;
+use crate::ids::{ClientId, MAX_CLIENTS, MAX_NODES};
+use crate::localized::LocalizedMsg;
 use crate::op::Key;
 use crate::say;
 
@@ -56,10 +56,10 @@ impl ExpectedValue {
     }
 
     /// Returns the localized error message.
-    pub fn message(self) -> Say {
+    pub fn message(self) -> LocalizedMsg {
         match self {
-            Self::Node => say!("file.node", most = NODES_MAX),
-            Self::Client => say!("file.client", last = ClientId(CLIENTS_MAX - 1)),
+            Self::Node => say!("file.node", most = MAX_NODES),
+            Self::Client => say!("file.client", last = ClientId(MAX_CLIENTS - 1)),
             Self::Key => {
                 let letters: Vec<String> = (0..Key::COUNT)
                     .map(|key| Key(key).letter().to_string())

@@ -6,10 +6,10 @@
 use serde::{Deserialize, Serialize};
 
 /// The maximum cluster size. Must stay below 128, the capacity of a [`NodeSet`].
-pub const NODES_MAX: u8 = 101;
+pub const MAX_NODES: u8 = 101;
 
 /// The maximum number of clients. Nodes and clients together must number fewer than 128.
-pub const CLIENTS_MAX: u8 = 16;
+pub const MAX_CLIENTS: u8 = 16;
 
 /// A zero-based node id. The UI and JSON files use the one-based [`NodeId::label`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -51,38 +51,38 @@ impl ClientId {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
-pub enum Peer {
+pub enum Endpoint {
     Node(NodeId),
     Client(ClientId),
 }
 
-impl Peer {
+impl Endpoint {
     /// Returns the node id, or `None` for a client.
     pub fn node(self) -> Option<NodeId> {
         match self {
-            Peer::Node(node) => Some(node),
-            Peer::Client(_) => None,
+            Endpoint::Node(node) => Some(node),
+            Endpoint::Client(_) => None,
         }
     }
 
     /// Returns the node's number or the client's letter.
-    pub fn short(self) -> String {
+    pub fn short_label(self) -> String {
         match self {
-            Peer::Node(node) => node.label().to_string(),
-            Peer::Client(client) => client.letter().to_string(),
+            Endpoint::Node(node) => node.label().to_string(),
+            Endpoint::Client(client) => client.letter().to_string(),
         }
     }
 }
 
-impl From<NodeId> for Peer {
+impl From<NodeId> for Endpoint {
     fn from(node: NodeId) -> Self {
-        Peer::Node(node)
+        Endpoint::Node(node)
     }
 }
 
-impl From<ClientId> for Peer {
+impl From<ClientId> for Endpoint {
     fn from(client: ClientId) -> Self {
-        Peer::Client(client)
+        Endpoint::Client(client)
     }
 }
 
@@ -104,11 +104,11 @@ impl Micros {
         self.0 as f64 / 1_000.0
     }
 
-    pub fn plus(self, other: Micros) -> Micros {
+    pub fn saturating_add(self, other: Micros) -> Micros {
         Micros(self.0.saturating_add(other.0))
     }
 
-    pub fn minus(self, other: Micros) -> Micros {
+    pub fn saturating_sub(self, other: Micros) -> Micros {
         Micros(self.0.saturating_sub(other.0))
     }
 }
@@ -125,7 +125,7 @@ impl NodeSet {
 
     /// Returns the set of the nodes `0..n`.
     pub fn all(n: u8) -> NodeSet {
-        debug_assert!(n <= NODES_MAX, "a cluster has at most {NODES_MAX} nodes");
+        debug_assert!(n <= MAX_NODES, "a cluster has at most {MAX_NODES} nodes");
         NodeSet(if n >= 128 {
             u128::MAX
         } else {
@@ -139,9 +139,9 @@ impl NodeSet {
 
     /// Adds a node and returns whether it was newly inserted.
     pub fn insert(&mut self, node: NodeId) -> bool {
-        let new = !self.contains(node);
+        let inserted = !self.contains(node);
         self.0 |= 1u128 << node.0;
-        new
+        inserted
     }
 
     pub fn remove(&mut self, node: NodeId) {
@@ -182,13 +182,13 @@ impl NodeSet {
 
     /// Iterates over the nodes in ascending order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        let mut rest = self.0;
+        let mut remaining = self.0;
         std::iter::from_fn(move || {
-            if rest == 0 {
+            if remaining == 0 {
                 return None;
             }
-            let lowest = rest.trailing_zeros() as u8;
-            rest &= rest - 1;
+            let lowest = remaining.trailing_zeros() as u8;
+            remaining &= remaining - 1;
             Some(NodeId(lowest))
         })
     }
@@ -217,71 +217,73 @@ impl From<NodeSet> for Vec<NodeId> {
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize, Deserialize,
 )]
-#[serde(from = "Vec<Peer>", into = "Vec<Peer>")]
-pub struct Peers {
+#[serde(from = "Vec<Endpoint>", into = "Vec<Endpoint>")]
+pub struct EndpointSet {
     pub nodes: NodeSet,
     /// Bit `i` is set if client `i` is a member.
     clients: u16,
 }
 
-impl Peers {
-    pub fn contains(self, peer: Peer) -> bool {
-        match peer {
-            Peer::Node(node) => self.nodes.contains(node),
-            Peer::Client(client) => client.0 < CLIENTS_MAX && self.clients >> client.0 & 1 == 1,
+impl EndpointSet {
+    pub fn contains(self, endpoint: Endpoint) -> bool {
+        match endpoint {
+            Endpoint::Node(node) => self.nodes.contains(node),
+            Endpoint::Client(client) => client.0 < MAX_CLIENTS && self.clients >> client.0 & 1 == 1,
         }
     }
 
-    /// Returns the set with `peer` added.
-    pub fn with(mut self, peer: Peer) -> Peers {
-        match peer {
-            Peer::Node(node) => self.nodes = self.nodes.with(node),
-            Peer::Client(client) => self.clients |= 1 << client.0,
+    /// Returns the set with `endpoint` added.
+    pub fn with(mut self, endpoint: Endpoint) -> EndpointSet {
+        match endpoint {
+            Endpoint::Node(node) => self.nodes = self.nodes.with(node),
+            Endpoint::Client(client) => self.clients |= 1 << client.0,
         }
         self
     }
 
-    /// Returns the set with `peer` removed.
-    pub fn without(mut self, peer: Peer) -> Peers {
-        match peer {
-            Peer::Node(node) => self.nodes = self.nodes.without(node),
-            Peer::Client(client) => self.clients &= !(1 << client.0),
+    /// Returns the set with `endpoint` removed.
+    pub fn without(mut self, endpoint: Endpoint) -> EndpointSet {
+        match endpoint {
+            Endpoint::Node(node) => self.nodes = self.nodes.without(node),
+            Endpoint::Client(client) => self.clients &= !(1 << client.0),
         }
         self
     }
 
     pub fn is_empty(self) -> bool {
-        self == Peers::default()
+        self == EndpointSet::default()
     }
 
     /// Iterates over the nodes and then the clients, each in ascending order.
-    pub fn iter(self) -> impl Iterator<Item = Peer> {
-        let clients = (0..CLIENTS_MAX).filter(move |client| self.clients >> client & 1 == 1);
-        let nodes = self.nodes.iter().map(Peer::Node);
-        nodes.chain(clients.map(|client| Peer::Client(ClientId(client))))
+    pub fn iter(self) -> impl Iterator<Item = Endpoint> {
+        let clients = (0..MAX_CLIENTS).filter(move |client| self.clients >> client & 1 == 1);
+        let nodes = self.nodes.iter().map(Endpoint::Node);
+        nodes.chain(clients.map(|client| Endpoint::Client(ClientId(client))))
     }
 }
 
-impl FromIterator<Peer> for Peers {
-    fn from_iter<T: IntoIterator<Item = Peer>>(peers: T) -> Self {
-        peers.into_iter().fold(Peers::default(), Peers::with)
+impl FromIterator<Endpoint> for EndpointSet {
+    fn from_iter<T: IntoIterator<Item = Endpoint>>(endpoints: T) -> Self {
+        endpoints
+            .into_iter()
+            .fold(EndpointSet::default(), EndpointSet::with)
     }
 }
 
-impl From<Vec<Peer>> for Peers {
-    fn from(peers: Vec<Peer>) -> Self {
+impl From<Vec<Endpoint>> for EndpointSet {
+    fn from(endpoints: Vec<Endpoint>) -> Self {
         // Drop ids that do not fit in the masks, as `NodeSet` does.
-        let fits = |peer: &Peer| match peer {
-            Peer::Node(node) => node.0 < 128,
-            Peer::Client(client) => client.0 < CLIENTS_MAX,
+        let in_range = |endpoint: &Endpoint| match endpoint {
+            Endpoint::Node(node) => node.0 < 128,
+            Endpoint::Client(client) => client.0 < MAX_CLIENTS,
         };
-        peers.into_iter().filter(fits).collect()
+        endpoints.into_iter().filter(in_range).collect()
     }
 }
 
-impl From<Peers> for Vec<Peer> {
-    fn from(peers: Peers) -> Self {
-        peers.iter().collect()
+impl From<EndpointSet> for Vec<Endpoint> {
+    fn from(endpoints: EndpointSet) -> Self {
+        endpoints.iter().collect()
     }
 }
 
@@ -290,7 +292,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_set_lists_its_members_in_order() {
+    fn node_set_iterates_in_ascending_order() {
         let set: NodeSet = [NodeId(100), NodeId(3), NodeId(0)].into_iter().collect();
         assert_eq!(set.iter().map(|n| n.0).collect::<Vec<_>>(), [0, 3, 100]);
         assert_eq!(set.len(), 3);

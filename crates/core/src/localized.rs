@@ -8,29 +8,29 @@ use crate::op::Command;
 
 /// A language-independent message: a catalog key and the values of its placeholders.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Say {
+pub struct LocalizedMsg {
     pub key: TextKey,
-    pub args: Vec<(&'static str, Arg)>,
+    pub args: Vec<(&'static str, MsgArg)>,
 }
 
 /// The value of a placeholder in a message.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Arg {
+pub enum MsgArg {
     Number(i64),
     Node(NodeId),
     Nodes(NodeSet),
     /// A set of nodes rendered as letters, for views in which numbers denote values.
-    Letters(NodeSet),
+    NodeLetters(NodeSet),
     Client(ClientId),
     Command(Command),
-    Span(Micros),
+    Duration(Micros),
     /// A nested message.
-    Say(Box<Say>),
+    Message(Box<LocalizedMsg>),
     /// Text that is inserted untranslated, such as a name from a file.
-    Word(String),
+    Verbatim(String),
 }
 
-/// Creates a [`Say`](crate::localized::Say) from a message key and named arguments.
+/// Creates a [`LocalizedMsg`](crate::localized::LocalizedMsg) from a message key and named arguments.
 ///
 /// ```
 /// use quorate_core::i18n::{Lang, render};
@@ -58,7 +58,7 @@ pub enum Arg {
 #[macro_export]
 macro_rules! say {
     ($key:literal $(, $name:ident = $value:expr)* $(,)?) => {
-        $crate::localized::Say {
+        $crate::localized::LocalizedMsg {
             key: {
                 const KEY: $crate::i18n::TextKey = $crate::key!($key);
                 const _: () = assert!(
@@ -67,55 +67,55 @@ macro_rules! say {
                 );
                 KEY
             },
-            args: vec![$((stringify!($name), $crate::localized::Arg::from($value))),*],
+            args: vec![$((stringify!($name), $crate::localized::MsgArg::from($value))),*],
         }
     };
 }
 
 /// Converts the key of a message without placeholders.
-impl From<TextKey> for Say {
-    fn from(key: TextKey) -> Say {
+impl From<TextKey> for LocalizedMsg {
+    fn from(key: TextKey) -> LocalizedMsg {
         debug_assert!(key.accepts(&[]), "`{key}` has placeholders");
         let args = Vec::new();
-        Say { key, args }
+        LocalizedMsg { key, args }
     }
 }
 
 macro_rules! arg_from {
     ($($from:ty => |$value:ident| $make:expr;)*) => {
-        $(impl From<$from> for Arg {
-            fn from($value: $from) -> Arg { $make }
+        $(impl From<$from> for MsgArg {
+            fn from($value: $from) -> MsgArg { $make }
         })*
     };
 }
 
 arg_from! {
-    u8 => |n| Arg::Number(n.into());
-    u32 => |n| Arg::Number(n.into());
-    i64 => |n| Arg::Number(n);
-    u64 => |n| Arg::Number(n.min(i64::MAX as u64) as i64);
-    NodeId => |node| Arg::Node(node);
-    NodeSet => |nodes| Arg::Nodes(nodes);
-    ClientId => |client| Arg::Client(client);
-    Command => |command| Arg::Command(command);
-    Micros => |duration| Arg::Span(duration);
-    &str => |text| Arg::Word(text.to_owned());
-    String => |text| Arg::Word(text);
-    TextKey => |key| Arg::Say(Box::new(key.into()));
-    Say => |message| Arg::Say(Box::new(message));
+    u8 => |n| MsgArg::Number(n.into());
+    u32 => |n| MsgArg::Number(n.into());
+    i64 => |n| MsgArg::Number(n);
+    u64 => |n| MsgArg::Number(n.min(i64::MAX as u64) as i64);
+    NodeId => |node| MsgArg::Node(node);
+    NodeSet => |nodes| MsgArg::Nodes(nodes);
+    ClientId => |client| MsgArg::Client(client);
+    Command => |command| MsgArg::Command(command);
+    Micros => |duration| MsgArg::Duration(duration);
+    &str => |text| MsgArg::Verbatim(text.to_owned());
+    String => |text| MsgArg::Verbatim(text);
+    TextKey => |key| MsgArg::Message(Box::new(key.into()));
+    LocalizedMsg => |message| MsgArg::Message(Box::new(message));
 }
 
 /// User-supplied text in English and Chinese. A missing translation is the empty string.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Words {
+pub struct LocalizedString {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub en: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub zh: String,
 }
 
-impl Words {
+impl LocalizedString {
     pub fn is_empty(&self) -> bool {
         self.en.is_empty() && self.zh.is_empty()
     }

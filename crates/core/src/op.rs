@@ -29,7 +29,7 @@ impl Key {
 pub enum Command {
     /// Fills a gap in a log. Never issued by a client.
     #[cfg_attr(feature = "schema", schemars(skip))]
-    Nothing,
+    Noop,
     Write {
         key: Key,
         #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
@@ -39,7 +39,8 @@ pub enum Command {
         key: Key,
     },
     /// Compare-and-swap: atomically writes `to` if the current value is `from`.
-    Swap {
+    #[serde(rename = "swap")]
+    CompareAndSwap {
         key: Key,
         #[cfg_attr(
             feature = "schema",
@@ -51,11 +52,12 @@ pub enum Command {
     },
     /// A membership change. Never issued by a client.
     ///
-    /// The log stores the configuration separately. `mark` only distinguishes configurations from
+    /// The log stores the configuration separately. `config_tag` only distinguishes configurations from
     /// each other and may encode the voters; see [`Command::new_voters`].
     #[cfg_attr(feature = "schema", schemars(skip))]
-    Members {
-        mark: u32,
+    Reconfigure {
+        #[serde(rename = "mark")]
+        config_tag: u32,
     },
     /// Appends a decimal digit from 1 to 9 to the current value.
     Append {
@@ -67,24 +69,29 @@ pub enum Command {
 
 impl Command {
     /// Set in a configuration tag whose lower 31 bits are a bit mask of the voters.
-    pub const VOTERS: u32 = 1 << 31;
+    pub const VOTER_MASK_FLAG: u32 = 1 << 31;
 
     /// Encodes `voters` as a configuration tag, or returns `None` if a node id is 31 or higher.
-    pub fn mark_of_voters(voters: NodeSet) -> Option<u32> {
+    pub fn encode_voters(voters: NodeSet) -> Option<u32> {
         let fits = voters.iter().all(|node| node.0 < 31);
         fits.then(|| {
             voters
                 .iter()
-                .fold(Self::VOTERS, |mark, node| mark | 1 << node.0)
+                .fold(Self::VOTER_MASK_FLAG, |config_tag, node| {
+                    config_tag | 1 << node.0
+                })
         })
     }
 
     /// Returns the voters after a membership change, if its tag encodes them.
     pub fn new_voters(self) -> Option<NodeSet> {
         match self {
-            Command::Members { mark } if mark & Self::VOTERS != 0 => {
-                Some((0..31).filter(|i| mark >> i & 1 == 1).map(NodeId).collect())
-            }
+            Command::Reconfigure { config_tag } if config_tag & Self::VOTER_MASK_FLAG != 0 => Some(
+                (0..31)
+                    .filter(|i| config_tag >> i & 1 == 1)
+                    .map(NodeId)
+                    .collect(),
+            ),
             _ => None,
         }
     }
@@ -92,10 +99,10 @@ impl Command {
     /// Returns the key that the command accesses, or `None` for an internal command.
     pub fn key(self) -> Option<Key> {
         match self {
-            Command::Nothing | Command::Members { .. } => None,
+            Command::Noop | Command::Reconfigure { .. } => None,
             Command::Write { key, .. }
             | Command::Read { key }
-            | Command::Swap { key, .. }
+            | Command::CompareAndSwap { key, .. }
             | Command::Append { key, .. } => Some(key),
         }
     }
@@ -105,9 +112,10 @@ impl Command {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum Order {
+pub enum AdminCommand {
     /// Transfers leadership to the node.
-    HandOver(NodeId),
+    #[serde(rename = "hand_over")]
+    TransferLeadership(NodeId),
     /// Adds the node as a non-voting member.
     AddLearner(NodeId),
     /// Adds the node as a voting member.
@@ -115,7 +123,8 @@ pub enum Order {
     /// Removes the node from the cluster.
     Remove(NodeId),
     /// Replaces the set of voting members.
-    Voters(NodeSet),
+    #[serde(rename = "voters")]
+    SetVoters(NodeSet),
 }
 
 /// Uniquely identifies a client request across retries.
@@ -131,17 +140,17 @@ pub struct RequestId {
 
 /// The value that protocols agree on: a command and the request that submitted it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Decree {
+pub struct LogCommand {
     /// `None` if no client submitted the command, as for a no-op.
     pub request: Option<RequestId>,
     pub command: Command,
 }
 
-impl Decree {
+impl LogCommand {
     /// The no-op that a new leader proposes for a slot with no known value.
-    pub const GAP: Decree = Decree {
+    pub const NOOP: LogCommand = LogCommand {
         request: None,
-        command: Command::Nothing,
+        command: Command::Noop,
     };
 }
 
@@ -155,9 +164,9 @@ pub enum Response {
     /// No leader is known yet. The client should retry later.
     Busy,
     /// The result of a compare-and-swap.
-    Swapped { worked: bool },
+    Swapped { succeeded: bool },
     /// The node claims that the operation did not take effect and never will.
     Failed,
     /// The operation may have taken effect, may do so later, or may never do so.
-    Unsure,
+    Indeterminate,
 }

@@ -4,7 +4,9 @@ use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
-use crate::ids::{CLIENTS_MAX, ClientId, Micros, NODES_MAX, NodeId, NodeSet, Peer, Peers};
+use crate::ids::{
+    ClientId, Endpoint, EndpointSet, MAX_CLIENTS, MAX_NODES, Micros, NodeId, NodeSet,
+};
 use crate::op::Key;
 
 macro_rules! impl_json_schema {
@@ -25,13 +27,13 @@ impl_json_schema!(NodeId, |_| {
     "description": "The number of a node, from 1.",
     "type": "integer",
     "minimum": 1,
-    "maximum": NODES_MAX,
+    "maximum": MAX_NODES,
 });
 
 impl_json_schema!(ClientId, |_| {
     "description": "The letter of a client, from A.",
     "type": "string",
-    "pattern": format!("^[A-{}]$", ClientId(CLIENTS_MAX - 1).letter()),
+    "pattern": format!("^[A-{}]$", ClientId(MAX_CLIENTS - 1).letter()),
 });
 
 impl_json_schema!(Key, |_| {
@@ -50,11 +52,11 @@ impl_json_schema!(NodeSet, |generator| {
     "items": generator.subschema_for::<NodeId>(),
 });
 
-impl_json_schema!(Peers, |generator| {
+impl_json_schema!(EndpointSet, |generator| {
     "type": "array",
-    "items": generator.subschema_for::<Peer>(),
+    "items": generator.subschema_for::<Endpoint>(),
     "minItems": 1,
-    "maxItems": NODES_MAX + CLIENTS_MAX,
+    "maxItems": MAX_NODES + MAX_CLIENTS,
 });
 
 /// A stored value or `null`. Unlike an `Option` field, a field with this schema is required.

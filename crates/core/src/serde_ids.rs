@@ -9,27 +9,27 @@ use serde::de::{Error, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::expected::ExpectedValue;
-use crate::ids::{ClientId, Micros, NODES_MAX, NodeId};
+use crate::ids::{ClientId, MAX_NODES, Micros, NodeId};
 use crate::op::Key;
 
 impl Serialize for NodeId {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        if to.is_human_readable() {
-            to.serialize_u32(self.label())
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            serializer.serialize_u32(self.label())
         } else {
-            to.serialize_u8(self.0)
+            serializer.serialize_u8(self.0)
         }
     }
 }
 
 impl<'de> Deserialize<'de> for NodeId {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        if !from.is_human_readable() {
-            return u8::deserialize(from).map(NodeId);
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if !deserializer.is_human_readable() {
+            return u8::deserialize(deserializer).map(NodeId);
         }
         // Treat any other type as 0, so that it gets the same error as an out-of-range number.
-        match u64::deserialize(from).unwrap_or_default() {
-            label @ 1.. if label <= NODES_MAX.into() => Ok(NodeId((label - 1) as u8)),
+        match u64::deserialize(deserializer).unwrap_or_default() {
+            label @ 1.. if label <= MAX_NODES.into() => Ok(NodeId((label - 1) as u8)),
             label => Err(D::Error::invalid_value(
                 Unexpected::Unsigned(label),
                 &ExpectedValue::Node,
@@ -39,21 +39,21 @@ impl<'de> Deserialize<'de> for NodeId {
 }
 
 impl Serialize for ClientId {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        if to.is_human_readable() {
-            to.serialize_char(self.letter())
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            serializer.serialize_char(self.letter())
         } else {
-            to.serialize_u8(self.0)
+            serializer.serialize_u8(self.0)
         }
     }
 }
 
 impl<'de> Deserialize<'de> for ClientId {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        if !from.is_human_readable() {
-            return u8::deserialize(from).map(ClientId);
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if !deserializer.is_human_readable() {
+            return u8::deserialize(deserializer).map(ClientId);
         }
-        match char::deserialize(from)? {
+        match char::deserialize(deserializer)? {
             letter @ 'A'..='Z' => Ok(ClientId(letter as u8 - b'A')),
             other => Err(D::Error::invalid_value(
                 Unexpected::Char(other),
@@ -64,21 +64,21 @@ impl<'de> Deserialize<'de> for ClientId {
 }
 
 impl Serialize for Key {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        if to.is_human_readable() {
-            to.serialize_char(self.letter())
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            serializer.serialize_char(self.letter())
         } else {
-            to.serialize_u8(self.0)
+            serializer.serialize_u8(self.0)
         }
     }
 }
 
 impl<'de> Deserialize<'de> for Key {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        if !from.is_human_readable() {
-            return u8::deserialize(from).map(Key);
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if !deserializer.is_human_readable() {
+            return u8::deserialize(deserializer).map(Key);
         }
-        let letter = char::deserialize(from)?;
+        let letter = char::deserialize(deserializer)?;
         let found = (0..Key::COUNT).map(Key).find(|key| key.letter() == letter);
         found.ok_or_else(|| D::Error::invalid_value(Unexpected::Char(letter), &ExpectedValue::Key))
     }
@@ -87,22 +87,22 @@ impl<'de> Deserialize<'de> for Key {
 /// Human-readable formats accept a string with a unit (`"620ms"`, `"2.6s"`) or a number of
 /// microseconds.
 impl<'de> Deserialize<'de> for Micros {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        if from.is_human_readable() {
-            from.deserialize_any(Time)
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if deserializer.is_human_readable() {
+            deserializer.deserialize_any(MicrosVisitor)
         } else {
-            u64::deserialize(from).map(Micros)
+            u64::deserialize(deserializer).map(Micros)
         }
     }
 }
 
-struct Time;
+struct MicrosVisitor;
 
-impl Visitor<'_> for Time {
+impl Visitor<'_> for MicrosVisitor {
     type Value = Micros;
 
-    fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str(ExpectedValue::Time.description())
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(ExpectedValue::Time.description())
     }
 
     fn visit_u64<E: Error>(self, micros: u64) -> Result<Micros, E> {
@@ -110,7 +110,7 @@ impl Visitor<'_> for Time {
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<Micros, E> {
-        let micros = micros_of(text).map(Micros);
+        let micros = parse_micros(text).map(Micros);
         micros.ok_or_else(|| E::invalid_value(Unexpected::Str(text), &self))
     }
 }
@@ -119,16 +119,20 @@ impl Visitor<'_> for Time {
 ///
 /// Avoids floating point so that the result is exact. Returns `None` on invalid syntax, overflow,
 /// or more precision than one microsecond.
-pub fn micros_of(text: &str) -> Option<u64> {
-    let (number, places) = match text.strip_suffix("ms") {
+pub fn parse_micros(text: &str) -> Option<u64> {
+    let (number, decimal_places) = match text.strip_suffix("ms") {
         Some(millis) => (millis, 3),
         None => (text.strip_suffix('s')?, 6),
     };
     let number = number.strip_suffix(' ').unwrap_or(number);
-    let (whole, part) = number.split_once('.').unwrap_or((number, "0"));
-    let digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-    let fits = digits(whole) && digits(part) && part.len() <= places;
-    fits.then(|| format!("{whole}{part:0<places$}").parse().ok())?
+    let (integer, fraction) = number.split_once('.').unwrap_or((number, "0"));
+    let is_digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
+    let is_valid = is_digits(integer) && is_digits(fraction) && fraction.len() <= decimal_places;
+    is_valid.then(|| {
+        format!("{integer}{fraction:0<decimal_places$}")
+            .parse()
+            .ok()
+    })?
 }
 
 #[cfg(test)]
@@ -136,20 +140,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn people_count_from_one_and_links_from_zero() {
-        let named = serde_json::to_string(&(NodeId(0), ClientId(1), Key(2)))
+    fn ids_are_labels_in_json_and_indices_in_postcard() {
+        let json = serde_json::to_string(&(NodeId(0), ClientId(1), Key(2)))
             .expect("ids serialize to JSON");
-        assert_eq!(named, r#"[1,"B","z"]"#);
-        let read: (NodeId, ClientId, Key) =
-            serde_json::from_str(&named).expect("serialized ids parse");
-        assert_eq!(read, (NodeId(0), ClientId(1), Key(2)));
-        let packed = postcard::to_allocvec(&(NodeId(0), ClientId(1), Key(2)))
+        assert_eq!(json, r#"[1,"B","z"]"#);
+        let parsed: (NodeId, ClientId, Key) =
+            serde_json::from_str(&json).expect("serialized ids parse");
+        assert_eq!(parsed, (NodeId(0), ClientId(1), Key(2)));
+        let bytes = postcard::to_allocvec(&(NodeId(0), ClientId(1), Key(2)))
             .expect("ids serialize to postcard");
-        assert_eq!(packed, [0, 1, 2]);
+        assert_eq!(bytes, [0, 1, 2]);
     }
 
     #[test]
-    fn names_of_nobody_are_refused() {
+    fn invalid_ids_are_rejected() {
         for text in ["0", "102", "-1", "1.5", "4294967296", "\"1\""] {
             assert!(serde_json::from_str::<NodeId>(text).is_err(), "{text}");
         }
@@ -158,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn times_may_have_units() {
+    fn times_accept_unit_suffixes() {
         for (text, micros) in [
             ("620000", 620_000),
             ("\"620ms\"", 620_000),
@@ -167,8 +171,8 @@ mod tests {
             ("\"250 ms\"", 250_000),
             ("\"1.000001s\"", 1_000_001),
         ] {
-            let read: Micros = serde_json::from_str(text).expect(text);
-            assert_eq!(read, Micros(micros), "{text}");
+            let parsed: Micros = serde_json::from_str(text).expect(text);
+            assert_eq!(parsed, Micros(micros), "{text}");
         }
         for text in [
             "-1",
@@ -185,7 +189,7 @@ mod tests {
         ] {
             assert!(serde_json::from_str::<Micros>(text).is_err(), "{text}");
         }
-        let packed = postcard::to_allocvec(&Micros(5)).expect("times serialize to postcard");
-        assert_eq!(postcard::from_bytes(&packed), Ok(Micros(5)));
+        let bytes = postcard::to_allocvec(&Micros(5)).expect("times serialize to postcard");
+        assert_eq!(postcard::from_bytes(&bytes), Ok(Micros(5)));
     }
 }

@@ -6,8 +6,8 @@ use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::common::quorum::majority;
 use quorate_protocols::params::ParamValue;
-use quorate_run::sweep::{Summary, Sweep};
-use quorate_sim::action::{Action, Intervention};
+use quorate_run::sweep::{Sweep, SweepSummary};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, catalog};
 
@@ -15,25 +15,25 @@ use crate::formulas::{chains, quorums};
 
 /// A plot of one quantity, computed both by formulas and by simulation.
 ///
-/// The function pointers take the current slider values, in the order of `knobs`.
-pub struct Question {
+/// The function pointers take the current slider values, in the order of `sliders`.
+pub struct Experiment {
     pub id: &'static str,
     /// The question that the experiment answers.
-    pub asks: TextKey,
-    pub across: TextKey,
-    pub up: TextKey,
-    pub unit: Unit,
-    pub knobs: &'static [Knob],
+    pub question: TextKey,
+    pub x_label: TextKey,
+    pub y_label: TextKey,
+    pub unit: AxisUnit,
+    pub sliders: &'static [Slider],
     /// Returns the x values, which must be evenly spaced.
-    pub range: fn(&[u32]) -> Vec<u32>,
+    pub x_values: fn(&[u32]) -> Vec<u32>,
     /// The formulas to plot. The first must be exact.
     pub curves: &'static [Curve],
-    pub runs: Runs,
+    pub simulation: MonteCarlo,
 }
 
 /// The unit and scale of the y axis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Unit {
+pub enum AxisUnit {
     /// A fraction from 0 to 1, shown as a percentage.
     Percent,
     /// A percentage on a logarithmic scale, on which 90 %, 99 % and 99.9 % are evenly spaced.
@@ -42,325 +42,344 @@ pub enum Unit {
 }
 
 /// An experiment parameter that the user sets with a slider. The bounds are inclusive.
-pub struct Knob {
+pub struct Slider {
     pub id: &'static str,
     pub name: TextKey,
-    pub from: u32,
-    pub to: u32,
-    pub usual: u32,
+    pub min: u32,
+    pub max: u32,
+    pub default: u32,
 }
 
 /// How well a curve describes the simulated system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Worth {
+pub enum Accuracy {
     Exact,
     /// An approximation, or exact for a simpler model.
-    Near,
+    Approximate,
     /// Asserted by one of the source articles, and not necessarily true.
     Claimed,
 }
 
 /// A formula to plot.
 pub struct Curve {
-    pub worth: Worth,
+    pub accuracy: Accuracy,
     pub name: TextKey,
     /// Computes y from the slider values and x.
-    pub of: fn(&[u32], u32) -> f64,
+    pub evaluate: fn(&[u32], u32) -> f64,
 }
 
 /// The Monte Carlo side of an experiment.
-pub struct Runs {
+pub struct MonteCarlo {
     /// Builds the seed sweep for the slider values and x.
     pub sweep: fn(&[u32], u32) -> Sweep,
     /// Extracts y from the results of the sweep.
-    pub measured: fn(&Summary) -> Measured,
+    pub estimate: fn(&SweepSummary) -> Estimate,
 }
 
 /// An estimate and its standard error.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Measured {
+pub struct Estimate {
     pub value: f64,
-    pub error: f64,
+    pub standard_error: f64,
 }
 
-const fn knob(id: &'static str, name: TextKey, range: (u32, u32), usual: u32) -> Knob {
-    Knob {
+const fn slider(id: &'static str, name: TextKey, range: (u32, u32), default: u32) -> Slider {
+    Slider {
         id,
         name,
-        from: range.0,
-        to: range.1,
-        usual,
+        min: range.0,
+        max: range.1,
+        default,
     }
 }
 
-const NODES: Knob = knob("nodes", key!("numbers.knob.nodes"), (1, 15), 5);
+const NODES: Slider = slider("nodes", key!("numbers.knob.nodes"), (1, 15), 5);
 
 /// The mean one-way message delay in the simulations.
-const DELAY: Micros = Micros::from_millis(40);
+const MEAN_DELAY: Micros = Micros::from_millis(40);
 
-pub const QUESTIONS: [Question; 7] = [
-    Question {
+pub const EXPERIMENTS: [Experiment; 7] = [
+    Experiment {
         id: "availability",
-        asks: key!("numbers.availability"),
-        across: key!("numbers.nodes"),
-        up: key!("numbers.availability.up"),
-        unit: Unit::Nines,
-        knobs: &[knob("up", key!("numbers.knob.up"), (50, 99), 90)],
-        range: |_| (1..=11).collect(),
+        question: key!("numbers.availability"),
+        x_label: key!("numbers.nodes"),
+        y_label: key!("numbers.availability.up"),
+        unit: AxisUnit::Nines,
+        sliders: &[slider("up", key!("numbers.knob.up"), (50, 99), 90)],
+        x_values: |_| (1..=11).collect(),
         curves: &[
             Curve {
-                worth: Worth::Exact,
+                accuracy: Accuracy::Exact,
                 name: key!("numbers.availability.exact"),
-                of: |set, nodes| quorums::availability(nodes, nodes / 2 + 1, part(set[0])),
+                evaluate: |params, nodes| {
+                    quorums::availability(nodes, nodes / 2 + 1, fraction(params[0]))
+                },
             },
             Curve {
-                worth: Worth::Claimed,
+                accuracy: Accuracy::Claimed,
                 name: key!("numbers.availability.claimed"),
-                of: |_, nodes| {
-                    let need = nodes / 2 + 1;
-                    quorums::choose(nodes, need) / libm::pow(2.0, nodes.into())
+                evaluate: |_, nodes| {
+                    let quorum = nodes / 2 + 1;
+                    quorums::binomial(nodes, quorum) / libm::pow(2.0, nodes.into())
                 },
             },
         ],
-        runs: Runs {
-            sweep: |set, nodes| {
-                let scenario = register(nodes, &[], Delay::Fixed(DELAY), &[read(100)]);
+        simulation: MonteCarlo {
+            sweep: |params, nodes| {
+                let scenario =
+                    register_scenario(nodes, &[], Delay::Fixed(MEAN_DELAY), &[read(100)]);
                 Sweep {
-                    up_permille: set[0] as u16 * 10,
+                    up_permille: params[0] as u16 * 10,
                     ..Sweep::new(scenario, Micros::from_millis(10_000))
                 }
             },
-            measured: |all| proportion(all.served, all.runs),
+            estimate: |summary| proportion(summary.fully_served_runs, summary.runs),
         },
     },
-    Question {
+    Experiment {
         id: "wait",
-        asks: key!("numbers.wait"),
-        across: key!("numbers.wait.across"),
-        up: key!("numbers.wait.up"),
-        unit: Unit::Plain,
-        knobs: &[NODES],
-        range: |set| (1..=set[0]).collect(),
+        question: key!("numbers.wait"),
+        x_label: key!("numbers.wait.across"),
+        y_label: key!("numbers.wait.up"),
+        unit: AxisUnit::Plain,
+        sliders: &[NODES],
+        x_values: |params| (1..=params[0]).collect(),
         curves: &[
             Curve {
-                worth: Worth::Exact,
+                accuracy: Accuracy::Exact,
                 name: key!("numbers.wait.exact"),
-                of: |set, need| 2.0 + quorums::wait_for_round_trips(set[0] - 1, need - 1),
+                evaluate: |params, quorum| {
+                    2.0 + quorums::expected_round_trip_wait(params[0] - 1, quorum - 1)
+                },
             },
             Curve {
-                worth: Worth::Near,
+                accuracy: Accuracy::Approximate,
                 name: key!("numbers.wait.near"),
-                of: |set, need| quorums::wait(set[0], need),
+                evaluate: |params, quorum| quorums::expected_wait(params[0], quorum),
             },
             Curve {
-                worth: Worth::Claimed,
+                accuracy: Accuracy::Claimed,
                 name: key!("numbers.wait.claimed"),
-                of: |set, _| {
-                    let nodes = f64::from(set[0]);
+                evaluate: |params, _| {
+                    let nodes = f64::from(params[0]);
                     let p = 0.5 + 0.5 * 0.1 / (nodes - 1.0).max(1.0);
                     nodes * 0.5 * p * (1.0 - p)
                 },
             },
         ],
-        runs: Runs {
-            sweep: |set, need| {
-                let quorums = [("write", need), ("read", 1)];
+        simulation: MonteCarlo {
+            sweep: |params, quorum| {
+                let quorums = [("write", quorum), ("read", 1)];
                 let delay = Delay::Exponential {
                     min: Micros::ZERO,
-                    mean: DELAY,
+                    mean: MEAN_DELAY,
                 };
-                let mut scenario = register(set[0], &quorums, delay, &[write(100)]);
+                let mut scenario = register_scenario(params[0], &quorums, delay, &[write(100)]);
                 // Use long timeouts so that neither nodes nor clients retry.
-                let patience = ParamValue::Number(10_000);
-                scenario.params.insert("patience_ms".to_owned(), patience);
-                scenario.clients.patience = Micros::from_millis(60_000);
+                let timeout = ParamValue::Number(10_000);
+                scenario.params.insert("patience_ms".to_owned(), timeout);
+                scenario.clients.timeout = Micros::from_millis(60_000);
                 Sweep::new(scenario, Micros::from_millis(9_000))
             },
-            measured: |all| Measured {
-                value: all.mean.0 as f64 / DELAY.0 as f64,
-                error: all.deviation.0 as f64
-                    / DELAY.0 as f64
-                    / libm::sqrt(all.answered.max(1) as f64),
+            estimate: |summary| Estimate {
+                value: summary.mean.0 as f64 / MEAN_DELAY.0 as f64,
+                standard_error: summary.std_dev.0 as f64
+                    / MEAN_DELAY.0 as f64
+                    / libm::sqrt(summary.answered.max(1) as f64),
             },
         },
     },
-    Question {
+    Experiment {
         id: "staleness",
-        asks: key!("numbers.staleness"),
-        across: key!("numbers.staleness.across"),
-        up: key!("numbers.staleness.up"),
-        unit: Unit::Percent,
-        knobs: &[
-            knob("nodes", key!("numbers.knob.nodes"), (1, 9), 5),
-            knob("write", key!("numbers.knob.write"), (1, 9), 2),
+        question: key!("numbers.staleness"),
+        x_label: key!("numbers.staleness.across"),
+        y_label: key!("numbers.staleness.up"),
+        unit: AxisUnit::Percent,
+        sliders: &[
+            slider("nodes", key!("numbers.knob.nodes"), (1, 9), 5),
+            slider("write", key!("numbers.knob.write"), (1, 9), 2),
         ],
-        range: |set| (1..=set[0]).collect(),
+        x_values: |params| (1..=params[0]).collect(),
         curves: &[Curve {
-            worth: Worth::Exact,
+            accuracy: Accuracy::Exact,
             name: key!("numbers.staleness.exact"),
-            of: |set, read| 1.0 - quorums::staleness(set[0], read, set[1].min(set[0]), 1),
+            evaluate: |params, read| {
+                1.0 - quorums::probability_within_versions(
+                    params[0],
+                    read,
+                    params[1].min(params[0]),
+                    1,
+                )
+            },
         }],
-        runs: Runs {
-            sweep: |set, asked| {
-                let quorums = [("write", set[1].min(set[0])), ("read", asked)];
+        simulation: MonteCarlo {
+            sweep: |params, read_quorum| {
+                let quorums = [("write", params[1].min(params[0])), ("read", read_quorum)];
                 let commands = [write(100), read(2_000)];
-                let mut scenario = register(set[0], &quorums, Delay::Fixed(DELAY), &commands);
-                let by_lot = ParamValue::Word("random".to_owned());
-                scenario.params.insert("choice".to_owned(), by_lot);
+                let mut scenario =
+                    register_scenario(params[0], &quorums, Delay::Fixed(MEAN_DELAY), &commands);
+                let random = ParamValue::Text("random".to_owned());
+                scenario.params.insert("choice".to_owned(), random);
                 Sweep::new(scenario, Micros::from_millis(4_000))
             },
-            measured: |all| proportion(all.stale, all.reads),
+            estimate: |summary| proportion(summary.stale_reads, summary.reads),
         },
     },
-    Question {
+    Experiment {
         id: "messages",
-        asks: key!("numbers.messages"),
-        across: key!("numbers.nodes"),
-        up: key!("numbers.messages.up"),
-        unit: Unit::Plain,
-        knobs: &[],
-        range: |_| (1..=15).collect(),
+        question: key!("numbers.messages"),
+        x_label: key!("numbers.nodes"),
+        y_label: key!("numbers.messages.up"),
+        unit: AxisUnit::Plain,
+        sliders: &[],
+        x_values: |_| (1..=15).collect(),
         curves: &[
             Curve {
-                worth: Worth::Exact,
+                accuracy: Accuracy::Exact,
                 name: key!("numbers.messages.peers"),
-                of: |_, nodes| quorums::messages_among_peers(nodes).into(),
+                evaluate: |_, nodes| quorums::messages_among_peers(nodes).into(),
             },
             Curve {
-                worth: Worth::Near,
+                accuracy: Accuracy::Approximate,
                 name: key!("numbers.messages.leader"),
-                of: |_, nodes| quorums::messages_with_leader(nodes).into(),
+                evaluate: |_, nodes| quorums::messages_with_leader(nodes).into(),
             },
             Curve {
-                worth: Worth::Claimed,
+                accuracy: Accuracy::Claimed,
                 name: key!("numbers.messages.claimed"),
-                of: |_, _| quorums::messages_among_peers(3).into(),
+                evaluate: |_, _| quorums::messages_among_peers(3).into(),
             },
         ],
-        runs: Runs {
+        simulation: MonteCarlo {
             sweep: |_, nodes| {
                 let mut scenario = catalog::vote("peer", nodes);
                 scenario.plan = vec![request(write(500))];
-                scenario.network.delay = Delay::Fixed(DELAY);
+                scenario.network.delay = Delay::Fixed(MEAN_DELAY);
                 Sweep {
                     from: Micros::from_millis(450),
                     ..Sweep::new(scenario, Micros::from_millis(700))
                 }
             },
-            measured: |all| Measured {
-                value: all.messages,
-                error: 0.0,
+            estimate: |summary| Estimate {
+                value: summary.messages,
+                standard_error: 0.0,
             },
         },
     },
-    Question {
+    Experiment {
         id: "double-spend",
-        asks: key!("numbers.double_spend"),
-        across: key!("numbers.double_spend.across"),
-        up: key!("numbers.double_spend.up"),
-        unit: Unit::Percent,
-        knobs: &[knob("share", key!("numbers.knob.share"), (1, 49), 30)],
-        range: |_| (1..=10).collect(),
+        question: key!("numbers.double_spend"),
+        x_label: key!("numbers.double_spend.across"),
+        y_label: key!("numbers.double_spend.up"),
+        unit: AxisUnit::Percent,
+        sliders: &[slider("share", key!("numbers.knob.share"), (1, 49), 30)],
+        x_values: |_| (1..=10).collect(),
         curves: &[
             Curve {
-                worth: Worth::Exact,
+                accuracy: Accuracy::Exact,
                 name: key!("numbers.double_spend.exact"),
-                of: |set, depth| chains::double_spend(part(set[0]), depth, 0),
+                evaluate: |params, depth| chains::double_spend(fraction(params[0]), depth, 0),
             },
             Curve {
-                worth: Worth::Near,
+                accuracy: Accuracy::Approximate,
                 name: key!("numbers.double_spend.near"),
-                of: |set, depth| chains::double_spend_by_poisson(part(set[0]), depth),
+                evaluate: |params, depth| chains::double_spend_poisson(fraction(params[0]), depth),
             },
         ],
-        runs: Runs {
-            sweep: |set, depth| {
-                let every = 1_000;
-                let params = [("share", set[0]), ("depth", depth), ("every_ms", every)];
+        simulation: MonteCarlo {
+            sweep: |params, depth| {
+                let block_interval_ms = 1_000;
+                let params = [
+                    ("share", params[0]),
+                    ("depth", depth),
+                    ("every_ms", block_interval_ms),
+                ];
                 let mut scenario = Scenario {
                     plan: vec![request(write(100))],
-                    ..with("chain", &params)
+                    ..scenario_with_params("chain", &params)
                 };
-                let attack = ParamValue::Word("double_spend".to_owned());
+                let attack = ParamValue::Text("double_spend".to_owned());
                 scenario.params.insert("attack".to_owned(), attack);
                 scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
-                scenario.clients.patience = Micros::from_millis(60_000);
+                scenario.clients.timeout = Micros::from_millis(60_000);
                 Sweep::new(scenario, Micros::from_millis(400_000))
             },
-            measured: |all| proportion(all.lost, all.runs),
+            estimate: |summary| proportion(summary.reverting_runs, summary.runs),
         },
     },
-    Question {
+    Experiment {
         id: "selfish-mining",
-        asks: key!("numbers.selfish"),
-        across: key!("numbers.selfish.across"),
-        up: key!("numbers.selfish.up"),
-        unit: Unit::Percent,
-        knobs: &[],
-        range: |_| (5..=45).step_by(5).collect(),
+        question: key!("numbers.selfish"),
+        x_label: key!("numbers.selfish.across"),
+        y_label: key!("numbers.selfish.up"),
+        unit: AxisUnit::Percent,
+        sliders: &[],
+        x_values: |_| (5..=45).step_by(5).collect(),
         curves: &[
             Curve {
-                worth: Worth::Exact,
+                accuracy: Accuracy::Exact,
                 name: key!("numbers.selfish.exact"),
-                of: |_, share| chains::selfish_mining(part(share), 0.0),
+                evaluate: |_, share| chains::selfish_mining(fraction(share), 0.0),
             },
             Curve {
-                worth: Worth::Near,
+                accuracy: Accuracy::Approximate,
                 name: key!("numbers.selfish.fair"),
-                of: |_, share| part(share),
+                evaluate: |_, share| fraction(share),
             },
         ],
-        runs: Runs {
+        simulation: MonteCarlo {
             sweep: |_, share| {
-                let mut scenario = with("chain", &[("share", share), ("every_ms", 1_000)]);
-                let attack = ParamValue::Word("withhold".to_owned());
+                let mut scenario =
+                    scenario_with_params("chain", &[("share", share), ("every_ms", 1_000)]);
+                let attack = ParamValue::Text("withhold".to_owned());
                 scenario.params.insert("attack".to_owned(), attack);
                 scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
                 scenario.plan.clear();
                 Sweep::new(scenario, Micros::from_millis(80_000))
             },
-            measured: |all| proportion(all.mined, all.blocks),
+            estimate: |summary| proportion(summary.attacker_blocks, summary.blocks),
         },
     },
-    Question {
+    Experiment {
         id: "split-vote",
-        asks: key!("numbers.split_vote"),
-        across: key!("numbers.split_vote.across"),
-        up: key!("numbers.split_vote.up"),
-        unit: Unit::Percent,
-        knobs: &[NODES],
-        range: |_| (2..=20).collect(),
+        question: key!("numbers.split_vote"),
+        x_label: key!("numbers.split_vote.across"),
+        y_label: key!("numbers.split_vote.up"),
+        unit: AxisUnit::Percent,
+        sliders: &[NODES],
+        x_values: |_| (2..=20).collect(),
         curves: &[Curve {
-            worth: Worth::Exact,
+            accuracy: Accuracy::Exact,
             name: key!("numbers.split_vote.exact"),
-            of: |set, spread| quorums::split_vote(set[0], 0, spread.into()),
+            evaluate: |params, spread| quorums::split_vote(params[0], 0, spread.into()),
         }],
-        runs: Runs {
-            sweep: |set, spread| {
-                let mut scenario = with("raft", &[("nodes", set[0]), ("patience_ms", 250)]);
+        simulation: MonteCarlo {
+            sweep: |params, spread| {
+                let mut scenario =
+                    scenario_with_params("raft", &[("nodes", params[0]), ("patience_ms", 250)]);
                 scenario.plan.clear();
                 // Election timeouts are 4 to 8 times `patience_ms`, so they span 1,000 ms.
-                let message = Micros::from_millis(1_000).0 / u64::from(spread);
-                scenario.network.delay = Delay::Fixed(Micros(message));
+                let delay_micros = Micros::from_millis(1_000).0 / u64::from(spread);
+                scenario.network.delay = Delay::Fixed(Micros(delay_micros));
                 Sweep::new(scenario, Micros::from_millis(20_000))
             },
-            measured: |all| proportion(all.split, all.runs),
+            estimate: |summary| proportion(summary.split_vote_runs, summary.runs),
         },
     },
 ];
 
-fn part(percent: u32) -> f64 {
+fn fraction(percent: u32) -> f64 {
     f64::from(percent) / 100.0
 }
 
 /// Estimates a probability from the number of successful trials.
-fn proportion(successes: u64, trials: u64) -> Measured {
+fn proportion(successes: u64, trials: u64) -> Estimate {
     let trials = trials.max(1) as f64;
     let value = successes as f64 / trials;
-    Measured {
+    Estimate {
         value,
         // Bound the variance from below, so that estimates of 0 and 1 have a nonzero error.
-        error: libm::sqrt((value * (1.0 - value)).max(1.0 / (4.0 * trials)) / trials),
+        standard_error: libm::sqrt((value * (1.0 - value)).max(1.0 / (4.0 * trials)) / trials),
     }
 }
 
@@ -374,8 +393,8 @@ const fn read(at_ms: u64) -> (u64, Command) {
 }
 
 /// Schedules a request from the first client to the first node.
-fn request((at_ms, command): (u64, Command)) -> Intervention {
-    Intervention {
+fn request((at_ms, command): (u64, Command)) -> TimedAction {
+    TimedAction {
         at: Micros::from_millis(at_ms),
         action: Action::Request {
             client: ClientId(0),
@@ -385,29 +404,34 @@ fn request((at_ms, command): (u64, Command)) -> Intervention {
     }
 }
 
-fn with(protocol: &str, params: &[(&str, u32)]) -> Scenario {
+fn scenario_with_params(protocol: &str, params: &[(&str, u32)]) -> Scenario {
     let params = params.iter();
     let params = params.map(|(id, value)| ((*id).to_owned(), ParamValue::Number(*value)));
     Scenario {
         params: params.into_iter().collect(),
-        ..catalog::plain(protocol)
+        ..catalog::default_for_protocol(protocol)
     }
 }
 
 /// Builds a register scenario that matches the formulas' model: single-phase writes and no read
 /// repair. Quorums default to a majority.
-fn register(nodes: u32, params: &[(&str, u32)], delay: Delay, all: &[(u64, Command)]) -> Scenario {
-    let need = majority(nodes as u8).into();
-    let usual = [("nodes", nodes), ("read", need), ("write", need)];
-    let all_params: Vec<(&str, u32)> = usual.iter().chain(params).copied().collect();
-    let mut scenario = with("register", &all_params);
+fn register_scenario(
+    nodes: u32,
+    params: &[(&str, u32)],
+    delay: Delay,
+    commands: &[(u64, Command)],
+) -> Scenario {
+    let quorum = majority(nodes as u8).into();
+    let defaults = [("nodes", nodes), ("read", quorum), ("write", quorum)];
+    let all_params: Vec<(&str, u32)> = defaults.iter().chain(params).copied().collect();
+    let mut scenario = scenario_with_params("register", &all_params);
     for name in ["ask_first", "write_back"] {
         let disabled = (name.to_owned(), ParamValue::switch(false));
         scenario.params.extend([disabled]);
     }
     scenario.network.delay = delay;
-    scenario.clients.patience = Micros::from_millis(500);
-    scenario.plan = all.iter().copied().map(request).collect();
+    scenario.clients.timeout = Micros::from_millis(500);
+    scenario.plan = commands.iter().copied().map(request).collect();
     scenario
 }
 
@@ -417,28 +441,31 @@ mod tests {
 
     /// Each simulated estimate must be within 4.5 standard errors of the exact curve.
     #[test]
-    fn each_formula_is_met_by_runs_of_its_own_model() {
-        let mut wrong = Vec::new();
-        for question in &QUESTIONS {
-            let set: Vec<u32> = question.knobs.iter().map(|knob| knob.usual).collect();
-            let exact = &question.curves[0];
-            assert_eq!(exact.worth, Worth::Exact);
-            for at in (question.range)(&set).into_iter().step_by(3) {
-                let sweep = (question.runs.sweep)(&set, at);
+    fn simulations_match_exact_formulas() {
+        let mut mismatches = Vec::new();
+        for experiment in &EXPERIMENTS {
+            let params: Vec<u32> = experiment.sliders.iter().map(|knob| knob.default).collect();
+            let exact = &experiment.curves[0];
+            assert_eq!(exact.accuracy, Accuracy::Exact);
+            for x in (experiment.x_values)(&params).into_iter().step_by(3) {
+                let sweep = (experiment.simulation.sweep)(&params, x);
                 let run = |seed| sweep.run(seed).expect("the scenario is valid");
                 let outcomes: Vec<_> = (1..=500).map(run).collect();
-                let Measured { value, error } = (question.runs.measured)(&Summary::of(&outcomes));
-                let wanted = (exact.of)(&set, at);
-                let far = (value - wanted).abs();
-                let name = question.id;
-                println!("{name} {at}: {value:.4} ± {error:.4}, {wanted:.4}");
-                if far > 4.5 * error + 1e-9 {
-                    wrong.push(format!(
-                        "{name} {at}: {value:.4} ± {error:.4}, not {wanted:.4}"
+                let Estimate {
+                    value,
+                    standard_error,
+                } = (experiment.simulation.estimate)(&SweepSummary::of(&outcomes));
+                let expected = (exact.evaluate)(&params, x);
+                let deviation = (value - expected).abs();
+                let name = experiment.id;
+                println!("{name} {x}: {value:.4} ± {standard_error:.4}, {expected:.4}");
+                if deviation > 4.5 * standard_error + 1e-9 {
+                    mismatches.push(format!(
+                        "{name} {x}: {value:.4} ± {standard_error:.4}, not {expected:.4}"
                     ));
                 }
             }
         }
-        assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+        assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
     }
 }

@@ -1,14 +1,14 @@
 //! Detects whether a JSON file is a scenario, a lesson, a lecture or a coding task.
 
 use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::parse::{fits, names_in, names_of};
+use quorate_sim::scenario::parse::{count_matching_fields, struct_fields, top_level_fields};
 
-use crate::exercise::coding::ProgramTask;
+use crate::exercise::coding::CodingTask;
 use crate::lecture::Lecture;
 use crate::lesson::Lesson;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum FileKind {
     Scenario,
     Lesson,
     Lecture,
@@ -19,17 +19,19 @@ pub enum Kind {
 /// Returns the kind whose fields best match the file's top-level keys.
 ///
 /// A file with a misspelled field is still recognized, so that its parser can report that field.
-pub fn kind_of(file: &[u8]) -> Kind {
+pub fn detect_kind(file: &[u8]) -> FileKind {
     // `max_by_key` returns the last maximum, so later kinds win ties.
     let kinds = [
-        (Kind::Task, names_of::<ProgramTask>()),
-        (Kind::Lecture, names_of::<Lecture>()),
-        (Kind::Lesson, names_of::<Lesson>()),
-        (Kind::Scenario, names_of::<ScenarioFile>()),
+        (FileKind::Task, struct_fields::<CodingTask>()),
+        (FileKind::Lecture, struct_fields::<Lecture>()),
+        (FileKind::Lesson, struct_fields::<Lesson>()),
+        (FileKind::Scenario, struct_fields::<ScenarioFile>()),
     ];
-    let found = names_in(file);
-    let most = kinds.iter().max_by_key(|(_, names)| fits(&found, names));
-    most.map_or(Kind::Scenario, |(kind, _)| *kind)
+    let keys = top_level_fields(file);
+    let best = kinds
+        .iter()
+        .max_by_key(|(_, fields)| count_matching_fields(&keys, fields));
+    best.map_or(FileKind::Scenario, |(kind, _)| *kind)
 }
 
 #[cfg(test)]
@@ -37,23 +39,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_wrong_field_does_not_make_it_something_else() {
+    fn misspelled_field_does_not_change_detected_kind() {
         let lesson = r#"{"version": 2, "id": "a", "number": 1, "title": {"en": "A"}, "beats": []}"#;
         let task = r#"{"version": 2, "id": "a", "title": {}, "story": {}, "text": {}, "run": {}, "expect": {}}"#;
         let lecture = r#"{"version": 2, "title": {"en": "A"}, "moments": []}"#;
         let scenario = r#"{"version": 2, "title": {"en": "A"}, "protocol": "vote", "expect": {}}"#;
         for (file, kind) in [
-            (lesson, Kind::Lesson),
-            (&lesson.replace("beats", "Beat"), Kind::Lesson),
-            (&format!("\u{feff}{lesson}"), Kind::Lesson),
-            (task, Kind::Task),
-            (lecture, Kind::Lecture),
-            (&lecture.replace("moments", "moment"), Kind::Lecture),
-            (scenario, Kind::Scenario),
-            (&scenario.replace("protocol", "protocl"), Kind::Scenario),
-            ("no file", Kind::Scenario),
+            (lesson, FileKind::Lesson),
+            (&lesson.replace("beats", "Beat"), FileKind::Lesson),
+            (&format!("\u{feff}{lesson}"), FileKind::Lesson),
+            (task, FileKind::Task),
+            (lecture, FileKind::Lecture),
+            (&lecture.replace("moments", "moment"), FileKind::Lecture),
+            (scenario, FileKind::Scenario),
+            (&scenario.replace("protocol", "protocl"), FileKind::Scenario),
+            ("no file", FileKind::Scenario),
         ] {
-            assert_eq!(kind_of(file.as_bytes()), kind, "{file}");
+            assert_eq!(detect_kind(file.as_bytes()), kind, "{file}");
         }
     }
 }

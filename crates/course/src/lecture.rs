@@ -6,47 +6,50 @@ use std::fmt;
 use std::sync::LazyLock;
 
 use quorate_core::expected::ExpectedValue;
-use quorate_core::localized::{Say, Words};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::say;
 use quorate_run::Run;
-use quorate_sim::scenario::file::{Caption, Layout};
-use quorate_sim::scenario::quiz::Story;
+use quorate_sim::scenario::file::{Caption, LayoutName};
+use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{VERSION, parse};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::lesson::verify::{self, Plays};
-use crate::lesson::{Beat, Place, validate};
+use crate::lesson::verify::{self, AdvanceFn};
+use crate::lesson::{LessonStep, StepIndex, validate};
 
-pub const MOMENTS_MAX: usize = 100;
+pub const MAX_SLIDES: usize = 100;
 /// The maximum number of takeaways on the closing slide.
-pub const CLOSING_MAX: usize = 3;
+pub const MAX_TAKEAWAYS: usize = 3;
 
 /// The contents of a lecture file.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lecture {
     pub version: u16,
-    pub title: Words,
+    pub title: LocalizedString,
     /// The takeaways shown at the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub closing: Vec<Words>,
-    pub moments: Vec<Moment>,
+    pub closing: Vec<LocalizedString>,
+    #[serde(rename = "moments")]
+    pub slides: Vec<Slide>,
 }
 
 /// One slide of a lecture.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Moment {
-    pub beat: Shows,
+pub struct Slide {
+    #[serde(rename = "beat")]
+    pub content: SlideContent,
     /// The number of events processed when the slide starts. Disambiguates events with the same
     /// timestamp.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub step: Option<u64>,
+    #[serde(rename = "step")]
+    pub start_event: Option<u64>,
     /// The stage layout. Defaults to a ring.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub layout: Option<Layout>,
+    pub layout: Option<LayoutName>,
     /// Shows the quorum intersection demo before the run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub overlap: bool,
@@ -56,45 +59,46 @@ pub struct Moment {
     /// The length in minutes of the shortest abridged lecture that includes this slide. If `None`,
     /// only the full lecture does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub short: Option<u32>,
+    #[serde(rename = "short")]
+    pub shortest_version: Option<u32>,
     /// The planned speaking time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub minutes: Option<u32>,
     /// Speaker notes, which override those of the step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub notes: Option<Words>,
+    pub notes: Option<LocalizedString>,
     /// Extra speaker notes for answering likely audience questions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub if_asked: Option<Words>,
+    pub if_asked: Option<LocalizedString>,
 }
 
 /// The content of a slide.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Shows {
+pub enum SlideContent {
     /// A step of a built-in lesson, serialized by name, such as `split/1`.
-    Lesson(Place),
+    BuiltIn(StepIndex),
     /// A step defined in the lecture file. Its texts and options are optional.
-    Own(Box<Beat>),
+    Custom(Box<LessonStep>),
 }
 
-impl Shows {
-    pub fn beat(&self) -> Option<&Beat> {
+impl SlideContent {
+    pub fn step(&self) -> Option<&LessonStep> {
         match self {
-            Shows::Lesson(place) => place.beat(),
-            Shows::Own(beat) => Some(beat),
+            SlideContent::BuiltIn(index) => index.step(),
+            SlideContent::Custom(step) => Some(step),
         }
     }
 }
 
-impl Moment {
-    pub fn of(beat: Shows) -> Moment {
-        Moment {
-            beat,
-            step: None,
+impl Slide {
+    pub fn new(content: SlideContent) -> Slide {
+        Slide {
+            content,
+            start_event: None,
             layout: None,
             overlap: false,
             captions: Vec::new(),
-            short: None,
+            shortest_version: None,
             minutes: None,
             notes: None,
             if_asked: None,
@@ -105,31 +109,31 @@ impl Moment {
     ///
     /// The slide plays to the end of the branch or to the last caption, whichever is later.
     /// Captions before the currently visible one are dropped.
-    pub fn kept(player: &Run, name: Words, captions: &[Caption]) -> Moment {
-        let moment = player.moment();
-        let now = captions.iter().rposition(|caption| caption.at <= moment.at);
-        let mut captions = captions[now.unwrap_or_default()..].to_vec();
+    pub fn from_run(run: &Run, name: LocalizedString, captions: &[Caption]) -> Slide {
+        let cursor = run.position();
+        let current_caption = captions.iter().rposition(|caption| caption.at <= cursor.at);
+        let mut captions = captions[current_caption.unwrap_or_default()..].to_vec();
         for caption in &mut captions {
-            caption.at = caption.at.max(moment.at);
+            caption.at = caption.at.max(cursor.at);
         }
-        let last = captions.last().map_or(moment.at, |last| last.at);
-        let beat = Beat {
-            run: player.scenario(),
-            ask_at: moment.at,
-            until: player.end().at.max(last),
+        let last = captions.last().map_or(cursor.at, |last| last.at);
+        let step = LessonStep {
+            run: run.scenario(),
+            ask_at: cursor.at,
+            until: run.end().at.max(last),
             card: name,
-            ask: Words::default(),
+            ask: LocalizedString::default(),
             options: Vec::new(),
-            happened: Words::default(),
-            why: Words::default(),
+            happened: LocalizedString::default(),
+            explanation: LocalizedString::default(),
             notes: None,
-            numbers: None,
-            truth: Vec::new(),
+            experiment: None,
+            assertions: Vec::new(),
         };
-        Moment {
-            step: Some(moment.step),
+        Slide {
+            start_event: Some(cursor.step),
             captions,
-            ..Moment::of(Shows::Own(Box::new(beat)))
+            ..Slide::new(SlideContent::Custom(Box::new(step)))
         }
     }
 
@@ -137,129 +141,133 @@ impl Moment {
     ///
     /// Returns `None` for a built-in step, which is linked by name, and for narration that would
     /// fail validation.
-    pub fn story(&self) -> Option<Story> {
-        let Shows::Own(beat) = &self.beat else {
+    pub fn narration(&self) -> Option<Narration> {
+        let SlideContent::Custom(step) = &self.content else {
             return None;
         };
-        let story = Story {
-            title: Some(beat.card.clone()).filter(|card| !card.is_empty()),
+        let narration = Narration {
+            title: Some(step.card.clone()).filter(|card| !card.is_empty()),
             captions: self.captions.clone(),
-            question: beat.asks().then(|| beat.question()),
-            ..Story::default()
+            question: step.has_question().then(|| step.quiz()),
+            ..Narration::default()
         };
         // The card text becomes the title, which has a lower length limit.
-        let opens = story.clone().into_file(beat.run.clone()).is_ok();
-        opens.then_some(story)
+        let is_valid = narration.clone().into_file(step.run.clone()).is_ok();
+        is_valid.then_some(narration)
     }
 
     /// Returns the slide's speaker notes, falling back to those of its step.
-    pub fn notes(&self) -> Option<&Words> {
-        let of_beat = || self.beat.beat()?.notes.as_ref();
-        self.notes.as_ref().or_else(of_beat)
+    pub fn notes(&self) -> Option<&LocalizedString> {
+        let step_notes = || self.content.step()?.notes.as_ref();
+        self.notes.as_ref().or_else(step_notes)
     }
 }
 
 impl Lecture {
     /// Assigns the lecture's format version to scenarios that do not specify one.
-    fn with_versions(mut self) -> Lecture {
-        for moment in &mut self.moments {
-            if let Shows::Own(beat) = &mut moment.beat
-                && beat.run.version == 0
+    fn with_inherited_versions(mut self) -> Lecture {
+        for slide in &mut self.slides {
+            if let SlideContent::Custom(step) = &mut slide.content
+                && step.run.version == 0
             {
-                beat.run.version = self.version;
+                step.run.version = self.version;
             }
         }
         self
     }
 
-    pub fn new(title: Words) -> Lecture {
+    pub fn new(title: LocalizedString) -> Lecture {
         Lecture {
             version: VERSION,
             title,
             closing: Vec::new(),
-            moments: Vec::new(),
+            slides: Vec::new(),
         }
     }
 
     /// Returns the abridged lecture for the given length, or the full lecture if no slide is marked
     /// for that length.
-    pub fn in_minutes(mut self, minutes: u32) -> Lecture {
-        let fits = |moment: &Moment| moment.short.is_some_and(|short| short <= minutes);
-        if self.moments.iter().any(fits) {
-            self.moments.retain(fits);
+    pub fn abridged(mut self, minutes: u32) -> Lecture {
+        let is_included =
+            |slide: &Slide| slide.shortest_version.is_some_and(|short| short <= minutes);
+        if self.slides.iter().any(is_included) {
+            self.slides.retain(is_included);
         }
         self
     }
 
     /// Simulates the custom slides and returns a message, with the slide number, for each assertion
     /// that fails.
-    pub fn unproven(&self, plays: Plays) -> Vec<Say> {
-        let wrong = (1u32..).zip(&self.moments).flat_map(|(number, moment)| {
-            let wrong = match &moment.beat {
-                Shows::Own(beat) => verify::unproven_beat(beat, plays),
+    pub fn verify(&self, advance: AdvanceFn) -> Vec<LocalizedMsg> {
+        let errors = (1u32..).zip(&self.slides).flat_map(|(number, slide)| {
+            let errors = match &slide.content {
+                SlideContent::Custom(step) => verify::verify_step(step, advance),
                 // Built-in lessons are verified by their own tests.
-                Shows::Lesson(_) => Vec::new(),
+                SlideContent::BuiltIn(_) => Vec::new(),
             };
-            let named = move |why| say!("lesson.moment", number = number, why = why);
-            wrong.into_iter().map(named)
+            let with_slide_number =
+                move |error| say!("lesson.moment", number = number, why = error);
+            errors.into_iter().map(with_slide_number)
         });
-        wrong.collect()
+        errors.collect()
     }
 }
 
 /// Returns the built-in lecture.
-pub fn ready_made() -> &'static Lecture {
+pub fn built_in() -> &'static Lecture {
     static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
         let text = include_str!("../../../static/lectures/quorums.json");
-        let lecture: Lecture = parse::built_in("quorums", text);
-        lecture.with_versions()
+        let lecture: Lecture = parse::parse_bundled("quorums", text);
+        lecture.with_inherited_versions()
     });
     &LECTURE
 }
 
 /// Parses and validates an untrusted lecture file. Errors include the JSON path of the invalid
 /// field.
-pub fn parse(file: &[u8]) -> Result<Lecture, Say> {
-    let lecture: Lecture = parse::fields_of(file)?;
-    let lecture = lecture.with_versions();
-    lecture.check()?;
-    for (number, moment) in lecture.moments.iter().enumerate() {
-        if let Shows::Own(beat) = &moment.beat {
-            let place = format!("/moments/{number}/beat/run");
-            quorate_run::open(&beat.run).map_err(|why| validate::within(why, &place))?;
+pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
+    let lecture: Lecture = parse::deserialize(file)?;
+    let lecture = lecture.with_inherited_versions();
+    lecture.validate()?;
+    for (index, slide) in lecture.slides.iter().enumerate() {
+        if let SlideContent::Custom(step) = &slide.content {
+            let path = format!("/moments/{index}/beat/run");
+            quorate_run::open(&step.run).map_err(|error| validate::prefix_path(error, &path))?;
         }
     }
     Ok(lecture)
 }
 
-impl Serialize for Shows {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+impl Serialize for SlideContent {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
-            Shows::Lesson(place) => to.serialize_str(&place.name().unwrap_or_default()),
-            Shows::Own(beat) => beat.serialize(to),
+            SlideContent::BuiltIn(index) => {
+                serializer.serialize_str(&index.name().unwrap_or_default())
+            }
+            SlideContent::Custom(step) => step.serialize(serializer),
         }
     }
 }
 
-impl<'de> Deserialize<'de> for Shows {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_any(NameOrBeat)
+impl<'de> Deserialize<'de> for SlideContent {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(SlideContentVisitor)
     }
 }
 
 /// Accepts the name of a built-in step or an inline step.
-struct NameOrBeat;
+struct SlideContentVisitor;
 
-impl<'de> Visitor<'de> for NameOrBeat {
-    type Value = Shows;
+impl<'de> Visitor<'de> for SlideContentVisitor {
+    type Value = SlideContent;
 
-    fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str(ExpectedValue::LessonStep.description())
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(ExpectedValue::LessonStep.description())
     }
 
-    fn visit_str<E: Error>(self, name: &str) -> Result<Shows, E> {
-        if let Some(place) = Place::named(name) {
-            return Ok(Shows::Lesson(place));
+    fn visit_str<E: Error>(self, name: &str) -> Result<SlideContent, E> {
+        if let Some(index) = StepIndex::from_name(name) {
+            return Ok(SlideContent::BuiltIn(index));
         }
         let id = name.split('/').next();
         let found = Unexpected::Str(name);
@@ -269,9 +277,9 @@ impl<'de> Visitor<'de> for NameOrBeat {
         })
     }
 
-    fn visit_map<M: MapAccess<'de>>(self, fields: M) -> Result<Shows, M::Error> {
-        let beat = Beat::deserialize(MapAccessDeserializer::new(fields))?;
-        Ok(Shows::Own(Box::new(beat)))
+    fn visit_map<M: MapAccess<'de>>(self, fields: M) -> Result<SlideContent, M::Error> {
+        let step = LessonStep::deserialize(MapAccessDeserializer::new(fields))?;
+        Ok(SlideContent::Custom(Box::new(step)))
     }
 }
 
@@ -280,17 +288,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_ready_made_lecture_has_notes_for_every_moment_and_ends_in_time() {
-        let lecture = ready_made();
-        assert_eq!(lecture.check(), Ok(()));
-        for (number, moment) in lecture.moments.iter().enumerate() {
-            assert!(moment.notes().is_some(), "{number}");
+    fn built_in_lecture_has_notes_and_fits_its_time_slots() {
+        let lecture = built_in();
+        assert_eq!(lecture.validate(), Ok(()));
+        for (number, slide) in lecture.slides.iter().enumerate() {
+            assert!(slide.notes().is_some(), "{number}");
         }
-        let minutes = lecture.moments.iter().filter_map(|moment| moment.minutes);
+        let minutes = lecture.slides.iter().filter_map(|slide| slide.minutes);
         assert!(minutes.sum::<u32>() <= 45);
         for length in [10, 25] {
-            let short = lecture.clone().in_minutes(length);
-            let minutes = short.moments.iter().filter_map(|moment| moment.minutes);
+            let short = lecture.clone().abridged(length);
+            let minutes = short.slides.iter().filter_map(|slide| slide.minutes);
             assert!(minutes.sum::<u32>().abs_diff(length) <= 1, "{length}");
         }
     }

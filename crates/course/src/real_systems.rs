@@ -7,40 +7,44 @@ use std::rc::Rc;
 use std::sync::LazyLock;
 
 use quorate_core::ids::{ClientId, Micros};
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use quorate_core::op::Command;
-use quorate_sim::scenario::parse::built_in;
+use quorate_sim::scenario::parse::parse_bundled;
 use quorate_sim::scenario::{Scenario, catalog};
 use serde::Deserialize;
 
-use crate::lesson::Place;
+use crate::lesson::StepIndex;
 
 /// A real system, or a use case for quorums.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
-pub struct System {
+pub struct RealSystem {
     pub id: String,
-    pub name: Words,
+    pub name: LocalizedString,
     /// The typical write quorum.
     #[serde(default)]
-    pub copies: Option<Copies>,
+    pub copies: Option<WriteQuorum>,
     /// When a write counts as committed.
-    pub rule: Words,
+    pub rule: LocalizedString,
     /// What can be lost or go wrong.
-    pub lost: Words,
+    pub lost: LocalizedString,
     /// The name of a scenario or lesson step that demonstrates the system.
     #[serde(default)]
-    see: Option<String>,
+    #[serde(rename = "see")]
+    demo: Option<String>,
     /// Additional search keywords.
-    words: String,
+    #[serde(rename = "words")]
+    keywords: String,
 }
 
-/// A write quorum: `done` out of `of` replicas must store a write before it is acknowledged.
+/// A write quorum: `required` out of `of` replicas must store a write before it is acknowledged.
 #[derive(Clone, Copy, Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
-pub struct Copies {
-    pub done: u8,
-    pub of: u8,
+pub struct WriteQuorum {
+    #[serde(rename = "done")]
+    pub required: u8,
+    #[serde(rename = "of")]
+    pub replicas: u8,
 }
 
 /// The result of a network partition test on real servers.
@@ -49,12 +53,14 @@ pub struct Copies {
 /// surviving writes were counted afterwards. Reproduce it with `cargo xtask real-servers`.
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
-pub struct Tried {
+pub struct PartitionTest {
     system: String,
     /// The server version and relevant settings.
-    pub with: String,
+    #[serde(rename = "with")]
+    pub setup: String,
     /// The date, such as `2026-12-23`.
-    pub on: String,
+    #[serde(rename = "on")]
+    pub date: String,
     pub writes: u32,
     pub confirmed: u32,
     /// The number of acknowledged writes that were lost.
@@ -64,28 +70,33 @@ pub struct Tried {
 /// The client history recorded while replaying a scenario's schedule against real servers.
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
-pub struct Recorded {
+pub struct RecordedHistory {
     scenario: String,
     /// The server version and relevant settings.
-    pub with: String,
+    #[serde(rename = "with")]
+    pub setup: String,
     /// The date, such as `2026-12-23`.
-    pub on: String,
+    #[serde(rename = "on")]
+    pub date: String,
     /// Real seconds per scenario second. Real servers have longer timeouts than simulated ones.
-    pub stretch: f64,
+    #[serde(rename = "stretch")]
+    pub time_scale: f64,
     /// The operations, in scenario time.
-    pub saw: Vec<Operation>,
+    #[serde(rename = "saw")]
+    pub operations: Vec<RecordedOp>,
 }
 
 /// One operation in a recorded client history.
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
-pub struct Operation {
+pub struct RecordedOp {
     pub client: ClientId,
     pub command: Command,
-    pub call: Micros,
+    #[serde(rename = "call")]
+    pub called_at: Micros,
     #[serde(rename = "return")]
-    pub back: Micros,
-    pub outcome: Outcome,
+    pub returned_at: Micros,
+    pub outcome: RecordedOutcome,
     /// The value returned by a read.
     #[serde(default)]
     pub value: Option<u32>,
@@ -93,17 +104,17 @@ pub struct Operation {
 
 #[derive(Clone, Copy, Deserialize, PartialEq, Eq, Debug)]
 #[serde(rename_all = "snake_case")]
-pub enum Outcome {
+pub enum RecordedOutcome {
     Done,
     /// The request was rejected or timed out.
     Failed,
 }
 
-impl Recorded {
+impl RecordedHistory {
     /// Returns the recording made for exactly this scenario, if any.
-    pub fn of(scenario: &Scenario) -> Option<&'static Recorded> {
-        let mut all = RECORDED.iter();
-        let (_, recorded) = all.find(|(played, _)| played == scenario)?;
+    pub fn for_scenario(scenario: &Scenario) -> Option<&'static RecordedHistory> {
+        let mut recordings = RECORDINGS.iter();
+        let (_, recorded) = recordings.find(|(replayed, _)| replayed == scenario)?;
         Some(recorded)
     }
 }
@@ -115,70 +126,74 @@ pub struct Claim {
     pub id: String,
     /// The one-based number of the source article.
     pub article: u8,
-    pub says: Words,
+    #[serde(rename = "says")]
+    pub statement: LocalizedString,
     #[serde(rename = "true")]
-    pub truth: Words,
+    pub truth: LocalizedString,
     /// The name of a scenario or lesson step that tests the claim.
     #[serde(default)]
-    see: Option<String>,
+    #[serde(rename = "see")]
+    demo: Option<String>,
     /// The name of a scenario whose nodes run the article's sample code.
     #[serde(default)]
-    code: Option<String>,
+    #[serde(rename = "code")]
+    code_demo: Option<String>,
     /// Additional search keywords.
-    words: String,
+    #[serde(rename = "words")]
+    keywords: String,
 }
 
 /// A scenario or lesson step that demonstrates an entry.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Seen {
+pub enum DemoRef {
     Run(Rc<Scenario>),
-    Beat(Place),
+    LessonStep(StepIndex),
 }
 
-pub static SYSTEMS: LazyLock<Vec<System>> = LazyLock::new(|| {
-    built_in(
+pub static SYSTEMS: LazyLock<Vec<RealSystem>> = LazyLock::new(|| {
+    parse_bundled(
         "systems",
         include_str!("../../../static/library/systems.json"),
     )
 });
-pub static USES: LazyLock<Vec<System>> =
-    LazyLock::new(|| built_in("uses", include_str!("../../../static/library/uses.json")));
-static TRIED: LazyLock<Vec<Tried>> =
-    LazyLock::new(|| built_in("tried", include_str!("../../../static/library/tried.json")));
+pub static USE_CASES: LazyLock<Vec<RealSystem>> =
+    LazyLock::new(|| parse_bundled("uses", include_str!("../../../static/library/uses.json")));
+static PARTITION_TESTS: LazyLock<Vec<PartitionTest>> =
+    LazyLock::new(|| parse_bundled("tried", include_str!("../../../static/library/tried.json")));
 /// Each recording with the scenario that it replays.
-static RECORDED: LazyLock<Vec<(Scenario, Recorded)>> = LazyLock::new(|| {
-    let all: Vec<Recorded> = built_in(
+static RECORDINGS: LazyLock<Vec<(Scenario, RecordedHistory)>> = LazyLock::new(|| {
+    let recordings: Vec<RecordedHistory> = parse_bundled(
         "recorded",
         include_str!("../../../static/library/recorded.json"),
     );
-    let with_scenario = |recorded: Recorded| {
-        let scenario = catalog::named(&recorded.scenario);
+    let with_scenario = |recorded: RecordedHistory| {
+        let scenario = catalog::by_id(&recorded.scenario);
         (
             scenario.expect("recordings refer to built-in scenarios"),
             recorded,
         )
     };
-    all.into_iter().map(with_scenario).collect()
+    recordings.into_iter().map(with_scenario).collect()
 });
 pub static CLAIMS: LazyLock<Vec<Claim>> = LazyLock::new(|| {
-    built_in(
+    parse_bundled(
         "claims",
         include_str!("../../../static/library/claims.json"),
     )
 });
 
-impl System {
-    pub fn seen(&self) -> Option<Seen> {
-        seen(self.see.as_deref()?)
+impl RealSystem {
+    pub fn demo(&self) -> Option<DemoRef> {
+        resolve_demo(self.demo.as_deref()?)
     }
 
     /// Returns the partition tests run on this system.
-    pub fn tried(&self) -> impl Iterator<Item = &'static Tried> {
-        TRIED.iter().filter(|tried| tried.system == self.id)
+    pub fn partition_tests(&self) -> impl Iterator<Item = &'static PartitionTest> {
+        PARTITION_TESTS.iter().filter(|test| test.system == self.id)
     }
 
     /// Returns the text to match search queries against.
-    pub fn text(&self) -> String {
+    pub fn search_text(&self) -> String {
         let (name, rule, lost) = (&self.name, &self.rule, &self.lost);
         [
             &name.en,
@@ -187,7 +202,7 @@ impl System {
             &rule.zh,
             &lost.en,
             &lost.zh,
-            &self.words,
+            &self.keywords,
         ]
         .map(|s| s.as_str())
         .join(" ")
@@ -195,97 +210,109 @@ impl System {
 }
 
 impl Claim {
-    pub fn seen(&self) -> Option<Seen> {
-        seen(self.see.as_deref()?)
+    pub fn demo(&self) -> Option<DemoRef> {
+        resolve_demo(self.demo.as_deref()?)
     }
 
-    pub fn code(&self) -> Option<Seen> {
-        seen(self.code.as_deref()?)
+    pub fn code_demo(&self) -> Option<DemoRef> {
+        resolve_demo(self.code_demo.as_deref()?)
     }
 
     /// Returns the text to match search queries against.
-    pub fn text(&self) -> String {
-        let (says, truth) = (&self.says, &self.truth);
-        [&says.en, &says.zh, &truth.en, &truth.zh, &self.words]
-            .map(|s| s.as_str())
-            .join(" ")
+    pub fn search_text(&self) -> String {
+        let (statement, truth) = (&self.statement, &self.truth);
+        [
+            &statement.en,
+            &statement.zh,
+            &truth.en,
+            &truth.zh,
+            &self.keywords,
+        ]
+        .map(|s| s.as_str())
+        .join(" ")
     }
 }
 
 /// Resolves a scenario id, or a lesson step name such as `split/1`.
-fn seen(name: &str) -> Option<Seen> {
+fn resolve_demo(name: &str) -> Option<DemoRef> {
     if name.contains('/') {
-        return Place::named(name).map(Seen::Beat);
+        return StepIndex::from_name(name).map(DemoRef::LessonStep);
     }
-    let entry = catalog::ENTRIES.iter().find(|entry| entry.id == name)?;
-    Some(Seen::Run(Rc::new(entry.scenario())))
+    let entry = catalog::EMBEDDED_SCENARIOS
+        .iter()
+        .find(|entry| entry.id == name)?;
+    Some(DemoRef::Run(Rc::new(entry.scenario())))
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_run::view_model::Seen;
+    use quorate_run::view_model::ClientOp;
 
     use super::*;
 
     #[test]
-    fn everything_that_is_named_can_be_seen() {
+    fn all_demo_references_resolve() {
         let systems = SYSTEMS
             .iter()
-            .chain(&*USES)
-            .map(|system| (&system.id, &system.see));
+            .chain(&*USE_CASES)
+            .map(|system| (&system.id, &system.demo));
         let claims = || CLAIMS.iter();
-        let runs = claims().map(|claim| (&claim.id, &claim.see));
-        let code = claims().map(|claim| (&claim.id, &claim.code));
-        for (id, see) in systems.chain(runs).chain(code) {
-            let found = see.as_deref().map(seen);
-            assert_ne!(found, Some(None), "{id}: unknown demo {see:?}");
+        let runs = claims().map(|claim| (&claim.id, &claim.demo));
+        let code = claims().map(|claim| (&claim.id, &claim.code_demo));
+        for (id, demo) in systems.chain(runs).chain(code) {
+            let found = demo.as_deref().map(resolve_demo);
+            assert_ne!(found, Some(None), "{id}: unknown demo {demo:?}");
         }
     }
 
     /// The simulation must acknowledge the same operations as the real servers and return the same
     /// final reads.
     #[test]
-    fn runs_come_out_as_with_real_servers() {
+    fn simulated_histories_match_real_servers() {
         /// This scenario depends on unlucky timing that did not occur on the real servers, as its
         /// description notes.
-        const LUCK: &str = "zab-sync-late";
-        for (scenario, recorded) in RECORDED.iter().filter(|(_, it)| it.scenario != LUCK) {
+        const TIMING_DEPENDENT: &str = "zab-sync-late";
+        for (scenario, recorded) in RECORDINGS
+            .iter()
+            .filter(|(_, recording)| recording.scenario != TIMING_DEPENDENT)
+        {
             let mut run = quorate_run::open(scenario).expect("built-in scenarios are valid");
             run.advance_to(Micros::from_millis(20_000));
-            let seen = run.history(usize::MAX);
-            for told in &recorded.saw {
-                let later = |other: &&Operation| {
-                    (other.client, other.command) == (told.client, told.command)
+            let simulated = run.history(usize::MAX);
+            for real in &recorded.operations {
+                let is_same_op = |other: &&RecordedOp| {
+                    (other.client, other.command) == (real.client, real.command)
                 };
                 // Clients may repeat an operation until its result changes. Compare only the last
                 // attempt.
-                if recorded.saw.iter().rfind(later) != Some(told) {
+                if recorded.operations.iter().rfind(is_same_op) != Some(real) {
                     continue;
                 }
-                let same = |op: &&Seen| (op.client, op.command) == (told.client, told.command);
-                let ours = seen
+                let is_same_op =
+                    |op: &&ClientOp| (op.client, op.command) == (real.client, real.command);
+                let simulated_op = simulated
                     .iter()
-                    .rfind(same)
+                    .rfind(is_same_op)
                     .expect("the scenario schedules every recorded operation");
-                let (outcome, value) = ours.outcome();
-                let is_done = told.outcome == Outcome::Done;
+                let (outcome, value) = simulated_op.outcome();
+                let is_done = real.outcome == RecordedOutcome::Done;
                 assert_eq!(
                     outcome == "done",
                     is_done,
-                    "{}: {told:?}",
+                    "{}: {real:?}",
                     recorded.scenario
                 );
-                assert_eq!(value, told.value, "{}: {told:?}", recorded.scenario);
+                assert_eq!(value, real.value, "{}: {real:?}", recorded.scenario);
             }
         }
     }
 
     #[test]
-    fn what_was_tried_belongs_to_a_system_and_adds_up() {
-        for tried in TRIED.iter() {
+    fn partition_tests_have_known_systems_and_consistent_counts() {
+        for test in PARTITION_TESTS.iter() {
             let mut systems = SYSTEMS.iter();
-            assert!(systems.any(|system| system.id == tried.system), "{tried:?}");
-            assert!(tried.lost <= tried.confirmed && tried.confirmed <= tried.writes);
+            assert!(systems.any(|system| system.id == test.system), "{test:?}");
+            assert!(test.lost <= test.confirmed && test.confirmed <= test.writes);
         }
     }
 }

@@ -14,7 +14,7 @@ use quorate_linearizability::{Action, History, Model, Operation, check};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-use crate::random::{Shape, history};
+use crate::random::{HistoryParams, simulated_history};
 
 const MAX_STEPS: u64 = 20_000_000;
 
@@ -34,11 +34,13 @@ fn check_histories(bencher: Bencher, generate: impl Fn(u64) -> History) {
 fn contended_rounds(clients: u32, operations: u32, values: u32, seed: u64) -> History {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let mut history = History::new(Model::Register);
-    let value = |history: &mut History, n: u32| history.values.intern(&(1 + n).to_string());
-    for number in 0..operations - 1 {
-        let (round, client) = (number / clients, number % clients);
-        let n = rng.random_range(0..values);
-        let written = value(&mut history, n);
+    let value = |history: &mut History, value_index: u32| {
+        history.values.intern(&(1 + value_index).to_string())
+    };
+    for index in 0..operations - 1 {
+        let (round, client) = (index / clients, index % clients);
+        let value_index = rng.random_range(0..values);
+        let written = value(&mut history, value_index);
         let action = match round % 3 {
             2 => Action::Read(Some(written)),
             _ => Action::Write(written),
@@ -77,19 +79,14 @@ fn overlapping_writes(writers: u32, reads: u32, values: u32) -> History {
             returned: Some(returned),
         });
     };
-    for number in 0..writers {
-        let value = history.values.intern(&(1 + number % values).to_string());
-        add(
-            &mut history,
-            Action::Write(value),
-            i64::from(number),
-            10_000,
-        );
+    for index in 0..writers {
+        let value = history.values.intern(&(1 + index % values).to_string());
+        add(&mut history, Action::Write(value), i64::from(index), 10_000);
     }
-    for number in 0..reads {
-        let value = history.values.intern(&(1 + number % values).to_string());
-        let at = 100 + 10 * i64::from(number);
-        add(&mut history, Action::Read(Some(value)), at, at + 5);
+    for index in 0..reads {
+        let value = history.values.intern(&(1 + index % values).to_string());
+        let time = 100 + 10 * i64::from(index);
+        add(&mut history, Action::Read(Some(value)), time, time + 5);
     }
     let value = history.values.intern("1");
     add(&mut history, Action::Write(value), 20_000, 20_001);
@@ -98,19 +95,19 @@ fn overlapping_writes(writers: u32, reads: u32, values: u32) -> History {
     history
 }
 
-fn shape(model: Model) -> Shape {
-    Shape {
+fn shape(model: Model) -> HistoryParams {
+    HistoryParams {
         model,
         clients: 10,
         operations: 1_000,
         keys: 1,
         values: 5,
-        lost: 0,
-        silent: 0,
-        wrong: 0,
-        reads: 50,
-        swaps: false,
-        turns: 4,
+        indeterminate_percent: 0,
+        unknown_result_percent: 0,
+        mutations: 0,
+        read_percent: 50,
+        string_cas: false,
+        max_delay: 4,
     }
 }
 
@@ -154,24 +151,24 @@ impl Workload {
     ];
 
     #[rustfmt::skip]
-    fn shape(self, model: Model) -> Shape {
+    fn shape(self, model: Model) -> HistoryParams {
         let base = shape(model);
         match self {
             Self::Plain => base,
-            Self::Corrupted => Shape { wrong: 1, ..base },
-            Self::UniqueValues => Shape { values: 0, ..base },
-            Self::LongOperations => Shape { turns: 12, ..base },
-            Self::SomeLost => Shape { lost: 10, ..base },
-            Self::SomeLostCorrupted => Shape { lost: 10, wrong: 1, ..base },
-            Self::MostlyLost => Shape { lost: 60, reads: 30, ..base },
-            Self::MostlyLostCorrupted => Shape { lost: 60, reads: 30, wrong: 1, ..base },
-            Self::ManyClients => Shape { clients: 25, ..base },
-            Self::ManyClientsCorrupted => Shape { clients: 25, wrong: 1, ..base },
+            Self::Corrupted => HistoryParams { mutations: 1, ..base },
+            Self::UniqueValues => HistoryParams { values: 0, ..base },
+            Self::LongOperations => HistoryParams { max_delay: 12, ..base },
+            Self::SomeLost => HistoryParams { indeterminate_percent: 10, ..base },
+            Self::SomeLostCorrupted => HistoryParams { indeterminate_percent: 10, mutations: 1, ..base },
+            Self::MostlyLost => HistoryParams { indeterminate_percent: 60, read_percent: 30, ..base },
+            Self::MostlyLostCorrupted => HistoryParams { indeterminate_percent: 60, read_percent: 30, mutations: 1, ..base },
+            Self::ManyClients => HistoryParams { clients: 25, ..base },
+            Self::ManyClientsCorrupted => HistoryParams { clients: 25, mutations: 1, ..base },
         }
     }
 
     fn bench(self, bencher: Bencher, model: Model) {
-        check_histories(bencher, |seed| history(self.shape(model), seed));
+        check_histories(bencher, |seed| simulated_history(self.shape(model), seed));
     }
 }
 
@@ -193,11 +190,11 @@ fn key_value(bencher: Bencher, workload: Workload) {
 /// The argument is the number of distinct values; 0 makes every value unique.
 #[divan::bench(args = [0, 5], sample_count = 3, sample_size = 1)]
 fn register_100k_operations(bencher: Bencher, values: u32) {
-    let shape = Shape {
+    let shape = HistoryParams {
         operations: 100_000,
         keys: 4,
         values,
         ..shape(Model::Register)
     };
-    check_histories(bencher, |seed| history(shape, seed));
+    check_histories(bencher, |seed| simulated_history(shape, seed));
 }

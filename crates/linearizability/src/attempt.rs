@@ -1,52 +1,62 @@
 //! A single linearizability query on one key. Uses the fast path in [`zones`] where it applies, and
 //! the general search otherwise.
 
-use crate::history::{History, INITIAL};
-use crate::problem::{After, NEVER, Problem, Rank, Span, Start};
-use crate::search::{End, Goal, Search};
+use crate::history::{History, INITIAL_VALUE};
+use crate::problem::{Continuation, InitialState, NEVER, OpSpan, Rank, SearchProblem};
+use crate::search::{LinearizationSearch, SearchGoal, SearchOutcome};
 use crate::{witness, zones};
 
 /// Memory limit of one search.
-pub const BYTES_MAX: usize = 512 << 20;
+pub const MAX_SEARCH_BYTES: usize = 512 << 20;
 
 /// The result of an [`Attempt`].
-pub enum Answer {
+pub enum AttemptResult {
     /// A valid order of all required operations and some of the optional ones, as history indices.
-    Yes(Vec<usize>),
-    No,
+    Linearizable(Vec<usize>),
+    NotLinearizable,
     /// The memory limit or the limit on concurrent operations was exceeded.
-    TooMuch,
+    LimitExceeded,
 }
 
 /// A resumable query for a linearization of one key's operations.
 pub enum Attempt {
     /// Decided without a search. `None` once the result has been taken.
-    Answered(Option<Answer>),
-    Searching(Box<Search>),
+    Decided(Option<AttemptResult>),
+    Searching(Box<LinearizationSearch>),
 }
 
 impl Attempt {
     /// Starts a query from the model's initial value.
-    pub fn new(history: &History, spans: &[Span]) -> Attempt {
-        let start = Start {
-            state: INITIAL,
-            used: Vec::new(),
+    pub fn new(history: &History, spans: &[OpSpan]) -> Attempt {
+        let start = InitialState {
+            state: INITIAL_VALUE,
+            applied: Vec::new(),
         };
-        Attempt::from(history, spans, &[start])
+        Attempt::with_initial_states(history, spans, &[start])
     }
 
-    /// Starts a query that succeeds if the operations can be linearized from any of `starts`.
-    pub fn from(history: &History, spans: &[Span], starts: &[Start]) -> Attempt {
-        let strings = history.model == crate::Model::Kv;
-        let (values, after) = (&history.values, After::Nothing);
-        let Some(problem) = Problem::new(spans, starts, values, strings, after) else {
-            return Attempt::Answered(Some(Answer::TooMuch));
+    /// Starts a query that succeeds if the operations can be linearized from any of `initial_states`.
+    pub fn with_initial_states(
+        history: &History,
+        spans: &[OpSpan],
+        initial_states: &[InitialState],
+    ) -> Attempt {
+        let string_valued = history.model == crate::Model::Kv;
+        let (values, continuation) = (&history.values, Continuation::Complete);
+        let Some(problem) =
+            SearchProblem::new(spans, initial_states, values, string_valued, continuation)
+        else {
+            return Attempt::Decided(Some(AttemptResult::LimitExceeded));
         };
         match zones::check(&problem) {
-            Some(Ok(order)) => Attempt::Answered(Some(Answer::Yes(order))),
-            Some(Err(())) => Attempt::Answered(Some(Answer::No)),
+            Some(Ok(order)) => Attempt::Decided(Some(AttemptResult::Linearizable(order))),
+            Some(Err(())) => Attempt::Decided(Some(AttemptResult::NotLinearizable)),
             None => {
-                let search = Search::new(problem, Goal::First, BYTES_MAX);
+                let search = LinearizationSearch::new(
+                    problem,
+                    SearchGoal::FirstLinearization,
+                    MAX_SEARCH_BYTES,
+                );
                 Attempt::Searching(Box::new(search))
             }
         }
@@ -54,17 +64,15 @@ impl Attempt {
 
     /// Runs for roughly `steps` steps and subtracts the steps used. Returns `None` if unfinished.
     /// Must not be called again after it has returned a result.
-    pub fn run(&mut self, steps: &mut u64) -> Option<Answer> {
+    pub fn run(&mut self, steps: &mut u64) -> Option<AttemptResult> {
         match self {
-            Attempt::Answered(answer) => {
-                Some(answer.take().expect("the result is taken only once"))
-            }
+            Attempt::Decided(result) => Some(result.take().expect("the result is taken only once")),
             Attempt::Searching(search) => Some(match search.run(steps)? {
-                End::Exhausted => Answer::No,
-                End::Full => Answer::TooMuch,
-                End::Found => {
-                    let (start, chain) = search.chain();
-                    Answer::Yes(witness::order(&mut search.problem, &chain, start))
+                SearchOutcome::Exhausted => AttemptResult::NotLinearizable,
+                SearchOutcome::OutOfMemory => AttemptResult::LimitExceeded,
+                SearchOutcome::Found => {
+                    let (start, path) = search.path();
+                    AttemptResult::Linearizable(witness::order(&mut search.problem, &path, start))
                 }
             }),
         }
@@ -73,29 +81,33 @@ impl Attempt {
 
 /// Converts the operations of one key to spans, replacing timestamps with ranks. A call ranks
 /// before a return with the same timestamp, so the two operations count as concurrent.
-pub fn spans(history: &History, key: &[usize]) -> Vec<Span> {
-    let mut events: Vec<(i64, bool, usize)> = Vec::with_capacity(2 * key.len());
-    for (at, &index) in key.iter().enumerate() {
+pub fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
+    let mut events: Vec<(i64, bool, usize)> = Vec::with_capacity(2 * indices.len());
+    for (position, &index) in indices.iter().enumerate() {
         let operation = &history.operations[index];
-        events.push((operation.call, false, at));
-        events.extend(operation.returned.map(|returned| (returned, true, at)));
+        events.push((operation.call, false, position));
+        events.extend(
+            operation
+                .returned
+                .map(|returned| (returned, true, position)),
+        );
     }
     events.sort();
     assert!(
         events.len() < NEVER as usize / 2,
         "too many events: the highest ranks are reserved"
     );
-    let span = |&index: &usize| Span {
+    let span = |&index: &usize| OpSpan {
         index,
-        action: history.operations[index].as_known(),
+        action: history.operations[index].known_action(),
         call: 0,
         returned: None,
     };
-    let mut spans: Vec<Span> = key.iter().map(span).collect();
-    for (rank, (_, is_return, at)) in events.into_iter().enumerate() {
+    let mut spans: Vec<OpSpan> = indices.iter().map(span).collect();
+    for (rank, (_, is_return, position)) in events.into_iter().enumerate() {
         match is_return {
-            true => spans[at].returned = Some(rank as Rank),
-            false => spans[at].call = rank as Rank,
+            true => spans[position].returned = Some(rank as Rank),
+            false => spans[position].call = rank as Rank,
         }
     }
     spans
@@ -103,11 +115,11 @@ pub fn spans(history: &History, key: &[usize]) -> Vec<Span> {
 
 /// Returns the history as of rank `until`: later calls are dropped, and operations that return
 /// later become optional.
-pub fn prefix(spans: &[Span], until: Rank) -> Vec<Span> {
+pub fn prefix(spans: &[OpSpan], until: Rank) -> Vec<OpSpan> {
     let called = spans.iter().filter(|span| span.call <= until);
-    let open = called.map(|span| Span {
+    let truncated = called.map(|span| OpSpan {
         returned: span.returned.filter(|&returned| returned <= until),
         ..*span
     });
-    open.collect()
+    truncated.collect()
 }

@@ -1,10 +1,10 @@
 //! The resumable checker for a whole history. It checks one key at a time and, on failure, locates
 //! and explains the first violation.
 
-use crate::attempt::{Answer, Attempt, prefix, spans};
-use crate::conflict::{Clash, clash};
+use crate::attempt::{Attempt, AttemptResult, prefix, spans};
+use crate::conflict::{Conflict, find_conflict};
 use crate::history::{Action, History};
-use crate::problem::{NEVER, Rank, Span};
+use crate::problem::{NEVER, OpSpan, Rank};
 
 /// The result of a linearizability check.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,7 +14,7 @@ pub enum CheckResult {
     Linearizable {
         order: Vec<usize>,
     },
-    Broken(Broken),
+    NotLinearizable(Violation),
     /// The step budget or the memory limit was exhausted while checking `key`.
     Undecided {
         key: u32,
@@ -23,14 +23,14 @@ pub enum CheckResult {
 
 /// Evidence that a history is not linearizable.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Broken {
+pub struct Violation {
     pub key: u32,
     /// The index of the first operation whose return makes the history non-linearizable.
-    pub blocked: usize,
+    pub failed_op: usize,
     /// The longest partial linearization found for this key. It covers every operation that
     /// returned before the failing one, and possibly others that had been called by then.
-    pub longest: Vec<usize>,
-    pub clash: Clash,
+    pub partial_order: Vec<usize>,
+    pub conflict: Conflict,
     /// False if the budget ran out during bisection, in which case an earlier operation may already
     /// fail.
     pub exact: bool,
@@ -39,52 +39,52 @@ pub struct Broken {
 /// A resumable linearizability check of one history.
 pub struct Checker {
     history: History,
-    keys: Vec<Vec<usize>>,
+    ops_by_key: Vec<Vec<usize>>,
     /// The linearization of each key checked so far; empty for an undecided key.
     orders: Vec<Vec<usize>>,
-    undecided: Option<u32>,
-    task: Option<Task>,
-    verdict: Option<CheckResult>,
+    undecided_key: Option<u32>,
+    key_check: Option<KeyCheck>,
+    result: Option<CheckResult>,
     /// Remaining step budget for deciding linearizability.
-    left: u64,
+    decide_budget: u64,
     /// Remaining step budget for explaining a violation.
-    explain_left: u64,
+    explain_budget: u64,
 }
 
 /// The work in progress on one key.
-struct Task {
-    key: usize,
-    spans: Vec<Span>,
-    doing: Doing,
+struct KeyCheck {
+    key_index: usize,
+    spans: Vec<OpSpan>,
+    phase: CheckPhase,
     attempt: Attempt,
 }
 
-enum Doing {
+enum CheckPhase {
     Deciding,
     /// Bisecting for the first failing return. The prefix with `good` returns is linearizable, and
     /// the prefix with `bad` returns is not.
-    Halving {
+    Bisecting {
         returns: Vec<Rank>,
         good: usize,
         bad: usize,
-        tried: usize,
-        longest: Vec<usize>,
+        midpoint: usize,
+        partial_order: Vec<usize>,
         exact: bool,
     },
     /// Extending the partial linearization with open operations, one at a time.
-    Stretching {
+    Extending {
         /// The operations called before the failing return. Those with a return rank are required.
-        base: Vec<Span>,
+        base: Vec<OpSpan>,
         /// Indices into `base` of the open operations still to try.
-        more: Vec<usize>,
+        candidates: Vec<usize>,
         /// The index into `base` of the operation being tried, or `usize::MAX` before the first.
-        trying: usize,
-        broken: Broken,
+        current: usize,
+        violation: Violation,
     },
 }
 
 /// Maximum number of open operations tried when extending a partial linearization.
-const STRETCH_MAX: usize = 32;
+const MAX_EXTENSION_CANDIDATES: usize = 32;
 
 impl Checker {
     /// Creates a checker that gives up with [`CheckResult::Undecided`] after `steps` steps.
@@ -92,14 +92,14 @@ impl Checker {
     /// in a native build.
     pub fn new(history: History, steps: u64) -> Checker {
         Checker {
-            keys: history.by_key(),
+            ops_by_key: history.by_key(),
             history,
             orders: Vec::new(),
-            undecided: None,
-            task: None,
-            verdict: None,
-            left: steps,
-            explain_left: steps / 4,
+            undecided_key: None,
+            key_check: None,
+            result: None,
+            decide_budget: steps,
+            explain_budget: steps / 4,
         }
     }
 
@@ -118,205 +118,230 @@ impl Checker {
 
     /// Discards the remaining step budget, so that [`Checker::run`] concludes without further search.
     pub fn cancel(&mut self) {
-        self.left = 0;
-        self.explain_left = 0;
+        self.decide_budget = 0;
+        self.explain_budget = 0;
     }
 
     /// Runs for roughly `steps` steps. Returns the result once the check has finished.
     pub fn run(&mut self, mut steps: u64) -> Option<&CheckResult> {
-        while self.verdict.is_none() && steps > 0 {
-            let Some(mut task) = self.task.take().or_else(|| self.next_task()) else {
-                self.verdict = Some(self.conclude());
+        while self.result.is_none() && steps > 0 {
+            let Some(mut key_check) = self.key_check.take().or_else(|| self.next_key_check())
+            else {
+                self.result = Some(self.final_result());
                 break;
             };
-            let left = match task.doing {
-                Doing::Deciding => &mut self.left,
-                _ => &mut self.explain_left,
+            let budget = match key_check.phase {
+                CheckPhase::Deciding => &mut self.decide_budget,
+                _ => &mut self.explain_budget,
             };
-            let mut slice = steps.min(*left);
-            let slice_before = slice;
-            let answer = task.attempt.run(&mut slice);
+            let mut allowance = steps.min(*budget);
+            let initial_allowance = allowance;
+            let result = key_check.attempt.run(&mut allowance);
             // Charge for building the problem even if the search took no steps.
-            let spent = (slice_before - slice).max(task.spans.len() as u64 / 8 + 1);
-            *left = left.saturating_sub(spent);
+            let spent = (initial_allowance - allowance).max(key_check.spans.len() as u64 / 8 + 1);
+            *budget = budget.saturating_sub(spent);
             steps = steps.saturating_sub(spent);
-            let answer = match answer {
-                None if *left == 0 => Answer::TooMuch,
+            let result = match result {
+                None if *budget == 0 => AttemptResult::LimitExceeded,
                 None => {
-                    self.task = Some(task);
+                    self.key_check = Some(key_check);
                     continue;
                 }
-                Some(answer) => answer,
+                Some(result) => result,
             };
-            self.go_on(task, answer);
+            self.handle_result(key_check, result);
         }
-        self.verdict.as_ref()
+        self.result.as_ref()
     }
 
-    fn next_task(&self) -> Option<Task> {
-        let done = self.orders.len();
-        let spans = spans(&self.history, self.keys.get(done)?);
-        Some(Task {
-            key: done,
+    fn next_key_check(&self) -> Option<KeyCheck> {
+        let key_index = self.orders.len();
+        let spans = spans(&self.history, self.ops_by_key.get(key_index)?);
+        Some(KeyCheck {
+            key_index: key_index,
             attempt: Attempt::new(&self.history, &spans),
             spans,
-            doing: Doing::Deciding,
+            phase: CheckPhase::Deciding,
         })
     }
 
-    fn go_on(&mut self, task: Task, answer: Answer) {
-        let key = self.keys[task.key].as_slice();
-        let name = self.history.operations[key[0]].key;
-        match task.doing {
-            Doing::Deciding => match answer {
-                Answer::Yes(order) => {
-                    self.vouch(&order, &task.spans);
+    fn handle_result(&mut self, key_check: KeyCheck, result: AttemptResult) {
+        let indices = self.ops_by_key[key_check.key_index].as_slice();
+        let key = self.history.operations[indices[0]].key;
+        match key_check.phase {
+            CheckPhase::Deciding => match result {
+                AttemptResult::Linearizable(order) => {
+                    self.assert_valid(&order, &key_check.spans);
                     self.orders.push(order);
                 }
-                Answer::TooMuch => {
-                    self.undecided = self.undecided.or(Some(name));
+                AttemptResult::LimitExceeded => {
+                    self.undecided_key = self.undecided_key.or(Some(key));
                     self.orders.push(Vec::new());
                 }
-                Answer::No => self.start_halving(task),
+                AttemptResult::NotLinearizable => self.start_bisecting(key_check),
             },
-            Doing::Halving { .. } => self.halve(task, answer, name),
-            Doing::Stretching { .. } => self.stretch(task, answer),
+            CheckPhase::Bisecting { .. } => self.continue_bisecting(key_check, result, key),
+            CheckPhase::Extending { .. } => self.continue_extending(key_check, result),
         }
     }
 
-    fn start_halving(&mut self, task: Task) {
-        let mut returns: Vec<Rank> = task.spans.iter().filter_map(|span| span.returned).collect();
+    fn start_bisecting(&mut self, key_check: KeyCheck) {
+        let mut returns: Vec<Rank> = key_check
+            .spans
+            .iter()
+            .filter_map(|span| span.returned)
+            .collect();
         returns.sort();
         let bad = returns.len();
         assert!(bad > 0, "a history without returns is always linearizable");
-        let doing = Doing::Halving {
+        let phase = CheckPhase::Bisecting {
             returns,
             good: 0,
             bad,
-            tried: bad,
-            longest: Vec::new(),
+            midpoint: bad,
+            partial_order: Vec::new(),
             exact: true,
         };
-        let name = self.history.operations[self.keys[task.key][0]].key;
-        self.halve(Task { doing, ..task }, Answer::No, name);
+        let key = self.history.operations[self.ops_by_key[key_check.key_index][0]].key;
+        self.continue_bisecting(
+            KeyCheck { phase, ..key_check },
+            AttemptResult::NotLinearizable,
+            key,
+        );
     }
 
-    fn halve(&mut self, mut task: Task, answer: Answer, name: u32) {
-        let Doing::Halving {
+    fn continue_bisecting(&mut self, mut key_check: KeyCheck, result: AttemptResult, key: u32) {
+        let CheckPhase::Bisecting {
             returns,
             good,
             bad,
-            tried,
-            longest,
+            midpoint,
+            partial_order,
             exact,
-        } = &mut task.doing
+        } = &mut key_check.phase
         else {
             unreachable!("not in the bisection phase");
         };
-        match answer {
-            Answer::Yes(order) => (*good, *longest) = (*tried, order),
-            Answer::No => *bad = *tried,
-            Answer::TooMuch => *exact = false,
+        match result {
+            AttemptResult::Linearizable(order) => (*good, *partial_order) = (*midpoint, order),
+            AttemptResult::NotLinearizable => *bad = *midpoint,
+            AttemptResult::LimitExceeded => *exact = false,
         }
         assert!(
             *good < *bad,
             "the linearizable prefix is shorter than the failing one"
         );
         if *bad - *good > 1 && *exact {
-            *tried = usize::midpoint(*good, *bad);
-            let until = returns[*tried - 1];
-            task.attempt = Attempt::new(&self.history, &prefix(&task.spans, until));
-            self.task = Some(task);
+            *midpoint = usize::midpoint(*good, *bad);
+            let until = returns[*midpoint - 1];
+            key_check.attempt = Attempt::new(&self.history, &prefix(&key_check.spans, until));
+            self.key_check = Some(key_check);
             return;
         }
         let until = returns[*bad - 1];
-        let is_blocked = |span: &&Span| span.returned == Some(until);
-        let blocked = task
+        let is_failed_op = |span: &&OpSpan| span.returned == Some(until);
+        let failed_op = key_check
             .spans
             .iter()
-            .find(is_blocked)
+            .find(is_failed_op)
             .expect("the rank belongs to a return")
             .index;
-        let explained = good.checked_sub(1).map(|last| returns[last]);
-        let order = std::mem::take(longest);
-        let broken = Broken {
-            key: name,
-            blocked,
-            clash: clash(&self.history, &self.keys[task.key], blocked),
-            longest: order,
+        let last_valid_return = good.checked_sub(1).map(|last| returns[last]);
+        let order = std::mem::take(partial_order);
+        let violation = Violation {
+            key: key,
+            failed_op,
+            conflict: find_conflict(
+                &self.history,
+                &self.ops_by_key[key_check.key_index],
+                failed_op,
+            ),
+            partial_order: order,
             exact: *exact,
         };
-        self.start_stretching(task, broken, explained, until);
+        self.start_extending(key_check, violation, last_valid_return, until);
     }
 
-    fn start_stretching(&mut self, task: Task, broken: Broken, until: Option<Rank>, end: Rank) {
-        let called = task.spans.iter().filter(|span| span.call < end);
-        let others = called.filter(|span| span.index != broken.blocked);
-        let explained = |span: &Span| until.is_some_and(|until| span.returned <= Some(until));
-        let base: Vec<Span> = others
-            .map(|span| Span {
-                returned: span.returned.filter(|_| explained(span)),
+    fn start_extending(
+        &mut self,
+        key_check: KeyCheck,
+        violation: Violation,
+        until: Option<Rank>,
+        end: Rank,
+    ) {
+        let called = key_check.spans.iter().filter(|span| span.call < end);
+        let others = called.filter(|span| span.index != violation.failed_op);
+        let is_required = |span: &OpSpan| until.is_some_and(|until| span.returned <= Some(until));
+        let base: Vec<OpSpan> = others
+            .map(|span| OpSpan {
+                returned: span.returned.filter(|_| is_required(span)),
                 ..*span
             })
             .collect();
-        let mut more: Vec<usize> = Vec::new();
-        for (at, span) in base.iter().enumerate() {
-            let says = !matches!(span.action, Action::Read(None));
-            if span.returned.is_none() && says && more.len() < STRETCH_MAX {
-                more.push(at);
+        let mut candidates: Vec<usize> = Vec::new();
+        for (position, span) in base.iter().enumerate() {
+            let is_informative = !matches!(span.action, Action::Read(None));
+            if span.returned.is_none()
+                && is_informative
+                && candidates.len() < MAX_EXTENSION_CANDIDATES
+            {
+                candidates.push(position);
             }
         }
-        more.reverse();
-        let doing = Doing::Stretching {
+        candidates.reverse();
+        let phase = CheckPhase::Extending {
             base,
-            more,
-            trying: usize::MAX,
-            broken,
+            candidates,
+            current: usize::MAX,
+            violation,
         };
-        self.stretch(Task { doing, ..task }, Answer::No);
+        self.continue_extending(
+            KeyCheck { phase, ..key_check },
+            AttemptResult::NotLinearizable,
+        );
     }
 
-    fn stretch(&mut self, mut task: Task, answer: Answer) {
-        let Doing::Stretching {
+    fn continue_extending(&mut self, mut key_check: KeyCheck, result: AttemptResult) {
+        let CheckPhase::Extending {
             base,
-            more,
-            trying,
-            broken,
-        } = &mut task.doing
+            candidates,
+            current,
+            violation,
+        } = &mut key_check.phase
         else {
             unreachable!("not in the extension phase");
         };
-        match answer {
-            Answer::Yes(order) => broken.longest = order,
-            Answer::No | Answer::TooMuch => {
-                if let Some(span) = base.get_mut(*trying) {
+        match result {
+            AttemptResult::Linearizable(order) => violation.partial_order = order,
+            AttemptResult::NotLinearizable | AttemptResult::LimitExceeded => {
+                if let Some(span) = base.get_mut(*current) {
                     span.returned = None;
                 }
             }
         }
-        if let Some(next) = more.pop().filter(|_| self.explain_left > 0) {
-            *trying = next;
+        if let Some(next) = candidates.pop().filter(|_| self.explain_budget > 0) {
+            *current = next;
             // Make it required but returning last, so it can be linearized anywhere after its call.
             base[next].returned = Some(NEVER - 1 - next as Rank);
-            task.attempt = Attempt::new(&self.history, base);
-            self.task = Some(task);
+            key_check.attempt = Attempt::new(&self.history, base);
+            self.key_check = Some(key_check);
             return;
         }
-        let objection = self.history.objection(&broken.longest, &[]);
-        assert_eq!(objection, None, "the partial linearization is valid");
-        self.verdict = Some(CheckResult::Broken(broken.clone()));
+        let error = self.history.find_order_error(&violation.partial_order, &[]);
+        assert_eq!(error, None, "the partial linearization is valid");
+        self.result = Some(CheckResult::NotLinearizable(violation.clone()));
     }
 
     /// Panics unless replaying `order` shows it to be a valid linearization of `spans`.
-    fn vouch(&self, order: &[usize], spans: &[Span]) {
+    fn assert_valid(&self, order: &[usize], spans: &[OpSpan]) {
         let returned = spans.iter().filter(|span| span.returned.is_some());
-        let must: Vec<usize> = returned.map(|span| span.index).collect();
-        let objection = self.history.objection(order, &must);
-        assert_eq!(objection, None, "the linearization is valid");
+        let required: Vec<usize> = returned.map(|span| span.index).collect();
+        let error = self.history.find_order_error(order, &required);
+        assert_eq!(error, None, "the linearization is valid");
     }
 
-    fn conclude(&self) -> CheckResult {
-        if let Some(key) = self.undecided {
+    fn final_result(&self) -> CheckResult {
+        if let Some(key) = self.undecided_key {
             return CheckResult::Undecided { key };
         }
         // Merge the per-key orders by giving each operation the earliest linearization point that
@@ -324,9 +349,9 @@ impl Checker {
         let mut points: Vec<(i64, usize, usize, usize)> = Vec::new();
         for (key, order) in self.orders.iter().enumerate() {
             let mut latest = i64::MIN;
-            for (at, &index) in order.iter().enumerate() {
+            for (position, &index) in order.iter().enumerate() {
                 latest = latest.max(self.history.operations[index].call);
-                points.push((latest, key, at, index));
+                points.push((latest, key, position, index));
             }
         }
         points.sort();

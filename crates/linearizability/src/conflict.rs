@@ -1,108 +1,118 @@
 //! Explains a linearizability violation in terms of a few operations, where a simple pattern such
 //! as a stale read applies.
 
-use crate::history::{Action, History, INITIAL, Operation, Value};
+use crate::history::{Action, History, INITIAL_VALUE, Operation, Value};
 
 /// The reason an operation cannot be linearized. Operations are given as history indices.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Clash {
+pub enum Conflict {
     /// The observed value was never written.
     NeverWritten { value: Value },
     /// The operation returned before `write`, the first write of the observed value, was called.
     NotYetWritten { value: Value, write: usize },
-    /// The operation observed `old` although `seen`, which read or wrote `new`, had already
-    /// returned. The old value cannot have been written in between, because `before` (which read or
-    /// wrote the old value) returned before `after` (which read or wrote the new one) was called.
+    /// The operation observed `old` although `newer_op`, which read or wrote `new`, had already
+    /// returned. The old value cannot have been written in between, because `old_value_op` (which read or
+    /// wrote the old value) returned before `new_value_op` (which read or wrote the new one) was called.
     /// If the old value is the initial one, the last two may be the same operation.
-    Stale {
+    StaleRead {
         old: Value,
         new: Value,
-        seen: usize,
-        before: usize,
-        after: usize,
+        newer_op: usize,
+        old_value_op: usize,
+        new_value_op: usize,
     },
     /// This operation and `other` both replaced `value` by compare-and-set, but the key held that
     /// value only once.
-    TakenTwice { value: Value, other: usize },
+    SwappedTwice { value: Value, other: usize },
     /// No simple pattern applies; only the exhaustive search shows the violation.
-    NoOrder,
+    NoValidOrder,
 }
 
-/// Returns the simplest explanation for the failure of operation `blocked`, given the indices of
+/// Returns the simplest explanation for the failure of operation `failed_op`, given the indices of
 /// all operations on its key.
-pub fn clash(history: &History, key: &[usize], blocked: usize) -> Clash {
-    let of = |index: &usize| &history.operations[*index];
-    let operation = &history.operations[blocked];
-    let appends = key
+pub fn find_conflict(history: &History, key_ops: &[usize], failed_op: usize) -> Conflict {
+    let op_at = |index: &usize| &history.operations[*index];
+    let operation = &history.operations[failed_op];
+    let has_appends = key_ops
         .iter()
-        .any(|i| matches!(of(i).action, Action::Append(_)));
-    let Some(value) = needed(operation).filter(|_| !appends) else {
-        return Clash::NoOrder;
+        .any(|i| matches!(op_at(i).action, Action::Append(_)));
+    let Some(value) = required_value(operation).filter(|_| !has_appends) else {
+        return Conflict::NoValidOrder;
     };
-    let makers: Vec<usize> = key
+    let writers: Vec<usize> = key_ops
         .iter()
         .copied()
-        .filter(|i| made(of(i)) == Some(value))
+        .filter(|i| written_value(op_at(i)) == Some(value))
         .collect();
-    let origins = makers.len() + usize::from(value == INITIAL);
-    let first = makers.iter().copied().min_by_key(|i| of(i).call);
-    match first {
-        None if origins == 0 => return Clash::NeverWritten { value },
-        Some(write) if origins == makers.len() && operation.precedes(of(&write)) => {
-            return Clash::NotYetWritten { value, write };
+    let source_count = writers.len() + usize::from(value == INITIAL_VALUE);
+    let first_write = writers.iter().copied().min_by_key(|i| op_at(i).call);
+    match first_write {
+        None if source_count == 0 => return Conflict::NeverWritten { value },
+        Some(write) if source_count == writers.len() && operation.precedes(op_at(&write)) => {
+            return Conflict::NotYetWritten { value, write };
         }
         _ => {}
     }
-    if origins > 1 {
-        return Clash::NoOrder; // The key may have held the value more than once.
+    if source_count > 1 {
+        return Conflict::NoValidOrder; // The key may have held the value more than once.
     }
-    if made(operation).is_some() {
-        let took = |i: &&usize| **i != blocked && takes(of(i)) == Some(value);
-        if let Some(&other) = key.iter().find(took) {
-            return Clash::TakenTwice { value, other };
+    if written_value(operation).is_some() {
+        let replaced_same_value =
+            |i: &&usize| **i != failed_op && replaced_value(op_at(i)) == Some(value);
+        if let Some(&other) = key_ops.iter().find(replaced_same_value) {
+            return Conflict::SwappedTwice { value, other };
         }
     }
-    stale(history, key, blocked, value, first).unwrap_or(Clash::NoOrder)
+    find_stale_read(history, key_ops, failed_op, value, first_write)
+        .unwrap_or(Conflict::NoValidOrder)
 }
 
 /// Looks for a stale read: two values, each written only once, that each must precede the other.
 /// `write` is the only write of `old`, or `None` for the initial value.
-fn stale(
+fn find_stale_read(
     history: &History,
-    key: &[usize],
-    blocked: usize,
+    key_ops: &[usize],
+    failed_op: usize,
     old: Value,
     write: Option<usize>,
-) -> Option<Clash> {
-    let of = |index: usize| &history.operations[index];
-    let shows =
-        |index: usize, value| needed(of(index)) == Some(value) || made(of(index)) == Some(value);
-    let seen_before = key.iter().copied().filter(|&i| of(i).precedes(of(blocked)));
-    for seen in seen_before {
-        let Some(new) = made(of(seen)).or_else(|| needed(of(seen))) else {
+) -> Option<Conflict> {
+    let op_at = |index: usize| &history.operations[index];
+    let involves = |index: usize, value| {
+        required_value(op_at(index)) == Some(value) || written_value(op_at(index)) == Some(value)
+    };
+    let predecessors = key_ops
+        .iter()
+        .copied()
+        .filter(|&i| op_at(i).precedes(op_at(failed_op)));
+    for newer_op in predecessors {
+        let Some(new) = written_value(op_at(newer_op)).or_else(|| required_value(op_at(newer_op)))
+        else {
             continue;
         };
-        let makers = key.iter().filter(|&&i| made(of(i)) == Some(new)).count();
-        if new == old || makers + usize::from(new == INITIAL) != 1 {
+        let writers = key_ops
+            .iter()
+            .filter(|&&i| written_value(op_at(i)) == Some(new))
+            .count();
+        if new == old || writers + usize::from(new == INITIAL_VALUE) != 1 {
             continue;
         }
-        let news = key.iter().copied().filter(|&i| shows(i, new));
-        let olds = key
+        let new_value_ops = key_ops.iter().copied().filter(|&i| involves(i, new));
+        let old_value_ops = key_ops
             .iter()
             .copied()
-            .filter(|&i| i != blocked && shows(i, old));
-        let after = news.max_by_key(|&i| of(i).call)?;
-        let over = write.is_none().then_some(after); // The initial value precedes everything.
-        let before = olds
-            .filter(|&i| of(i).precedes(of(after)))
-            .min_by_key(|&i| of(i).returned);
-        if let Some(before) = before.or(over) {
-            return Some(Clash::Stale {
+            .filter(|&i| i != failed_op && involves(i, old));
+        let new_value_op = new_value_ops.max_by_key(|&i| op_at(i).call)?;
+        let initial_value_fallback = write.is_none().then_some(new_value_op); // The initial value precedes everything.
+        let old_value_op = old_value_ops
+            .filter(|&i| op_at(i).precedes(op_at(new_value_op)))
+            .min_by_key(|&i| op_at(i).returned);
+        if let Some(old_value_op) = old_value_op.or(initial_value_fallback) {
+            return Some(Conflict::StaleRead {
                 old,
                 new,
-                seen,
-                before,
-                after,
+                newer_op,
+                old_value_op,
+                new_value_op,
             });
         }
     }
@@ -110,12 +120,12 @@ fn stale(
 }
 
 /// Returns the value that the key must hold for the operation's response to be correct.
-fn needed(operation: &Operation) -> Option<Value> {
-    match operation.as_known() {
-        Action::Read(saw) => saw,
+fn required_value(operation: &Operation) -> Option<Value> {
+    match operation.known_action() {
+        Action::Read(observed) => observed,
         Action::Cas {
             from,
-            worked: Some(true),
+            succeeded: Some(true),
             ..
         } => Some(from),
         _ => None,
@@ -123,15 +133,19 @@ fn needed(operation: &Operation) -> Option<Value> {
 }
 
 /// Returns the value that a successful compare-and-set replaces.
-fn takes(operation: &Operation) -> Option<Value> {
-    made(operation).and(needed(operation))
+fn replaced_value(operation: &Operation) -> Option<Value> {
+    written_value(operation).and(required_value(operation))
 }
 
 /// Returns the value that the operation stores if it takes effect.
-fn made(operation: &Operation) -> Option<Value> {
-    match operation.as_known() {
+fn written_value(operation: &Operation) -> Option<Value> {
+    match operation.known_action() {
         Action::Write(value) => Some(value),
-        Action::Cas { from, to, worked } => (worked != Some(false) && from != to).then_some(to),
+        Action::Cas {
+            from,
+            to,
+            succeeded,
+        } => (succeeded != Some(false) && from != to).then_some(to),
         Action::Read(_) | Action::Append(_) => None,
     }
 }

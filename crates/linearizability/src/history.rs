@@ -14,7 +14,7 @@ pub enum Model {
 }
 
 impl Model {
-    /// Returns the text of the initial value, in the form used by [`Values`].
+    /// Returns the text of the initial value, in the form used by [`ValueInterner`].
     pub fn initial(self) -> &'static str {
         match self {
             Model::Register | Model::Cas => "null",
@@ -23,45 +23,44 @@ impl Model {
     }
 }
 
-/// An interned value: an index into the history's [`Values`].
+/// An interned value: an index into the history's [`ValueInterner`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Value(pub u32);
 
 /// The initial value of every key.
-pub const INITIAL: Value = Value(0);
+pub const INITIAL_VALUE: Value = Value(0);
 
 /// The value interner of a history. Values are compared by their text, which is the string itself
 /// for [`Model::Kv`] and canonical JSON for the other models.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Values {
-    spellings: Vec<String>,
+pub struct ValueInterner {
+    texts: Vec<String>,
     ids: BTreeMap<String, Value>,
 }
 
-impl Values {
-    pub fn new(model: Model) -> Values {
-        let mut values = Values {
-            spellings: Vec::new(),
+impl ValueInterner {
+    pub fn new(model: Model) -> ValueInterner {
+        let mut values = ValueInterner {
+            texts: Vec::new(),
             ids: BTreeMap::new(),
         };
         let first = values.intern(model.initial());
-        assert_eq!(first, INITIAL, "the initial value is interned first");
+        assert_eq!(first, INITIAL_VALUE, "the initial value is interned first");
         values
     }
 
-    pub fn intern(&mut self, spelling: &str) -> Value {
-        if let Some(&known) = self.ids.get(spelling) {
-            return known;
+    pub fn intern(&mut self, text: &str) -> Value {
+        if let Some(&existing) = self.ids.get(text) {
+            return existing;
         }
-        let number =
-            u32::try_from(self.spellings.len()).expect("the number of values fits in a u32");
-        self.spellings.push(spelling.to_owned());
-        self.ids.insert(spelling.to_owned(), Value(number));
-        Value(number)
+        let id = u32::try_from(self.texts.len()).expect("the number of values fits in a u32");
+        self.texts.push(text.to_owned());
+        self.ids.insert(text.to_owned(), Value(id));
+        Value(id)
     }
 
-    pub fn spelling(&self, value: Value) -> &str {
-        &self.spellings[value.0 as usize]
+    pub fn text(&self, value: Value) -> &str {
+        &self.texts[value.0 as usize]
     }
 }
 
@@ -71,12 +70,12 @@ pub enum Action {
     /// The value read, or `None` if it is unknown.
     Read(Option<Value>),
     Write(Value),
-    /// Compare-and-set: stores `to` if the key holds `from`. `worked` is `None` if the result is
+    /// Compare-and-set: stores `to` if the key holds `from`. `succeeded` is `None` if the result is
     /// unknown.
     Cas {
         from: Value,
         to: Value,
-        worked: Option<bool>,
+        succeeded: Option<bool>,
     },
     Append(Value),
 }
@@ -100,13 +99,13 @@ impl Operation {
     }
 
     /// Returns the action, with its response cleared if the operation never returned.
-    pub fn as_known(&self) -> Action {
+    pub fn known_action(&self) -> Action {
         match (self.action, self.returned) {
             (Action::Read(_), None) => Action::Read(None),
             (Action::Cas { from, to, .. }, None) => Action::Cas {
                 from,
                 to,
-                worked: None,
+                succeeded: None,
             },
             (action, _) => action,
         }
@@ -117,7 +116,7 @@ impl Operation {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct History {
     pub model: Model,
-    pub values: Values,
+    pub values: ValueInterner,
     pub operations: Vec<Operation>,
 }
 
@@ -125,7 +124,7 @@ impl History {
     pub fn new(model: Model) -> History {
         History {
             model,
-            values: Values::new(model),
+            values: ValueInterner::new(model),
             operations: Vec::new(),
         }
     }
@@ -141,51 +140,54 @@ impl History {
     }
 
     /// Replays `order`, a sequence of operations on one key, and returns the first reason it is not
-    /// a valid linearization. Only the operations in `must` are required to appear.
-    pub fn objection(&self, order: &[usize], must: &[usize]) -> Option<Objection> {
+    /// a valid linearization. Only the operations in `required` are required to appear.
+    pub fn find_order_error(&self, order: &[usize], required: &[usize]) -> Option<OrderError> {
         let mut replay = Replay::new(self.model, &self.values);
         let mut latest_call = i64::MIN;
         let mut seen = BTreeSet::new();
         for &index in order {
             let operation = self.operations[index];
             if !seen.insert(index) {
-                return Some(Objection::Twice(index));
+                return Some(OrderError::Duplicate(index));
             }
-            if operation.returned.is_some_and(|at| at < latest_call) {
-                return Some(Objection::TooLate(index));
+            if operation
+                .returned
+                .is_some_and(|returned| returned < latest_call)
+            {
+                return Some(OrderError::RealTimeViolation(index));
             }
             latest_call = latest_call.max(operation.call);
-            if !replay.step(operation.as_known()) {
-                return Some(Objection::Untrue(index));
+            if !replay.apply(operation.known_action()) {
+                return Some(OrderError::WrongResponse(index));
             }
         }
-        let left_out = must.iter().find(|&index| !seen.contains(index));
-        left_out.map(|&index| Objection::LeftOut(index))
+        let missing = required.iter().find(|&index| !seen.contains(index));
+        missing.map(|&index| OrderError::Missing(index))
     }
 }
 
 /// A sequential execution of one key's operations.
 struct Replay<'a> {
-    values: &'a Values,
-    strings: bool,
+    values: &'a ValueInterner,
+    string_valued: bool,
     value: Value,
     /// The current value in the string model, where appends produce values that are not interned.
     text: String,
 }
 
 impl Replay<'_> {
-    fn new(model: Model, values: &Values) -> Replay<'_> {
+    fn new(model: Model, values: &ValueInterner) -> Replay<'_> {
         Replay {
             values,
-            strings: model == Model::Kv,
-            value: INITIAL,
+            string_valued: model == Model::Kv,
+            value: INITIAL_VALUE,
             text: model.initial().to_owned(),
         }
     }
 
     fn holds(&self, value: Value) -> bool {
-        match self.strings {
-            true => self.text == self.values.spelling(value),
+        match self.string_valued {
+            true => self.text == self.values.text(value),
             false => self.value == value,
         }
     }
@@ -193,21 +195,25 @@ impl Replay<'_> {
     fn set(&mut self, value: Value) {
         self.value = value;
         self.text.clear();
-        self.text.push_str(self.values.spelling(value));
+        self.text.push_str(self.values.text(value));
     }
 
     /// Applies `action` and returns whether its response matches the current value.
-    fn step(&mut self, action: Action) -> bool {
+    fn apply(&mut self, action: Action) -> bool {
         match action {
-            Action::Read(saw) => return saw.is_none_or(|saw| self.holds(saw)),
+            Action::Read(observed) => return observed.is_none_or(|observed| self.holds(observed)),
             Action::Write(value) => self.set(value),
-            Action::Append(tail) => self.text.push_str(self.values.spelling(tail)),
-            Action::Cas { from, to, worked } => {
-                let works = self.holds(from);
-                if worked.is_some_and(|worked| worked != works) {
+            Action::Append(suffix) => self.text.push_str(self.values.text(suffix)),
+            Action::Cas {
+                from,
+                to,
+                succeeded,
+            } => {
+                let matches = self.holds(from);
+                if succeeded.is_some_and(|succeeded| succeeded != matches) {
                     return false;
                 }
-                if works {
+                if matches {
                     self.set(to);
                 }
             }
@@ -218,13 +224,13 @@ impl Replay<'_> {
 
 /// The reason an order is not a valid linearization, with the index of the offending operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Objection {
-    Twice(usize),
+pub enum OrderError {
+    Duplicate(usize),
     /// The operation returned before an operation earlier in the order was called.
-    TooLate(usize),
+    RealTimeViolation(usize),
     /// The response does not match the state left by the preceding operations.
-    Untrue(usize),
-    LeftOut(usize),
+    WrongResponse(usize),
+    Missing(usize),
 }
 
 #[cfg(test)]
@@ -232,7 +238,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_order_is_judged_by_time_and_by_answers() {
+    fn order_must_respect_real_time_and_responses() {
         let mut history = History::new(Model::Register);
         let [one, two] = ["1", "2"].map(|spelling| history.values.intern(spelling));
         let mut add = |action, call, returned| {
@@ -248,19 +254,23 @@ mod tests {
         add(Action::Write(two), 10, 20);
         add(Action::Read(Some(one)), 15, 30);
         let check = |order: &[usize], expected| {
-            assert_eq!(history.objection(order, &[0, 1, 2]), expected, "{order:?}");
+            assert_eq!(
+                history.find_order_error(order, &[0, 1, 2]),
+                expected,
+                "{order:?}"
+            );
         };
         check(&[1, 0, 2], None); // The writes overlap at time 10, so either may come first.
-        check(&[0, 1, 2], Some(Objection::Untrue(2)));
+        check(&[0, 1, 2], Some(OrderError::WrongResponse(2)));
         check(&[0, 2, 1], None);
-        check(&[2, 0, 1], Some(Objection::Untrue(2)));
-        check(&[1, 2, 0], Some(Objection::Untrue(2)));
-        check(&[0, 2], Some(Objection::LeftOut(1)));
-        check(&[0, 0], Some(Objection::Twice(0)));
+        check(&[2, 0, 1], Some(OrderError::WrongResponse(2)));
+        check(&[1, 2, 0], Some(OrderError::WrongResponse(2)));
+        check(&[0, 2], Some(OrderError::Missing(1)));
+        check(&[0, 0], Some(OrderError::Duplicate(0)));
         history.operations[2].action = Action::Read(None);
         assert_eq!(
-            history.objection(&[2, 0, 1], &[]),
-            Some(Objection::TooLate(0))
+            history.find_order_error(&[2, 0, 1], &[]),
+            Some(OrderError::RealTimeViolation(0))
         );
     }
 }

@@ -8,77 +8,77 @@
 
 use std::collections::BTreeMap;
 
-use crate::attempt::{Answer, Attempt, BYTES_MAX, spans};
-use crate::conflict::{Clash, clash};
-use crate::history::{Action, History, INITIAL, Model, Operation, Value};
-use crate::problem::{After, Problem, Start};
-use crate::search::{End, Goal, Search};
+use crate::attempt::{Attempt, AttemptResult, MAX_SEARCH_BYTES, spans};
+use crate::conflict::{Conflict, find_conflict};
+use crate::history::{Action, History, INITIAL_VALUE, Model, Operation, Value};
+use crate::problem::{Continuation, InitialState, SearchProblem};
+use crate::search::{LinearizationSearch, SearchGoal, SearchOutcome};
 
 /// An operation's index in the checker's history, assigned when it is called.
-pub type Ticket = usize;
+pub type OperationId = usize;
 
 /// The result for one key so far.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum KeyState {
-    Fine,
-    /// The key has not been linearizable since the response to `blocked`.
-    Broken {
-        blocked: Ticket,
-        clash: Clash,
+pub enum KeyStatus {
+    Linearizable,
+    /// The key has not been linearizable since the response to `failed_op`.
+    NotLinearizable {
+        failed_op: OperationId,
+        conflict: Conflict,
     },
     /// A check exceeded its limits, and the key is no longer tracked.
-    Lost,
+    Undecided,
 }
 
 #[derive(Clone, Debug)]
-struct Followed {
+struct TrackedKey {
     /// The possible states at the last cut.
-    starts: Vec<Start>,
+    initial_states: Vec<InitialState>,
     /// Operations called after the last cut, and abandoned ones that may still take effect.
-    operations: Vec<Ticket>,
+    operations: Vec<OperationId>,
     /// The number of operations that have neither returned nor been abandoned.
-    open: usize,
-    standing: KeyState,
+    open_count: usize,
+    status: KeyStatus,
 }
 
 /// A key with more possible states than this at a cut becomes undecided.
-const STARTS_MAX: usize = 4_096;
+const MAX_CUT_STATES: usize = 4_096;
 
 /// An online checker for any number of keys. It is plain data, so it can be part of a snapshot.
 #[derive(Clone, Debug)]
-pub struct Live {
+pub struct IncrementalChecker {
     /// All retained operations. Timestamps come from a logical clock that counts calls and
     /// responses.
     history: History,
-    keys: BTreeMap<u32, Followed>,
+    keys: BTreeMap<u32, TrackedKey>,
     now: i64,
     /// The step budget of each check.
-    steps: u64,
+    step_budget: u64,
 }
 
-impl Live {
-    pub fn new(model: Model, steps: u64) -> Live {
-        Live {
+impl IncrementalChecker {
+    pub fn new(model: Model, step_budget: u64) -> IncrementalChecker {
+        IncrementalChecker {
             history: History::new(model),
             keys: BTreeMap::new(),
             now: 0,
-            steps,
+            step_budget,
         }
     }
 
     /// Interns a value for use in an [`Action`].
-    pub fn value(&mut self, spelling: &str) -> Value {
-        self.history.values.intern(spelling)
+    pub fn intern(&mut self, text: &str) -> Value {
+        self.history.values.intern(text)
     }
 
-    /// Returns the retained operations, indexed by [`Ticket`].
+    /// Returns the retained operations, indexed by [`OperationId`].
     pub fn history(&self) -> &History {
         &self.history
     }
 
     /// Records a call. Any response in `action` is ignored.
-    pub fn call(&mut self, client: u32, key: u32, action: Action) -> Ticket {
-        let ticket = self.history.operations.len();
+    pub fn record_call(&mut self, client: u32, key: u32, action: Action) -> OperationId {
+        let op_id = self.history.operations.len();
         self.now += 1;
         self.history.operations.push(Operation {
             client,
@@ -87,35 +87,35 @@ impl Live {
             call: self.now,
             returned: None,
         });
-        let followed = self.keys.entry(key).or_insert_with(|| Followed {
-            starts: vec![Start {
-                state: INITIAL,
-                used: Vec::new(),
+        let tracked = self.keys.entry(key).or_insert_with(|| TrackedKey {
+            initial_states: vec![InitialState {
+                state: INITIAL_VALUE,
+                applied: Vec::new(),
             }],
             operations: Vec::new(),
-            open: 0,
-            standing: KeyState::Fine,
+            open_count: 0,
+            status: KeyStatus::Linearizable,
         });
-        followed.operations.push(ticket);
-        followed.open += 1;
-        ticket
+        tracked.operations.push(op_id);
+        tracked.open_count += 1;
+        op_id
     }
 
     /// Records a response and rechecks the key. `action` is the original request with its response
     /// filled in.
-    pub fn answer(&mut self, ticket: Ticket, action: Action) -> &KeyState {
+    pub fn record_response(&mut self, op_id: OperationId, action: Action) -> &KeyStatus {
         self.now += 1;
-        let operation = &mut self.history.operations[ticket];
+        let operation = &mut self.history.operations[op_id];
         assert_eq!(operation.returned, None, "an operation returns only once");
         operation.action = action;
         operation.returned = Some(self.now);
         let key = operation.key;
-        self.close(key, Some(ticket))
+        self.close(key, Some(op_id))
     }
 
     /// Marks an operation as indeterminate: it may take effect at any later time, or never.
-    pub fn give_up(&mut self, ticket: Ticket) -> &KeyState {
-        let operation = self.history.operations[ticket];
+    pub fn abandon(&mut self, op_id: OperationId) -> &KeyStatus {
+        let operation = self.history.operations[op_id];
         assert_eq!(
             operation.returned, None,
             "a completed operation cannot be abandoned"
@@ -125,37 +125,44 @@ impl Live {
 
     /// Records that an operation definitely failed. Any read that observed its effect is a
     /// violation.
-    pub fn deny(&mut self, ticket: Ticket) -> &KeyState {
+    pub fn record_failure(&mut self, op_id: OperationId) -> &KeyStatus {
         // A read with an unknown result is a no-op that can be linearized anywhere.
-        self.answer(ticket, Action::Read(None))
+        self.record_response(op_id, Action::Read(None))
     }
 
     /// Returns the operations that future checks can depend on.
-    pub fn needed(&self) -> impl Iterator<Item = Ticket> {
+    pub fn needed_operations(&self) -> impl Iterator<Item = OperationId> {
         let keys = self.keys.values();
-        keys.flat_map(|followed| {
-            let used = followed.starts.iter().flat_map(|start| &start.used);
-            followed.operations.iter().chain(used).copied()
+        keys.flat_map(|tracked| {
+            let used = tracked
+                .initial_states
+                .iter()
+                .flat_map(|start| &start.applied);
+            tracked.operations.iter().chain(used).copied()
         })
     }
 
     /// Discards all operations except `kept` and renumbers those from zero, preserving their order.
-    /// `kept` must be sorted and include everything in [`Self::needed`].
-    pub fn keep(&mut self, kept: &[Ticket]) {
+    /// `kept` must be sorted and include everything in [`Self::needed_operations`].
+    pub fn retain(&mut self, kept: &[OperationId]) {
         let empty = History::new(self.history.model);
         let old = std::mem::replace(&mut self.history, empty);
         let values = &mut self.history.values;
-        let mut again = |value: Value| values.intern(old.values.spelling(value));
-        for &ticket in kept {
-            let operation = old.operations[ticket];
+        let mut reintern = |value: Value| values.intern(old.values.text(value));
+        for &op_id in kept {
+            let operation = old.operations[op_id];
             let action = match operation.action {
-                Action::Read(saw) => Action::Read(saw.map(&mut again)),
-                Action::Write(value) => Action::Write(again(value)),
-                Action::Append(value) => Action::Append(again(value)),
-                Action::Cas { from, to, worked } => Action::Cas {
-                    from: again(from),
-                    to: again(to),
-                    worked,
+                Action::Read(observed) => Action::Read(observed.map(&mut reintern)),
+                Action::Write(value) => Action::Write(reintern(value)),
+                Action::Append(value) => Action::Append(reintern(value)),
+                Action::Cas {
+                    from,
+                    to,
+                    succeeded,
+                } => Action::Cas {
+                    from: reintern(from),
+                    to: reintern(to),
+                    succeeded,
                 },
             };
             self.history.operations.push(Operation {
@@ -163,110 +170,121 @@ impl Live {
                 ..operation
             });
         }
-        let new = |ticket: &mut Ticket| {
-            let found = kept.binary_search(ticket);
-            *ticket = found.expect("needed operations are retained");
+        let renumber = |op_id: &mut OperationId| {
+            let found = kept.binary_search(op_id);
+            *op_id = found.expect("needed operations are retained");
         };
-        for followed in self.keys.values_mut() {
-            followed.operations.iter_mut().for_each(new);
-            for start in &mut followed.starts {
-                start.state = again(start.state);
-                start.used.iter_mut().for_each(new);
+        for tracked in self.keys.values_mut() {
+            tracked.operations.iter_mut().for_each(renumber);
+            for start in &mut tracked.initial_states {
+                start.state = reintern(start.state);
+                start.applied.iter_mut().for_each(renumber);
             }
-            if let KeyState::Broken { .. } = followed.standing {
+            if let KeyStatus::NotLinearizable { .. } = tracked.status {
                 // The violation has already been reported, and the ids in it are now stale.
-                followed.operations.clear();
+                tracked.operations.clear();
             }
         }
     }
 
-    pub fn standing(&self, key: u32) -> &KeyState {
+    pub fn status(&self, key: u32) -> &KeyStatus {
         self.keys
             .get(&key)
-            .map_or(&KeyState::Fine, |followed| &followed.standing)
+            .map_or(&KeyStatus::Linearizable, |tracked| &tracked.status)
     }
 
     /// Returns the number of operations that a check of `key` has to consider.
-    pub fn stretch(&self, key: u32) -> usize {
+    pub fn window_len(&self, key: u32) -> usize {
         self.keys
             .get(&key)
-            .map_or(0, |followed| followed.operations.len())
+            .map_or(0, |tracked| tracked.operations.len())
     }
 
-    fn close(&mut self, key: u32, answered: Option<Ticket>) -> &KeyState {
-        let followed = self
+    fn close(&mut self, key: u32, completed: Option<OperationId>) -> &KeyStatus {
+        let tracked = self
             .keys
             .get_mut(&key)
             .expect("the key has a recorded call");
-        assert!(followed.open > 0, "the key has an open operation");
-        followed.open -= 1;
-        if followed.standing == KeyState::Fine {
-            if let Some(ticket) = answered {
-                followed.check(&self.history, ticket, self.steps);
+        assert!(tracked.open_count > 0, "the key has an open operation");
+        tracked.open_count -= 1;
+        if tracked.status == KeyStatus::Linearizable {
+            if let Some(op_id) = completed {
+                tracked.check(&self.history, op_id, self.step_budget);
             }
-            if followed.open == 0 && followed.standing == KeyState::Fine {
-                followed.cut(&mut self.history, self.steps);
+            if tracked.open_count == 0 && tracked.status == KeyStatus::Linearizable {
+                tracked.cut(&mut self.history, self.step_budget);
             }
         }
-        &followed.standing
+        &tracked.status
     }
 }
 
-impl Followed {
+impl TrackedKey {
     /// Updates the status after a response. Operations that are still open are treated as optional.
-    fn check(&mut self, history: &History, answered: Ticket, mut steps: u64) {
+    fn check(&mut self, history: &History, completed: OperationId, mut steps: u64) {
         let spans = spans(history, &self.operations);
-        match Attempt::from(history, &spans, &self.starts).run(&mut steps) {
-            Some(Answer::Yes(_)) => {}
-            Some(Answer::No) => {
-                self.standing = KeyState::Broken {
-                    blocked: answered,
-                    clash: self.reason(history, answered),
+        match Attempt::with_initial_states(history, &spans, &self.initial_states).run(&mut steps) {
+            Some(AttemptResult::Linearizable(_)) => {}
+            Some(AttemptResult::NotLinearizable) => {
+                self.status = KeyStatus::NotLinearizable {
+                    failed_op: completed,
+                    conflict: self.find_conflict(history, completed),
                 };
             }
-            Some(Answer::TooMuch) | None => self.standing = KeyState::Lost,
+            Some(AttemptResult::LimitExceeded) | None => self.status = KeyStatus::Undecided,
         }
     }
 
     /// Explains a violation using the key's whole retained history, because a cut does not record
     /// which operation wrote which value.
-    fn reason(&self, history: &History, blocked: Ticket) -> Clash {
-        let key = history.operations[blocked].key;
-        let of_key = |&ticket: &Ticket| history.operations[ticket].key == key;
-        let all: Vec<Ticket> = (0..history.operations.len()).filter(of_key).collect();
-        clash(history, &all, blocked)
+    fn find_conflict(&self, history: &History, failed_op: OperationId) -> Conflict {
+        let key = history.operations[failed_op].key;
+        let has_key = |&op_id: &OperationId| history.operations[op_id].key == key;
+        let key_ops: Vec<OperationId> = (0..history.operations.len()).filter(has_key).collect();
+        find_conflict(history, &key_ops, failed_op)
     }
 
     /// Replaces the completed operations with the set of states they can lead to. No operation may
     /// be open.
     fn cut(&mut self, history: &mut History, mut steps: u64) {
         let spans = spans(history, &self.operations);
-        let strings = history.model == Model::Kv;
-        let problem = Problem::new(&spans, &self.starts, &history.values, strings, After::More);
-        let Some(mut search) = problem.map(|p| Search::new(p, Goal::All, BYTES_MAX)) else {
-            self.standing = KeyState::Lost;
+        let string_valued = history.model == Model::Kv;
+        let problem = SearchProblem::new(
+            &spans,
+            &self.initial_states,
+            &history.values,
+            string_valued,
+            Continuation::Ongoing,
+        );
+        let Some(mut search) = problem
+            .map(|p| LinearizationSearch::new(p, SearchGoal::AllFinalStates, MAX_SEARCH_BYTES))
+        else {
+            self.status = KeyStatus::Undecided;
             return;
         };
-        if search.run(&mut steps) != Some(End::Exhausted) {
-            self.standing = KeyState::Lost;
+        if search.run(&mut steps) != Some(SearchOutcome::Exhausted) {
+            self.status = KeyStatus::Undecided;
             return;
         }
-        let ends = search.ends();
-        assert!(!ends.is_empty(), "a linearizable history has a final state");
-        let end = |(state, used)| Start {
-            state: search.problem.states.value(state, &mut history.values),
-            used,
+        let final_states = search.final_states();
+        assert!(
+            !final_states.is_empty(),
+            "a linearizable history has a final state"
+        );
+        let to_initial_state = |(state, applied)| InitialState {
+            state: search.problem.states.to_value(state, &mut history.values),
+            applied,
         };
-        self.starts = ends.into_iter().map(end).collect();
-        self.starts.sort();
-        self.starts.dedup();
+        self.initial_states = final_states.into_iter().map(to_initial_state).collect();
+        self.initial_states.sort();
+        self.initial_states.dedup();
         // Abandoned updates may still take effect.
-        self.operations.retain(|&ticket| {
-            let operation = &history.operations[ticket];
+        self.operations.retain(|&op_id| {
+            let operation = &history.operations[op_id];
             operation.returned.is_none() && !matches!(operation.action, Action::Read(_))
         });
-        if self.starts.len() > STARTS_MAX {
-            self.standing = KeyState::Lost;
+        if self.initial_states.len() > MAX_CUT_STATES {
+            self.status = KeyStatus::Undecided;
         }
     }
 }

@@ -88,7 +88,7 @@ pub struct HistoryFile {
     pub lines: Vec<usize>,
     /// Each operation's timestamps as written in the file. Those in `history` may have been
     /// renumbered, but have the same order.
-    pub times: Vec<Times>,
+    pub times: Vec<Timestamps>,
     /// The original client names, indexed by client id.
     pub clients: Vec<Json>,
     /// The original key names, indexed by key id.
@@ -96,12 +96,12 @@ pub struct HistoryFile {
 }
 
 /// An operation's call time and, if it returned, its return time.
-pub type Times = (i128, Option<i128>);
+pub type Timestamps = (i128, Option<i128>);
 
 /// One line of the file.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Line {
+struct JsonRecord {
     client: Json,
     op: String,
     #[serde(default)]
@@ -131,17 +131,17 @@ fn deserialize_nullable<'de, D: Deserializer<'de>>(
 }
 
 /// Parses a history file. A leading UTF-8 byte order mark is ignored.
-pub fn read(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
-    let mut reader = Reader {
-        read: HistoryFile {
+pub fn parse(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
+    let mut parser = HistoryParser {
+        file: HistoryFile {
             history: History::new(model),
             lines: Vec::new(),
             times: Vec::new(),
             clients: Vec::new(),
             keys: Vec::new(),
         },
-        client_numbers: BTreeMap::new(),
-        key_numbers: BTreeMap::new(),
+        client_ids: BTreeMap::new(),
+        key_ids: BTreeMap::new(),
     };
     if bytes.len() > MAX_FILE_BYTES {
         return Err(ParseError {
@@ -150,123 +150,140 @@ pub fn read(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
         });
     }
     let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
-    for (at, line) in bytes.split(|&byte| byte == b'\n').enumerate() {
+    for (index, line) in bytes.split(|&byte| byte == b'\n').enumerate() {
         if !line.trim_ascii().is_empty() {
-            reader
-                .line(line, at + 1)
-                .map_err(|kind| ParseError { line: at + 1, kind })?;
+            parser
+                .parse_line(line, index + 1)
+                .map_err(|kind| ParseError {
+                    line: index + 1,
+                    kind,
+                })?;
         }
     }
-    reader.tell_times();
-    Ok(reader.read)
+    parser.assign_timestamps();
+    Ok(parser.file)
 }
 
-struct Reader {
-    read: HistoryFile,
-    client_numbers: BTreeMap<String, u32>,
-    key_numbers: BTreeMap<String, u32>,
+struct HistoryParser {
+    file: HistoryFile,
+    client_ids: BTreeMap<String, u32>,
+    key_ids: BTreeMap<String, u32>,
 }
 
-impl Reader {
-    fn line(&mut self, bytes: &[u8], number: usize) -> Result<(), ParseErrorKind> {
+impl HistoryParser {
+    fn parse_line(&mut self, bytes: &[u8], line_number: usize) -> Result<(), ParseErrorKind> {
         if bytes.len() > MAX_LINE_BYTES {
             return Err(ParseErrorKind::LineTooLong);
         }
-        if self.read.lines.len() >= MAX_OPERATIONS {
+        if self.file.lines.len() >= MAX_OPERATIONS {
             return Err(ParseErrorKind::TooManyOperations);
         }
         // Serde would also accept an array of field values, which the format does not allow.
         if !bytes.trim_ascii_start().starts_with(b"{") {
             return Err(ParseErrorKind::NotAnObject);
         }
-        let line: Line = serde_json::from_slice(bytes).map_err(|error| {
-            odd_time(bytes).unwrap_or_else(|| ParseErrorKind::Json(plain(&error)))
+        let record: JsonRecord = serde_json::from_slice(bytes).map_err(|error| {
+            timestamp_error(bytes)
+                .unwrap_or_else(|| ParseErrorKind::Json(describe_json_error(&error)))
         })?;
-        if let Some(returned) = line.returned.filter(|returned| *returned < line.call) {
-            let call = line.call;
+        if let Some(returned) = record.returned.filter(|returned| *returned < record.call) {
+            let call = record.call;
             return Err(ParseErrorKind::ReturnBeforeCall { call, returned });
         }
-        let action = self.action(&line)?;
-        if !matches!(line.client, Json::Number(_) | Json::String(_)) {
+        let action = self.parse_action(&record)?;
+        if !matches!(record.client, Json::Number(_) | Json::String(_)) {
             return Err(invalid("`client`", "a number or a string"));
         }
-        if !matches!(line.key, Json::Null | Json::Number(_) | Json::String(_)) {
+        if !matches!(record.key, Json::Null | Json::Number(_) | Json::String(_)) {
             return Err(invalid("`key`", "a number, a string or null"));
         }
-        let client = number_of(
-            line.client,
-            &mut self.client_numbers,
-            &mut self.read.clients,
-        )?;
-        let key = number_of(line.key, &mut self.key_numbers, &mut self.read.keys)?;
-        self.read.lines.push(number);
-        self.read.history.operations.push(Operation {
+        let client = intern_name(record.client, &mut self.client_ids, &mut self.file.clients)?;
+        let key = intern_name(record.key, &mut self.key_ids, &mut self.file.keys)?;
+        self.file.lines.push(line_number);
+        self.file.history.operations.push(Operation {
             client,
             key,
             action,
             call: 0,
-            returned: line.returned.map(|_| 0),
+            returned: record.returned.map(|_| 0),
         });
-        self.read.times.push((line.call, line.returned));
-        assert_eq!(self.read.lines.len(), self.read.history.operations.len());
+        self.file.times.push((record.call, record.returned));
+        assert_eq!(self.file.lines.len(), self.file.history.operations.len());
         Ok(())
     }
 
     /// Fills in the timestamps of the operations. If any does not fit in an `i64`, all are replaced
     /// by their ranks, since only their order matters.
-    fn tell_times(&mut self) {
-        let times = &self.read.times;
-        let all = || times.iter().flat_map(|&(call, back)| [Some(call), back]);
-        let mut order: Vec<i128> = Vec::new();
-        if all().flatten().any(|time| i64::try_from(time).is_err()) {
-            order = all().flatten().collect();
-            order.sort();
-            order.dedup();
+    fn assign_timestamps(&mut self) {
+        let times = &self.file.times;
+        let timestamps = || {
+            times
+                .iter()
+                .flat_map(|&(call, returned)| [Some(call), returned])
+        };
+        let mut sorted: Vec<i128> = Vec::new();
+        if timestamps()
+            .flatten()
+            .any(|time| i64::try_from(time).is_err())
+        {
+            sorted = timestamps().flatten().collect();
+            sorted.sort();
+            sorted.dedup();
         }
-        let told = |time: i128| match order.binary_search(&time) {
-            Ok(place) => place as i64,
+        let to_i64 = |time: i128| match sorted.binary_search(&time) {
+            Ok(rank) => rank as i64,
             Err(_) => i64::try_from(time).expect("oversized timestamps are replaced by ranks"),
         };
-        for (operation, &(call, back)) in self.read.history.operations.iter_mut().zip(times) {
-            (operation.call, operation.returned) = (told(call), back.map(told));
+        for (operation, &(call, returned)) in self.file.history.operations.iter_mut().zip(times) {
+            (operation.call, operation.returned) = (to_i64(call), returned.map(to_i64));
         }
     }
 
-    fn action(&mut self, line: &Line) -> Result<Action, ParseErrorKind> {
-        let model = self.read.history.model;
-        let result = line.result.as_ref().filter(|_| line.returned.is_some());
+    fn parse_action(&mut self, record: &JsonRecord) -> Result<Action, ParseErrorKind> {
+        let model = self.file.history.model;
+        let result = record.result.as_ref().filter(|_| record.returned.is_some());
         let arg = || {
-            line.arg
+            record
+                .arg
                 .as_ref()
-                .ok_or_else(|| ParseErrorKind::MissingArgument(line.op.clone()))
+                .ok_or_else(|| ParseErrorKind::MissingArgument(record.op.clone()))
         };
-        match (line.op.as_str(), model) {
+        match (record.op.as_str(), model) {
             ("read", _) => {
-                if line.arg.as_ref().is_some_and(|arg| *arg != Json::Null) {
+                if record.arg.as_ref().is_some_and(|arg| *arg != Json::Null) {
                     return Err(ParseErrorKind::UnexpectedArgument);
                 }
-                let saw = result.map(|saw| self.read_value(saw)).transpose()?;
-                Ok(Action::Read(saw))
+                let observed = result
+                    .map(|observed| self.intern_read_result(observed))
+                    .transpose()?;
+                Ok(Action::Read(observed))
             }
             ("write", _) => {
                 check_write_result(result)?;
-                Ok(Action::Write(self.value(arg()?, "`arg`")?))
+                Ok(Action::Write(self.intern_value(arg()?, "`arg`")?))
             }
             ("append", Model::Kv) => {
                 check_write_result(result)?;
-                Ok(Action::Append(self.value(arg()?, "`arg`")?))
+                Ok(Action::Append(self.intern_value(arg()?, "`arg`")?))
             }
             ("cas", Model::Cas | Model::Kv) => {
                 let Some([from, to]) = arg()?.as_array().map(Vec::as_slice) else {
                     return Err(invalid("the `arg` of a cas", "[from, to]"));
                 };
-                let worked = match result {
+                let succeeded = match result {
                     None | Some(Json::Null) => None,
-                    Some(Json::Bool(worked)) => Some(*worked),
+                    Some(Json::Bool(succeeded)) => Some(*succeeded),
                     Some(_) => return Err(invalid("the `result` of a cas", "true or false")),
                 };
-                let (from, to) = (self.value(from, "from")?, self.value(to, "to")?);
-                Ok(Action::Cas { from, to, worked })
+                let (from, to) = (
+                    self.intern_value(from, "from")?,
+                    self.intern_value(to, "to")?,
+                );
+                Ok(Action::Cas {
+                    from,
+                    to,
+                    succeeded,
+                })
             }
             (other, _) => {
                 let supported = match model {
@@ -280,19 +297,21 @@ impl Reader {
         }
     }
 
-    fn read_value(&mut self, saw: &Json) -> Result<Value, ParseErrorKind> {
-        match (self.read.history.model, saw) {
-            (Model::Kv, Json::Null) => Ok(crate::history::INITIAL),
-            _ => self.value(saw, "`result`"),
+    fn intern_read_result(&mut self, observed: &Json) -> Result<Value, ParseErrorKind> {
+        match (self.file.history.model, observed) {
+            (Model::Kv, Json::Null) => Ok(crate::history::INITIAL_VALUE),
+            _ => self.intern_value(observed, "`result`"),
         }
     }
 
-    fn value(&mut self, json: &Json, field: &'static str) -> Result<Value, ParseErrorKind> {
-        let values = &mut self.read.history.values;
-        match (self.read.history.model, json) {
+    fn intern_value(&mut self, json: &Json, field: &'static str) -> Result<Value, ParseErrorKind> {
+        let values = &mut self.file.history.values;
+        match (self.file.history.model, json) {
             (Model::Kv, Json::String(text)) => Ok(values.intern(text)),
             (Model::Kv, _) => Err(invalid(field, "a string: kv values are strings")),
-            (Model::Register | Model::Cas, _) => Ok(values.intern(&canonical(json)?.to_string())),
+            (Model::Register | Model::Cas, _) => {
+                Ok(values.intern(&canonicalize(json)?.to_string()))
+            }
         }
     }
 }
@@ -310,36 +329,38 @@ fn check_write_result(result: Option<&Json>) -> Result<(), ParseErrorKind> {
 }
 
 /// Returns the id of a client or key name, assigning the next free id to a new name.
-fn number_of(
+fn intern_name(
     name: Json,
-    numbers: &mut BTreeMap<String, u32>,
+    ids: &mut BTreeMap<String, u32>,
     names: &mut Vec<Json>,
 ) -> Result<u32, ParseErrorKind> {
     let next = u32::try_from(names.len()).expect("the operation limit keeps ids within a u32");
-    let number = *numbers.entry(canonical(&name)?.to_string()).or_insert(next);
-    if number == next {
+    let id = *ids.entry(canonicalize(&name)?.to_string()).or_insert(next);
+    if id == next {
         names.push(name);
     }
-    Ok(number)
+    Ok(id)
 }
 
 /// Normalizes JSON so that equal values serialize identically: integral floats become integers, and
 /// object keys are sorted.
-fn canonical(json: &Json) -> Result<Json, ParseErrorKind> {
+fn canonicalize(json: &Json) -> Result<Json, ParseErrorKind> {
     // Above 2^53, distinct numbers in the file may parse to the same float.
-    const EXACT: f64 = 9_007_199_254_740_992.0;
+    const MAX_EXACT_FLOAT: f64 = 9_007_199_254_740_992.0;
     Ok(match json {
         Json::Number(number) => match number.as_f64().filter(|_| number.is_f64()) {
             None => json.clone(),
-            Some(float) if float.abs() > EXACT => {
+            Some(float) if float.abs() > MAX_EXACT_FLOAT => {
                 return Err(ParseErrorKind::InexactNumber(number.clone()));
             }
             Some(float) if float.fract() == 0.0 => Json::from(float as i64),
             Some(_) => json.clone(),
         },
-        Json::Array(items) => Json::Array(items.iter().map(canonical).collect::<Result<_, _>>()?),
+        Json::Array(items) => {
+            Json::Array(items.iter().map(canonicalize).collect::<Result<_, _>>()?)
+        }
         Json::Object(fields) => {
-            let field = |(name, value): (&String, &Json)| Ok((name.clone(), canonical(value)?));
+            let field = |(name, value): (&String, &Json)| Ok((name.clone(), canonicalize(value)?));
             Json::Object(
                 fields
                     .iter()
@@ -352,7 +373,7 @@ fn canonical(json: &Json) -> Result<Json, ParseErrorKind> {
 }
 
 /// Returns a specific error if one of the line's timestamps is not an integer or is too large.
-fn odd_time(bytes: &[u8]) -> Option<ParseErrorKind> {
+fn timestamp_error(bytes: &[u8]) -> Option<ParseErrorKind> {
     let line: Json = serde_json::from_slice(bytes).ok()?;
     let times = ["call", "return"].map(|name| (name, &line[name]));
     let (field, value) = times.into_iter().find(|(_, time)| time.is_f64())?;
@@ -362,13 +383,15 @@ fn odd_time(bytes: &[u8]) -> Option<ParseErrorKind> {
 
 /// Formats a JSON error without its line number, which is meaningless because lines are parsed
 /// separately.
-fn plain(error: &serde_json::Error) -> String {
+fn describe_json_error(error: &serde_json::Error) -> String {
     let text = error.to_string();
-    let (what, at) = text.rsplit_once(" at line ").unwrap_or((&text, ""));
-    let column = at.split_once(" column ").map_or("", |(_, column)| column);
-    let short: String = what.chars().take(200).collect();
+    let (message, location) = text.rsplit_once(" at line ").unwrap_or((&text, ""));
+    let column = location
+        .split_once(" column ")
+        .map_or("", |(_, column)| column);
+    let truncated: String = message.chars().take(200).collect();
     match column {
-        "" | "0" => short,
-        column => format!("{short} (column {column})"),
+        "" | "0" => truncated,
+        column => format!("{truncated} (column {column})"),
     }
 }

@@ -1,46 +1,49 @@
 //! Operations in the form that the search uses: a precondition on the state and an effect on it.
 
-use crate::history::{Action, Values};
-use crate::problem::{NEVER, Rank, Span};
-use crate::states::{State, States, Tail};
+use crate::history::{Action, ValueInterner};
+use crate::problem::{NEVER, OpSpan, Rank};
+use crate::states::{StateId, StateInterner, SuffixId};
 
 /// An operation's precondition and effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum OpKind {
     /// No precondition and no effect.
-    Nothing,
+    NoOp,
     /// Requires this state.
-    Observe(State),
+    Expect(StateId),
     /// Requires any other state (a failed compare-and-set).
-    Differ(State),
+    ExpectNot(StateId),
     /// Overwrites the state unconditionally.
-    Set(State),
+    Set(StateId),
     /// Requires the first state and replaces it with the second.
-    Swap(State, State),
+    Swap(StateId, StateId),
     /// Replaces the first state with the second, and has no effect in any other state.
-    Try(State, State),
-    Append(Tail),
+    TrySwap(StateId, StateId),
+    Append(SuffixId),
 }
 
-impl Kind {
+impl OpKind {
     /// Returns whether the operation has no precondition but may have an effect, so that it can be
     /// linearized unobserved directly before any write.
-    pub fn hides(self) -> bool {
-        matches!(self, Kind::Set(_) | Kind::Try(..) | Kind::Append(_))
+    pub fn can_be_hidden(self) -> bool {
+        matches!(
+            self,
+            OpKind::Set(_) | OpKind::TrySwap(..) | OpKind::Append(_)
+        )
     }
 
     /// Returns the single state that the operation requires, if there is one.
-    pub fn wants(self) -> Option<State> {
+    pub fn required_state(self) -> Option<StateId> {
         match self {
-            Kind::Observe(state) | Kind::Swap(state, _) => Some(state),
+            OpKind::Expect(state) | OpKind::Swap(state, _) => Some(state),
             _ => None,
         }
     }
 
     /// Returns the state that the operation can produce. `None` for appends, whose result varies.
-    pub fn makes(self) -> Option<State> {
+    pub fn produced_state(self) -> Option<StateId> {
         match self {
-            Kind::Set(state) | Kind::Swap(_, state) | Kind::Try(_, state) => Some(state),
+            OpKind::Set(state) | OpKind::Swap(_, state) | OpKind::TrySwap(_, state) => Some(state),
             _ => None,
         }
     }
@@ -48,10 +51,10 @@ impl Kind {
 
 /// An operation prepared for the search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Op {
+pub struct SearchOp {
     /// The operation's index in the history.
     pub index: usize,
-    pub kind: Kind,
+    pub kind: OpKind,
     pub call: Rank,
     /// [`NEVER`] if the operation is optional.
     pub returned: Rank,
@@ -60,31 +63,35 @@ pub struct Op {
     pub slot: u32,
 }
 
-impl Op {
+impl SearchOp {
     /// Returns whether the operation may be omitted from the linearization.
-    pub fn optional(&self) -> bool {
+    pub fn is_optional(&self) -> bool {
         self.returned == NEVER
     }
 }
 
 /// Classifies an operation. Returns `None` for an optional no-op, which can be dropped.
-pub fn kind(span: &Span, states: &mut States, values: &Values) -> Option<Kind> {
-    let must = span.returned.is_some();
-    let mut of = |value| states.of(value, values);
+pub fn kind(span: &OpSpan, states: &mut StateInterner, values: &ValueInterner) -> Option<OpKind> {
+    let required = span.returned.is_some();
+    let mut state_of = |value| states.intern_value(value, values);
     let kind = match span.action {
-        Action::Read(Some(saw)) if must => Kind::Observe(of(saw)),
-        Action::Read(_) => Kind::Nothing,
-        Action::Write(value) => Kind::Set(of(value)),
-        Action::Append(tail) if values.spelling(tail).is_empty() => Kind::Nothing,
-        Action::Append(tail) => Kind::Append(states.tail(tail, values)),
-        Action::Cas { from, to, worked } => match worked {
-            Some(false) if must => Kind::Differ(of(from)),
-            Some(true) if must && from == to => Kind::Observe(of(from)),
-            Some(false) => Kind::Nothing,
-            _ if from == to => Kind::Nothing,
-            None if must => Kind::Try(of(from), of(to)),
-            Some(true) | None => Kind::Swap(of(from), of(to)),
+        Action::Read(Some(observed)) if required => OpKind::Expect(state_of(observed)),
+        Action::Read(_) => OpKind::NoOp,
+        Action::Write(value) => OpKind::Set(state_of(value)),
+        Action::Append(suffix) if values.text(suffix).is_empty() => OpKind::NoOp,
+        Action::Append(suffix) => OpKind::Append(states.intern_suffix(suffix, values)),
+        Action::Cas {
+            from,
+            to,
+            succeeded,
+        } => match succeeded {
+            Some(false) if required => OpKind::ExpectNot(state_of(from)),
+            Some(true) if required && from == to => OpKind::Expect(state_of(from)),
+            Some(false) => OpKind::NoOp,
+            _ if from == to => OpKind::NoOp,
+            None if required => OpKind::TrySwap(state_of(from), state_of(to)),
+            Some(true) | None => OpKind::Swap(state_of(from), state_of(to)),
         },
     };
-    (must || kind != Kind::Nothing).then_some(kind)
+    (required || kind != OpKind::NoOp).then_some(kind)
 }

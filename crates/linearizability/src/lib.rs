@@ -78,17 +78,17 @@ pub mod visited;
 pub mod witness;
 pub mod zones;
 
-pub use checker::{Broken, CheckResult, Checker};
-pub use conflict::Clash;
-pub use history::{Action, History, Model, Operation, Value, Values};
+pub use checker::{CheckResult, Checker, Violation};
+pub use conflict::Conflict;
+pub use history::{Action, History, Model, Operation, Value, ValueInterner};
 
 /// Checks `history` to completion within a budget of `steps`, and returns it with the result.
 pub fn check(history: History, steps: u64) -> (History, CheckResult) {
     let mut checker = Checker::new(history, steps);
     loop {
-        if let Some(verdict) = checker.run(u64::MAX) {
-            let verdict = verdict.clone();
-            return (checker.into_history(), verdict);
+        if let Some(result) = checker.run(u64::MAX) {
+            let result = result.clone();
+            return (checker.into_history(), result);
         }
     }
 }

@@ -8,81 +8,84 @@ use crate::problem::Rank;
 
 /// A prefix, represented by the half-open range of indexed strings that start with it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Stretch {
+pub struct PrefixRange {
     from: u32,
     to: u32,
     /// The length of the prefix in bytes.
     length: u32,
 }
 
-impl Stretch {
-    /// Returns whether `start` is a prefix of `self`.
-    pub fn starts_with(self, start: Stretch) -> bool {
-        start.length <= self.length && start.from <= self.from && self.to <= start.to
+impl PrefixRange {
+    /// Returns whether `prefix` is a prefix of `self`.
+    pub fn starts_with(self, prefix: PrefixRange) -> bool {
+        prefix.length <= self.length && prefix.from <= self.from && self.to <= prefix.to
     }
 }
 
 /// The sorted observed strings, each with the rank of the last return that observes it.
 #[derive(Clone, Debug, Default)]
-pub struct Stretches {
+pub struct PrefixIndex {
     texts: Vec<String>,
     /// A segment tree for range-maximum queries over the ranks. The second half holds the leaves,
     /// and node `i` is the maximum of nodes `2 * i` and `2 * i + 1`.
-    latest: Vec<Rank>,
+    max_rank_tree: Vec<Rank>,
 }
 
-impl Stretches {
-    pub fn new(mut looked_at: Vec<(String, Rank)>) -> Stretches {
-        looked_at.sort();
-        let count = looked_at.len();
-        let mut latest = vec![0; count];
-        latest.extend(looked_at.iter().map(|&(_, rank)| rank));
+impl PrefixIndex {
+    pub fn new(mut observed: Vec<(String, Rank)>) -> PrefixIndex {
+        observed.sort();
+        let count = observed.len();
+        let mut max_rank_tree = vec![0; count];
+        max_rank_tree.extend(observed.iter().map(|&(_, rank)| rank));
         for node in (1..count).rev() {
-            latest[node] = latest[2 * node].max(latest[2 * node + 1]);
+            max_rank_tree[node] = max_rank_tree[2 * node].max(max_rank_tree[2 * node + 1]);
         }
-        let texts = looked_at.into_iter().map(|(text, _)| text).collect();
-        Stretches { texts, latest }
+        let texts = observed.into_iter().map(|(text, _)| text).collect();
+        PrefixIndex {
+            texts,
+            max_rank_tree,
+        }
     }
 
     /// Returns the empty prefix, or `None` if the index has no strings.
-    pub fn all(&self) -> Option<Stretch> {
-        let whole = Stretch {
+    pub fn empty_prefix(&self) -> Option<PrefixRange> {
+        let range = PrefixRange {
             from: 0,
             to: self.texts.len() as u32,
             length: 0,
         };
-        (whole.to > 0).then_some(whole)
+        (range.to > 0).then_some(range)
     }
 
-    /// Appends `tail` to a prefix. Returns `None` if no indexed string starts with the result.
-    pub fn join(&self, start: Stretch, tail: &str) -> Option<Stretch> {
-        let texts = &self.texts[start.from as usize..start.to as usize];
-        let (skip, tail) = (start.length as usize, tail.as_bytes());
-        let first = texts.partition_point(|text| &text.as_bytes()[skip..] < tail);
+    /// Appends `suffix` to a prefix. Returns `None` if no indexed string starts with the result.
+    pub fn append(&self, prefix: PrefixRange, suffix: &str) -> Option<PrefixRange> {
+        let texts = &self.texts[prefix.from as usize..prefix.to as usize];
+        let (skip, suffix) = (prefix.length as usize, suffix.as_bytes());
+        let first = texts.partition_point(|text| &text.as_bytes()[skip..] < suffix);
         let count =
-            texts[first..].partition_point(|text| text.as_bytes()[skip..].starts_with(tail));
-        let joined = Stretch {
-            from: start.from + first as u32,
-            to: start.from + (first + count) as u32,
-            length: start.length + tail.len() as u32,
+            texts[first..].partition_point(|text| text.as_bytes()[skip..].starts_with(suffix));
+        let joined = PrefixRange {
+            from: prefix.from + first as u32,
+            to: prefix.from + (first + count) as u32,
+            length: prefix.length + suffix.len() as u32,
         };
         (count > 0).then_some(joined)
     }
 
     /// Returns the rank of the last return that observes a string with this prefix.
-    pub fn until(&self, start: Stretch) -> Rank {
-        assert!(start.from < start.to, "a prefix range is never empty");
+    pub fn last_observed(&self, prefix: PrefixRange) -> Rank {
+        assert!(prefix.from < prefix.to, "a prefix range is never empty");
         let count = self.texts.len();
-        let (mut from, mut to) = (start.from as usize + count, start.to as usize + count);
+        let (mut from, mut to) = (prefix.from as usize + count, prefix.to as usize + count);
         let mut latest = 0;
         while from < to {
             if from % 2 == 1 {
-                latest = latest.max(self.latest[from]);
+                latest = latest.max(self.max_rank_tree[from]);
                 from += 1;
             }
             if to % 2 == 1 {
                 to -= 1;
-                latest = latest.max(self.latest[to]);
+                latest = latest.max(self.max_rank_tree[to]);
             }
             (from, to) = (from / 2, to / 2);
         }
@@ -95,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_string_matters_while_anyone_looks_at_what_starts_so() {
+    fn prefix_is_live_until_its_last_extension_is_observed() {
         let texts = [
             ("", 1),
             ("a", 9),
@@ -104,15 +107,15 @@ mod tests {
             ("b", 2),
             ("ba", 4),
         ];
-        let stretches = Stretches::new(texts.map(|(t, r)| (t.to_owned(), r)).to_vec());
-        let all = stretches.all().expect("the index is not empty");
+        let index = PrefixIndex::new(texts.map(|(t, r)| (t.to_owned(), r)).to_vec());
+        let empty = index.empty_prefix().expect("the index is not empty");
         let check = |parts: [&str; 2], expected| {
-            let start = stretches.join(all, parts[0]);
-            let joined = start.and_then(|start| stretches.join(start, parts[1]));
-            let whole = stretches.join(all, &parts.concat());
-            assert_eq!(joined, whole, "{parts:?} in one step or two");
-            let until = joined.map(|joined| stretches.until(joined));
-            assert_eq!(until, expected, "{parts:?}");
+            let prefix = index.append(empty, parts[0]);
+            let joined = prefix.and_then(|prefix| index.append(prefix, parts[1]));
+            let range = index.append(empty, &parts.concat());
+            assert_eq!(joined, range, "{parts:?} in one step or two");
+            let last_rank = joined.map(|joined| index.last_observed(joined));
+            assert_eq!(last_rank, expected, "{parts:?}");
         };
         check(["", ""], Some(9));
         check(["a", ""], Some(9));
@@ -121,13 +124,13 @@ mod tests {
         check(["ab", "cd"], None);
         check(["", "b"], Some(4));
         check(["c", "a"], None);
-        let ab = stretches.join(all, "ab").expect("ab is an indexed prefix");
-        let abc = stretches.join(ab, "c").expect("abc is an indexed prefix");
+        let ab = index.append(empty, "ab").expect("ab is an indexed prefix");
+        let abc = index.append(ab, "c").expect("abc is an indexed prefix");
         assert!(abc.starts_with(ab) && abc.starts_with(abc) && !ab.starts_with(abc));
     }
 
     #[test]
-    fn nothing_looked_at_is_no_stretch() {
-        assert_eq!(Stretches::new(Vec::new()).all(), None);
+    fn empty_index_has_no_prefix() {
+        assert_eq!(PrefixIndex::new(Vec::new()).empty_prefix(), None);
     }
 }

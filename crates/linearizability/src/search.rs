@@ -1,373 +1,401 @@
 //! The depth-first search for a linearization, one return (layer) at a time. The crate
 //! documentation describes the algorithm and its reductions.
 
-use crate::kind::Kind;
+use crate::kind::OpKind;
 use crate::lookahead;
-use crate::problem::Problem;
-use crate::search_state::{OpState, Place, layer_of};
-use crate::states::{State, UNSEEN};
-use crate::visited::{NONE, NodeId, Nodes};
+use crate::problem::SearchProblem;
+use crate::search_state::{OpStatus, SearchState, layer_of};
+use crate::states::{StateId, UNOBSERVED};
+use crate::visited::{NONE, SearchNodeId, VisitedStates};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum End {
+pub enum SearchOutcome {
     /// A linearization was found.
     Found,
-    /// The search space is exhausted. With [`Goal::First`], this means that no linearization
+    /// The search space is exhausted. With [`SearchGoal::FirstLinearization`], this means that no linearization
     /// exists.
     Exhausted,
     /// The memory limit was exceeded.
-    Full,
+    OutOfMemory,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Goal {
+pub enum SearchGoal {
     /// Stop at the first linearization.
-    First,
+    FirstLinearization,
     /// Find every state that a linearization can end in.
-    All,
+    AllFinalStates,
 }
 
-/// A resumable search over one [`Problem`].
-pub struct Search {
-    pub problem: Problem,
-    goal: Goal,
-    nodes: Nodes,
-    stack: Vec<NodeId>,
+/// A resumable search over one [`SearchProblem`].
+pub struct LinearizationSearch {
+    pub problem: SearchProblem,
+    goal: SearchGoal,
+    visited: VisitedStates,
+    stack: Vec<SearchNodeId>,
     /// The nodes at which a linearization is complete.
-    ends: Vec<NodeId>,
-    bytes_max: usize,
+    final_states: Vec<SearchNodeId>,
+    max_bytes: usize,
     scratch: Vec<u64>,
 }
 
-impl Search {
-    pub fn new(problem: Problem, goal: Goal, bytes_max: usize) -> Search {
-        let (width, optional) = (problem.width, problem.optional.len());
-        let mut search = Search {
-            nodes: Nodes::new(Place::stride(width, optional)),
+impl LinearizationSearch {
+    pub fn new(problem: SearchProblem, goal: SearchGoal, max_bytes: usize) -> LinearizationSearch {
+        let (width, optional) = (problem.width, problem.optional_ops.len());
+        let mut search = LinearizationSearch {
+            visited: VisitedStates::new(SearchState::encoded_len(width, optional)),
             goal,
             stack: Vec::new(),
-            ends: Vec::new(),
-            bytes_max,
+            final_states: Vec::new(),
+            max_bytes,
             scratch: Vec::new(),
             problem,
         };
-        for (state, used) in search.problem.starts.clone() {
-            let mut place = Place::new(state, width, optional);
-            for op in used {
-                place.set(search.problem.op(op), OpState::Done);
+        for (state, applied) in search.problem.initial_states.clone() {
+            let mut current = SearchState::new(state, width, optional);
+            for op in applied {
+                current.set_status(search.problem.op(op), OpStatus::Linearized);
             }
-            search.arrive(&mut place);
-            search.add(&place, NONE, NONE);
+            search.enter_layer(&mut current);
+            search.add(&current, NONE, NONE);
         }
         search
     }
 
     /// Runs for roughly `steps` steps and subtracts the steps used. Returns `None` if unfinished.
-    pub fn run(&mut self, steps: &mut u64) -> Option<End> {
+    pub fn run(&mut self, steps: &mut u64) -> Option<SearchOutcome> {
         loop {
-            if self.goal == Goal::First && !self.ends.is_empty() {
-                return Some(End::Found);
+            if self.goal == SearchGoal::FirstLinearization && !self.final_states.is_empty() {
+                return Some(SearchOutcome::Found);
             }
             let Some(node) = self.stack.pop() else {
-                return Some(End::Exhausted);
+                return Some(SearchOutcome::Exhausted);
             };
             if *steps == 0 {
                 self.stack.push(node);
                 return None;
             }
-            let before = self.nodes.count();
+            let before = self.visited.count();
             self.expand(node);
-            let added = (self.nodes.count() - before) as u64;
+            let added = (self.visited.count() - before) as u64;
             // The cost of a node grows with the number of open operations.
-            let breadth = self.problem.breadth() as u64 / 32;
-            *steps = steps.saturating_sub((1 + added) * (1 + breadth));
-            if self.nodes.bytes() + self.problem.states.bytes() > self.bytes_max {
-                return Some(End::Full);
+            let overhead = self.problem.max_concurrency() as u64 / 32;
+            *steps = steps.saturating_sub((1 + added) * (1 + overhead));
+            if self.visited.memory_usage() + self.problem.states.memory_usage() > self.max_bytes {
+                return Some(SearchOutcome::OutOfMemory);
             }
         }
     }
 
     /// Returns the number of search states visited so far.
-    pub fn places(&self) -> usize {
-        self.nodes.count()
+    pub fn visited_count(&self) -> usize {
+        self.visited.count()
     }
 
     /// Returns the final state of each complete linearization, with the history indices of the
     /// optional operations that took effect.
-    pub fn ends(&self) -> Vec<(State, Vec<usize>)> {
-        let place = |&node: &NodeId| Place::read(self.nodes.words(node), self.problem.width);
-        let end = |place: Place| {
-            let optional = self.problem.optional.iter();
-            let ops = optional.map(|&op| self.problem.op(op));
-            let used = ops.filter(|op| place.is_done(op));
-            (place.state, used.map(|op| op.index).collect())
+    pub fn final_states(&self) -> Vec<(StateId, Vec<usize>)> {
+        let decode = |&node: &SearchNodeId| {
+            SearchState::decode(self.visited.words(node), self.problem.width)
         };
-        self.ends.iter().map(place).map(end).collect()
+        let summarize = |decode: SearchState| {
+            let optional = self.problem.optional_ops.iter();
+            let ops = optional.map(|&op| self.problem.op(op));
+            let applied = ops.filter(|op| decode.is_linearized(op));
+            (decode.state, applied.map(|op| op.index).collect())
+        };
+        self.final_states
+            .iter()
+            .map(decode)
+            .map(summarize)
+            .collect()
     }
 
     /// Returns the initial state of the first linearization found, and its explicitly linearized
     /// operations as `(layer, operation)` pairs. [`crate::witness`] fills in the others.
-    pub fn chain(&self) -> (State, Vec<(usize, u32)>) {
-        let mut chain = Vec::new();
-        let mut node = *self.ends.first().expect("a linearization was found");
+    pub fn path(&self) -> (StateId, Vec<(usize, u32)>) {
+        let mut path = Vec::new();
+        let mut node = *self
+            .final_states
+            .first()
+            .expect("a linearization was found");
         loop {
-            let (from, by) = self.nodes.came(node);
-            if by != NONE {
-                chain.push((layer_of(self.nodes.words(node)), by));
+            let (parent, via_op) = self.visited.predecessor(node);
+            if via_op != NONE {
+                path.push((layer_of(self.visited.words(node)), via_op));
             }
-            if from == NONE {
+            if parent == NONE {
                 break;
             }
-            node = from;
+            node = parent;
         }
-        chain.reverse();
+        path.reverse();
         (
-            Place::read(self.nodes.words(node), self.problem.width).state,
-            chain,
+            SearchState::decode(self.visited.words(node), self.problem.width).state,
+            path,
         )
     }
 
-    fn add(&mut self, place: &Place, from: NodeId, by: u32) {
+    fn add(&mut self, current: &SearchState, parent: SearchNodeId, via_op: u32) {
         let mut words = std::mem::take(&mut self.scratch);
-        place.write(&mut words);
-        if let Some(node) = self.nodes.add(&words, from, by) {
+        current.encode(&mut words);
+        if let Some(node) = self.visited.insert(&words, parent, via_op) {
             self.stack.push(node);
         }
         self.scratch = words;
     }
 
-    fn expand(&mut self, node: NodeId) {
-        let place = Place::read(self.nodes.words(node), self.problem.width);
-        let Some(&layer) = self.problem.layers.get(place.layer) else {
-            self.ends.push(node);
+    fn expand(&mut self, node: SearchNodeId) {
+        let current = SearchState::decode(self.visited.words(node), self.problem.width);
+        let Some(&layer) = self.problem.layers.get(current.layer) else {
+            self.final_states.push(node);
             return;
         };
         let target = *self.problem.op(layer.target);
-        match place.state_of(&target) {
-            OpState::Done => self.advance(node, &place),
-            OpState::Free if !place.show => {
-                let made = target.kind.makes().map(|made| self.now(&place, made));
+        match current.status_of(&target) {
+            OpStatus::Linearized => self.advance(node, &current),
+            OpStatus::Flexible if !current.force_visible => {
+                let produced = target
+                    .kind
+                    .produced_state()
+                    .map(|produced| self.canonical_state(&current, produced));
                 // The stack is LIFO, so the branch that hides the target is tried first.
-                if made != Some(UNSEEN) || self.problem.differs {
-                    let mut shown = place.clone();
-                    shown.show = true;
-                    self.add(&shown, node, NONE);
+                if produced != Some(UNOBSERVED) || self.problem.has_failable_cas {
+                    let mut visible = current.clone();
+                    visible.force_visible = true;
+                    self.add(&visible, node, NONE);
                 }
-                if made == Some(place.state) && matches!(target.kind, Kind::Set(_)) {
+                if produced == Some(current.state) && matches!(target.kind, OpKind::Set(_)) {
                     // Linearizing this write leaves the state unchanged and lets other operations
                     // be hidden before it, so it is at least as good as hiding it.
-                    self.apply(node, &place, layer.target);
+                    self.apply(node, &current, layer.target);
                 } else {
-                    self.advance(node, &place);
+                    self.advance(node, &current);
                 }
             }
-            OpState::Owing | OpState::Free => self.act(node, &place),
+            OpStatus::Pending | OpStatus::Flexible => self.branch_on_candidates(node, &current),
         }
     }
 
     /// Moves past the current layer's return.
-    fn advance(&mut self, node: NodeId, place: &Place) {
-        let layer = self.problem.layers[place.layer];
+    fn advance(&mut self, node: SearchNodeId, current: &SearchState) {
+        let layer = self.problem.layers[current.layer];
         let target = *self.problem.op(layer.target);
-        let was_free = place.state_of(&target) == OpState::Free;
+        let was_flexible = current.status_of(&target) == OpStatus::Flexible;
         assert!(
-            !place.show || !was_free,
+            !current.force_visible || !was_flexible,
             "a target that must be visible cannot be hidden"
         );
-        let mut next = place.clone();
-        next.set(&target, OpState::Owing); // Clear its bits for the slot's next operation.
+        let mut next = current.clone();
+        next.set_status(&target, OpStatus::Pending); // Clear its bits for the slot's next operation.
         next.layer += 1;
-        (next.show, next.idle) = (false, false);
-        self.arrive(&mut next);
-        let closed = target.kind.makes().filter(|_| was_free);
-        if closed.is_none_or(|made| lookahead::has_future(&self.problem, &next, made)) {
+        (next.force_visible, next.last_unobserved) = (false, false);
+        self.enter_layer(&mut next);
+        let lost_state = target.kind.produced_state().filter(|_| was_flexible);
+        if lost_state.is_none_or(|produced| lookahead::is_feasible(&self.problem, &next, produced))
+        {
             self.add(&next, node, NONE);
         }
     }
 
     /// Accounts for the states that have expired and the operations that have been called by the
     /// current layer.
-    fn arrive(&mut self, place: &mut Place) {
-        if place.layer < self.problem.layers.len() {
-            place.state = self.now(place, place.state);
-            self.settle(place);
+    fn enter_layer(&mut self, current: &mut SearchState) {
+        if current.layer < self.problem.layers.len() {
+            current.state = self.canonical_state(current, current.state);
+            self.resolve_no_ops(current);
         }
     }
 
     /// Adds a successor for each operation that is worth linearizing next.
-    fn act(&mut self, node: NodeId, place: &Place) {
-        let layer = self.problem.layers[place.layer];
+    fn branch_on_candidates(&mut self, node: SearchNodeId, current: &SearchState) {
+        let layer = self.problem.layers[current.layer];
         let mut candidates: Vec<(u8, u32)> = Vec::new();
-        let optional = &self.problem.optional[..layer.optional as usize];
-        for &op in self.problem.open(place.layer).iter().chain(optional) {
-            if self.worth_it(place, op) {
-                candidates.push((self.promise(layer.target, op), op));
+        let optional = &self.problem.optional_ops[..layer.optional_count as usize];
+        for &op in self.problem.open(current.layer).iter().chain(optional) {
+            if self.is_candidate(current, op) {
+                candidates.push((self.priority(layer.target, op), op));
             }
         }
         candidates.sort();
         for (_, op) in candidates {
-            self.apply(node, place, op);
+            self.apply(node, current, op);
         }
     }
 
     /// Ranks candidates heuristically. Higher values are tried first.
-    fn promise(&self, target: u32, op: u32) -> u8 {
-        let (wanted, kind) = (
-            self.problem.op(target).kind.wants(),
+    fn priority(&self, target: u32, op: u32) -> u8 {
+        let (required, kind) = (
+            self.problem.op(target).kind.required_state(),
             self.problem.op(op).kind,
         );
-        let fits = wanted.is_some() && kind.makes() == wanted;
-        match (op == target || fits, self.problem.op(op).optional()) {
+        let satisfies_target = required.is_some() && kind.produced_state() == required;
+        match (
+            op == target || satisfies_target,
+            self.problem.op(op).is_optional(),
+        ) {
             (true, _) => 2,
             (false, false) => 1,
             (false, true) => 0,
         }
     }
 
-    fn worth_it(&self, place: &Place, number: u32) -> bool {
-        let op = self.problem.op(number);
-        if place.is_done(op) {
+    fn is_candidate(&self, current: &SearchState, op_id: u32) -> bool {
+        let op = self.problem.op(op_id);
+        if current.is_linearized(op) {
             return false;
         }
         match op.kind {
-            Kind::Nothing | Kind::Observe(_) | Kind::Differ(_) => false,
-            Kind::Swap(from, _) | Kind::Try(from, _) => {
-                self.now(place, from) == place.state
-                    && place.state != UNSEEN
-                    && !self.has_earlier_twin(place, number)
+            OpKind::NoOp | OpKind::Expect(_) | OpKind::ExpectNot(_) => false,
+            OpKind::Swap(from, _) | OpKind::TrySwap(from, _) => {
+                self.canonical_state(current, from) == current.state
+                    && current.state != UNOBSERVED
+                    && !self.has_earlier_equivalent(current, op_id)
             }
-            Kind::Append(_) => place.state != UNSEEN && !self.has_earlier_twin(place, number),
-            Kind::Set(made) => {
-                let made = self.now(place, made);
-                !place.idle
-                    && (made != place.state || self.frees_others(place, number))
-                    && (self.problem.layers[place.layer].target == number
-                        || self.is_waited_for(place, number, made))
-                    && !self.has_earlier_twin(place, number)
+            OpKind::Append(_) => {
+                current.state != UNOBSERVED && !self.has_earlier_equivalent(current, op_id)
+            }
+            OpKind::Set(produced) => {
+                let produced = self.canonical_state(current, produced);
+                !current.last_unobserved
+                    && (produced != current.state || self.can_hide_others(current, op_id))
+                    && (self.problem.layers[current.layer].target == op_id
+                        || self.has_consumer(current, op_id, produced))
+                    && !self.has_earlier_equivalent(current, op_id)
             }
         }
     }
 
-    /// Returns whether linearizing `setter` would let another pending operation be hidden before
+    /// Returns whether linearizing `writer` would let another pending operation be hidden before
     /// it.
-    fn frees_others(&self, place: &Place, setter: u32) -> bool {
-        self.problem.open(place.layer).iter().any(|&other| {
+    fn can_hide_others(&self, current: &SearchState, writer: u32) -> bool {
+        self.problem.open(current.layer).iter().any(|&other| {
             let op = self.problem.op(other);
-            other != setter && op.kind.hides() && place.state_of(op) == OpState::Owing
+            other != writer && op.kind.can_be_hidden() && current.status_of(op) == OpStatus::Pending
         })
     }
 
-    /// Returns whether another open operation can use the state that `setter` produces. If none
+    /// Returns whether another open operation can use the state that `writer` produces. If none
     /// can, the write can be deferred until one is called or until the write itself returns.
-    fn is_waited_for(&self, place: &Place, setter: u32, made: State) -> bool {
-        let layer = self.problem.layers[place.layer];
-        let optional = &self.problem.optional[..layer.optional as usize];
-        let mut others = self.problem.open(place.layer).iter().chain(optional);
+    fn has_consumer(&self, current: &SearchState, writer: u32, produced: StateId) -> bool {
+        let layer = self.problem.layers[current.layer];
+        let optional = &self.problem.optional_ops[..layer.optional_count as usize];
+        let mut others = self.problem.open(current.layer).iter().chain(optional);
         others.any(|&other| {
             let op = self.problem.op(other);
-            other != setter
-                && !place.is_done(op)
+            other != writer
+                && !current.is_linearized(op)
                 && match op.kind {
-                    Kind::Observe(wanted) => wanted == made,
-                    Kind::Swap(from, _) | Kind::Try(from, _) => from == made,
-                    Kind::Append(_) => made != UNSEEN,
-                    Kind::Differ(not) => not != made,
-                    Kind::Set(_) | Kind::Nothing => false,
+                    OpKind::Expect(required) => required == produced,
+                    OpKind::Swap(from, _) | OpKind::TrySwap(from, _) => from == produced,
+                    OpKind::Append(_) => produced != UNOBSERVED,
+                    OpKind::ExpectNot(excluded) => excluded != produced,
+                    OpKind::Set(_) | OpKind::NoOp => false,
                 }
         })
     }
 
     /// Returns whether an equivalent operation that returns earlier is still available. Linearizing
     /// that one first is never worse.
-    fn has_earlier_twin(&self, place: &Place, number: u32) -> bool {
-        let op = self.problem.op(number);
-        let layer = self.problem.layers[place.layer];
-        let optional = &self.problem.optional[..layer.optional as usize];
-        let mut others = self.problem.open(place.layer).iter().chain(optional);
-        others.any(|&other_number| {
-            let other = self.problem.op(other_number);
-            let same = match (op.kind, other.kind) {
-                (Kind::Set(one), Kind::Set(two)) => self.now(place, one) == self.now(place, two),
-                (one, two) => one == two,
+    fn has_earlier_equivalent(&self, current: &SearchState, op_id: u32) -> bool {
+        let op = self.problem.op(op_id);
+        let layer = self.problem.layers[current.layer];
+        let optional = &self.problem.optional_ops[..layer.optional_count as usize];
+        let mut others = self.problem.open(current.layer).iter().chain(optional);
+        others.any(|&other_id| {
+            let other = self.problem.op(other_id);
+            let equivalent = match (op.kind, other.kind) {
+                (OpKind::Set(left), OpKind::Set(right)) => {
+                    self.canonical_state(current, left) == self.canonical_state(current, right)
+                }
+                (left, right) => left == right,
             };
-            same && (other.returned, other_number) < (op.returned, number)
-                && !place.is_done(other)
+            equivalent && (other.returned, other_id) < (op.returned, op_id)
+                && !current.is_linearized(other)
                 // Never prefer a flexible operation to a pending one, except among writes, where
                 // linearizing either makes the other flexible.
-                && (matches!(op.kind, Kind::Set(_))
-                    || place.state_of(other) == OpState::Owing
-                    || place.state_of(op) == OpState::Free)
+                && (matches!(op.kind, OpKind::Set(_))
+                    || current.status_of(other) == OpStatus::Pending
+                    || current.status_of(op) == OpStatus::Flexible)
         })
     }
 
     /// Linearizes an operation and adds the resulting search state, unless it is pruned.
-    fn apply(&mut self, node: NodeId, place: &Place, number: u32) {
-        let op = *self.problem.op(number);
-        let left = place.state;
-        let made = match op.kind {
-            Kind::Append(tail) => self.problem.states.join(left, tail),
+    fn apply(&mut self, node: SearchNodeId, current: &SearchState, op_id: u32) {
+        let op = *self.problem.op(op_id);
+        let previous = current.state;
+        let produced = match op.kind {
+            OpKind::Append(suffix) => self.problem.states.append(previous, suffix),
             kind => kind
-                .makes()
+                .produced_state()
                 .expect("only state-changing operations are applied"),
         };
-        let mut next = place.clone();
-        next.state = self.now(place, made);
-        let is_target = self.problem.layers[place.layer].target == number;
-        let unseen = next.state == UNSEEN && !self.problem.differs;
-        if matches!(op.kind, Kind::Append(_)) && unseen && !is_target {
+        let mut next = current.clone();
+        next.state = self.canonical_state(current, produced);
+        let is_target = self.problem.layers[current.layer].target == op_id;
+        let unobserved = next.state == UNOBSERVED && !self.problem.has_failable_cas;
+        if matches!(op.kind, OpKind::Append(_)) && unobserved && !is_target {
             return; // The result could never be observed.
         }
-        next.set(&op, OpState::Done);
+        next.set_status(&op, OpStatus::Linearized);
         if is_target {
-            next.show = false;
+            next.force_visible = false;
         }
-        if matches!(op.kind, Kind::Set(_)) {
-            for &other in self.problem.open(place.layer) {
+        if matches!(op.kind, OpKind::Set(_)) {
+            for &other in self.problem.open(current.layer) {
                 let other = self.problem.op(other);
-                if other.kind.hides() && next.state_of(other) == OpState::Owing {
-                    next.set(other, OpState::Free);
+                if other.kind.can_be_hidden() && next.status_of(other) == OpStatus::Pending {
+                    next.set_status(other, OpStatus::Flexible);
                 }
             }
         }
-        let looked_at = self.settle(&mut next);
-        next.idle = (op.kind.hides() || op.optional()) && !looked_at;
-        if lookahead::has_future(&self.problem, &next, left) {
-            self.add(&next, node, number);
+        let observed = self.resolve_no_ops(&mut next);
+        next.last_unobserved = (op.kind.can_be_hidden() || op.is_optional()) && !observed;
+        if lookahead::is_feasible(&self.problem, &next, previous) {
+            self.add(&next, node, op_id);
         }
     }
 
     /// Resolves the pending operations that are no-ops in the current state: observers become
     /// linearized, and updates become flexible. Returns whether the state was observed.
-    fn settle(&self, place: &mut Place) -> bool {
-        let mut looked_at = false;
-        for &op in self.problem.open(place.layer) {
+    fn resolve_no_ops(&self, current: &mut SearchState) -> bool {
+        let mut observed = false;
+        for &op in self.problem.open(current.layer) {
             let op = self.problem.op(op);
-            if place.state_of(op) != OpState::Owing {
+            if current.status_of(op) != OpStatus::Pending {
                 continue;
             }
             match op.kind {
-                Kind::Observe(wanted) if wanted == place.state => {
-                    place.set(op, OpState::Done);
-                    looked_at = true;
+                OpKind::Expect(required) if required == current.state => {
+                    current.set_status(op, OpStatus::Linearized);
+                    observed = true;
                 }
-                Kind::Differ(not) if not != place.state => {
-                    place.set(op, OpState::Done);
-                    looked_at = true;
+                OpKind::ExpectNot(excluded) if excluded != current.state => {
+                    current.set_status(op, OpStatus::Linearized);
+                    observed = true;
                 }
-                Kind::Set(made) if self.now(place, made) == place.state => {
-                    place.set(op, OpState::Free);
+                OpKind::Set(produced)
+                    if self.canonical_state(current, produced) == current.state =>
+                {
+                    current.set_status(op, OpStatus::Flexible);
                 }
-                Kind::Try(from, _) if from != place.state => place.set(op, OpState::Free),
-                Kind::Append(_) if place.state == UNSEEN => place.set(op, OpState::Free),
+                OpKind::TrySwap(from, _) if from != current.state => {
+                    current.set_status(op, OpStatus::Flexible)
+                }
+                OpKind::Append(_) if current.state == UNOBSERVED => {
+                    current.set_status(op, OpStatus::Flexible)
+                }
                 _ => {}
             }
         }
-        looked_at
+        observed
     }
 
-    /// Returns `state`, or [`UNSEEN`] if it has expired by the current layer.
-    fn now(&self, place: &Place, state: State) -> State {
-        let layer = self.problem.layers.get(place.layer);
-        layer.map_or(state, |layer| self.problem.states.at(state, layer.rank))
+    /// Returns `state`, or [`UNOBSERVED`] if it has expired by the current layer.
+    fn canonical_state(&self, current: &SearchState, state: StateId) -> StateId {
+        let layer = self.problem.layers.get(current.layer);
+        layer.map_or(state, |layer| {
+            self.problem.states.canonical_at(state, layer.rank)
+        })
     }
 }

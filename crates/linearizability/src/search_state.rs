@@ -2,130 +2,155 @@
 
 use smallvec::SmallVec;
 
-use crate::kind::Op;
-use crate::states::State;
+use crate::kind::SearchOp;
+use crate::states::StateId;
 
 type Bits = SmallVec<[u64; 2]>;
 
 /// The status of an open operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum OpState {
+pub enum OpStatus {
     /// Not linearized yet; it must be before it returns.
-    Owing,
+    Pending,
     /// May either count as already linearized with no visible effect, or be linearized later.
     /// Unused optional operations always have this status.
-    Free,
-    Done,
+    Flexible,
+    Linearized,
 }
 
 /// The next return to process, the key's state, and the status of every open operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Place {
+pub struct SearchState {
     pub layer: usize,
-    pub state: State,
+    pub state: StateId,
     /// The returning operation is flexible, and this branch linearizes it explicitly instead of
     /// hiding it.
-    pub show: bool,
+    pub force_visible: bool,
     /// The last linearized operation has not been observed. Overwriting it now would be equivalent
     /// to hiding it, so this branch does not try writes.
-    pub idle: bool,
-    done: Bits,
-    free: Bits,
+    pub last_unobserved: bool,
+    linearized: Bits,
+    flexible: Bits,
     /// The optional operations that have taken effect.
-    used: Bits,
+    applied_optional: Bits,
 }
 
 // Flags in the first encoded word, which also holds the layer (from bit 32) and the state.
-const SHOW: u64 = 1 << 63;
-const IDLE: u64 = 1 << 62;
+const FORCE_VISIBLE_BIT: u64 = 1 << 63;
+const LAST_UNOBSERVED_BIT: u64 = 1 << 62;
 
-impl Place {
-    /// Creates the initial search state, with room for `width` required and `optional` optional
+impl SearchState {
+    /// Creates the initial search state, with room for `width` required and `is_optional` optional
     /// operations.
-    pub fn new(state: State, width: usize, optional: usize) -> Place {
-        Place {
+    pub fn new(state: StateId, width: usize, optional: usize) -> SearchState {
+        SearchState {
             layer: 0,
             state,
-            show: false,
-            idle: false,
-            done: SmallVec::from_elem(0, width.div_ceil(64)),
-            free: SmallVec::from_elem(0, width.div_ceil(64)),
-            used: SmallVec::from_elem(0, optional.div_ceil(64)),
+            force_visible: false,
+            last_unobserved: false,
+            linearized: SmallVec::from_elem(0, width.div_ceil(64)),
+            flexible: SmallVec::from_elem(0, width.div_ceil(64)),
+            applied_optional: SmallVec::from_elem(0, optional.div_ceil(64)),
         }
     }
 
     /// Returns the number of words in the encoding.
-    pub fn stride(width: usize, optional: usize) -> usize {
+    pub fn encoded_len(width: usize, optional: usize) -> usize {
         1 + 2 * width.div_ceil(64) + optional.div_ceil(64)
     }
 
-    pub fn write(&self, words: &mut Vec<u64>) {
-        let head = (self.layer as u64) << 32 | u64::from(self.state.0);
-        assert!(head < IDLE, "the layer overlaps the flag bits");
-        let show = if self.show { SHOW } else { 0 };
-        let idle = if self.idle { IDLE } else { 0 };
+    pub fn encode(&self, words: &mut Vec<u64>) {
+        let header = (self.layer as u64) << 32 | u64::from(self.state.0);
+        assert!(
+            header < LAST_UNOBSERVED_BIT,
+            "the layer overlaps the flag bits"
+        );
+        let force_visible = if self.force_visible {
+            FORCE_VISIBLE_BIT
+        } else {
+            0
+        };
+        let last_unobserved = if self.last_unobserved {
+            LAST_UNOBSERVED_BIT
+        } else {
+            0
+        };
         words.clear();
-        words.push(head | show | idle);
-        for bits in [&self.done, &self.free, &self.used] {
+        words.push(header | force_visible | last_unobserved);
+        for bits in [&self.linearized, &self.flexible, &self.applied_optional] {
             words.extend_from_slice(bits);
         }
     }
 
-    /// The inverse of [`Place::write`].
-    pub fn read(words: &[u64], width: usize) -> Place {
-        let (head, rest) = words.split_first().expect("the encoding has a header word");
-        let (done, rest) = rest.split_at(width.div_ceil(64));
-        let (free, used) = rest.split_at(width.div_ceil(64));
-        Place {
+    /// The inverse of [`SearchState::encode`].
+    pub fn decode(words: &[u64], width: usize) -> SearchState {
+        let (header, rest) = words.split_first().expect("the encoding has a header word");
+        let (linearized, rest) = rest.split_at(width.div_ceil(64));
+        let (flexible, applied_optional) = rest.split_at(width.div_ceil(64));
+        SearchState {
             layer: layer_of(words),
-            state: State(*head as u32),
-            show: head & SHOW != 0,
-            idle: head & IDLE != 0,
-            done: done.into(),
-            free: free.into(),
-            used: used.into(),
+            state: StateId(*header as u32),
+            force_visible: header & FORCE_VISIBLE_BIT != 0,
+            last_unobserved: header & LAST_UNOBSERVED_BIT != 0,
+            linearized: linearized.into(),
+            flexible: flexible.into(),
+            applied_optional: applied_optional.into(),
         }
     }
 
-    pub fn state_of(&self, op: &Op) -> OpState {
-        if op.optional() {
-            return match get(&self.used, op.slot) {
-                true => OpState::Done,
-                false => OpState::Free,
+    pub fn status_of(&self, op: &SearchOp) -> OpStatus {
+        if op.is_optional() {
+            return match get_bit(&self.applied_optional, op.slot) {
+                true => OpStatus::Linearized,
+                false => OpStatus::Flexible,
             };
         }
-        match (get(&self.done, op.slot), get(&self.free, op.slot)) {
-            (true, _) => OpState::Done,
-            (false, true) => OpState::Free,
-            (false, false) => OpState::Owing,
+        match (
+            get_bit(&self.linearized, op.slot),
+            get_bit(&self.flexible, op.slot),
+        ) {
+            (true, _) => OpStatus::Linearized,
+            (false, true) => OpStatus::Flexible,
+            (false, false) => OpStatus::Pending,
         }
     }
 
-    pub fn is_done(&self, op: &Op) -> bool {
-        self.state_of(op) == OpState::Done
+    pub fn is_linearized(&self, op: &SearchOp) -> bool {
+        self.status_of(op) == OpStatus::Linearized
     }
 
-    pub fn set(&mut self, op: &Op, state: OpState) {
-        if op.optional() {
-            put(&mut self.used, op.slot, state == OpState::Done);
+    pub fn set_status(&mut self, op: &SearchOp, status: OpStatus) {
+        if op.is_optional() {
+            set_bit(
+                &mut self.applied_optional,
+                op.slot,
+                status == OpStatus::Linearized,
+            );
         } else {
-            put(&mut self.done, op.slot, state == OpState::Done);
-            put(&mut self.free, op.slot, state == OpState::Free);
+            set_bit(
+                &mut self.linearized,
+                op.slot,
+                status == OpStatus::Linearized,
+            );
+            set_bit(&mut self.flexible, op.slot, status == OpStatus::Flexible);
         }
-        assert_eq!(self.state_of(op) == OpState::Done, state == OpState::Done);
+        assert_eq!(
+            self.status_of(op) == OpStatus::Linearized,
+            status == OpStatus::Linearized
+        );
     }
 }
 
 /// Extracts the layer from an encoded search state.
 pub fn layer_of(words: &[u64]) -> usize {
-    ((words[0] & !(SHOW | IDLE)) >> 32) as usize
+    ((words[0] & !(FORCE_VISIBLE_BIT | LAST_UNOBSERVED_BIT)) >> 32) as usize
 }
 
-fn get(bits: &Bits, at: u32) -> bool {
-    bits[at as usize / 64] >> (at % 64) & 1 == 1
+fn get_bit(bits: &Bits, index: u32) -> bool {
+    bits[index as usize / 64] >> (index % 64) & 1 == 1
 }
 
-fn put(bits: &mut Bits, at: u32, on: bool) {
-    let word = &mut bits[at as usize / 64];
-    *word = *word & !(1 << (at % 64)) | u64::from(on) << (at % 64);
+fn set_bit(bits: &mut Bits, index: u32, value: bool) {
+    let word = &mut bits[index as usize / 64];
+    *word = *word & !(1 << (index % 64)) | u64::from(value) << (index % 64);
 }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::history::{Action, History};
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Sequential {
+pub enum SequentialResult {
     /// A valid order, as history indices.
     Consistent(Vec<usize>),
     Inconsistent,
@@ -18,11 +18,11 @@ pub enum Sequential {
 }
 
 /// The position of each client in its operations, and the value of each key that has been written.
-type Place = (Vec<usize>, BTreeMap<u32, String>);
+type Configuration = (Vec<usize>, BTreeMap<u32, String>);
 
-/// Checks `history`, visiting at most `places_max` states. Program order is call order, even where
+/// Checks `history`, visiting at most `max_states` states. Program order is call order, even where
 /// a client's operations overlap.
-pub fn check(history: &History, places_max: usize) -> Sequential {
+pub fn check(history: &History, max_states: usize) -> SequentialResult {
     let mut clients: BTreeMap<u32, Vec<usize>> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {
         clients.entry(operation.client).or_default().push(index);
@@ -31,78 +31,83 @@ pub fn check(history: &History, places_max: usize) -> Sequential {
     for operations in &mut clients {
         operations.sort_by_key(|&index| history.operations[index].call);
     }
-    let mut search = Search {
+    let mut search = SequentialSearch {
         history,
         clients,
-        tried: BTreeSet::new(),
-        places_max,
+        visited: BTreeSet::new(),
+        max_states,
     };
     search.run()
 }
 
-struct Search<'a> {
+struct SequentialSearch<'a> {
     history: &'a History,
     /// Each client's operations, in program order.
     clients: Vec<Vec<usize>>,
-    tried: BTreeSet<Place>,
-    places_max: usize,
+    visited: BTreeSet<Configuration>,
+    max_states: usize,
 }
 
-impl Search<'_> {
-    fn run(&mut self) -> Sequential {
-        let first = (vec![0; self.clients.len()], BTreeMap::new());
-        let mut stack = vec![(first, Vec::new())];
-        while let Some((mut place, mut order)) = stack.pop() {
-            self.settle(&mut place, &mut order);
-            if self.is_complete(&place) {
-                return Sequential::Consistent(order);
+impl SequentialSearch<'_> {
+    fn run(&mut self) -> SequentialResult {
+        let initial = (vec![0; self.clients.len()], BTreeMap::new());
+        let mut stack = vec![(initial, Vec::new())];
+        while let Some((mut config, mut order)) = stack.pop() {
+            self.apply_read_only(&mut config, &mut order);
+            if self.is_complete(&config) {
+                return SequentialResult::Consistent(order);
             }
-            if !self.tried.insert(place.clone()) {
+            if !self.visited.insert(config.clone()) {
                 continue;
             }
-            if self.tried.len() > self.places_max {
-                return Sequential::Undecided;
+            if self.visited.len() > self.max_states {
+                return SequentialResult::Undecided;
             }
             for client in 0..self.clients.len() {
-                stack.extend(self.branches(&place, &order, client));
+                stack.extend(self.successors(&config, &order, client));
             }
         }
-        Sequential::Inconsistent
+        SequentialResult::Inconsistent
     }
 
-    fn next(&self, place: &Place, client: usize) -> Option<usize> {
-        self.clients[client].get(place.0[client]).copied()
+    fn next_operation(&self, config: &Configuration, client: usize) -> Option<usize> {
+        self.clients[client].get(config.0[client]).copied()
     }
 
     /// Returns whether all remaining operations are indeterminate and can therefore be omitted.
-    fn is_complete(&self, place: &Place) -> bool {
-        self.clients.iter().zip(&place.0).all(|(operations, &at)| {
-            let mut left = operations[at..].iter();
-            left.all(|&index| self.history.operations[index].returned.is_none())
-        })
+    fn is_complete(&self, config: &Configuration) -> bool {
+        self.clients
+            .iter()
+            .zip(&config.0)
+            .all(|(operations, &position)| {
+                let mut remaining = operations[position..].iter();
+                remaining.all(|&index| self.history.operations[index].returned.is_none())
+            })
     }
 
     /// Eagerly orders read-only operations that match the current state, which never rules out a
     /// valid order.
-    fn settle(&self, place: &mut Place, order: &mut Vec<usize>) {
-        let mut moved = true;
-        while moved {
-            moved = false;
+    fn apply_read_only(&self, config: &mut Configuration, order: &mut Vec<usize>) {
+        let mut progressed = true;
+        while progressed {
+            progressed = false;
             for client in 0..self.clients.len() {
-                while let Some(index) = self.next(place, client) {
+                while let Some(index) = self.next_operation(config, client) {
                     let operation = &self.history.operations[index];
-                    let only_looks = match operation.as_known() {
+                    let is_read_only = match operation.known_action() {
                         Action::Read(_) => true,
-                        Action::Cas { worked, .. } => worked == Some(false),
+                        Action::Cas { succeeded, .. } => succeeded == Some(false),
                         Action::Write(_) | Action::Append(_) => false,
                     };
-                    let fits = self.after(index, &self.state(place, index)).is_some();
-                    if !only_looks || !fits {
+                    let is_valid = self
+                        .state_after(index, &self.current_value(config, index))
+                        .is_some();
+                    if !is_read_only || !is_valid {
                         break;
                     }
-                    place.0[client] += 1;
+                    config.0[client] += 1;
                     order.push(index);
-                    moved = true;
+                    progressed = true;
                 }
             }
         }
@@ -110,45 +115,54 @@ impl Search<'_> {
 
     /// Returns the successors in which the client's next operation is applied or, if it never
     /// returned, skipped.
-    fn branches(&self, place: &Place, order: &[usize], client: usize) -> Vec<(Place, Vec<usize>)> {
+    fn successors(
+        &self,
+        config: &Configuration,
+        order: &[usize],
+        client: usize,
+    ) -> Vec<(Configuration, Vec<usize>)> {
         let mut branches = Vec::new();
-        let Some(index) = self.next(place, client) else {
+        let Some(index) = self.next_operation(config, client) else {
             return branches;
         };
         let operation = &self.history.operations[index];
-        let mut passed = place.clone();
-        passed.0[client] += 1;
+        let mut next = config.clone();
+        next.0[client] += 1;
         if operation.returned.is_none() {
-            branches.push((passed.clone(), order.to_vec()));
+            branches.push((next.clone(), order.to_vec()));
         }
-        if let Some(after) = self.after(index, &self.state(place, index)) {
-            passed.1.insert(operation.key, after);
-            branches.push((passed, [order, &[index]].concat()));
+        if let Some(new_value) = self.state_after(index, &self.current_value(config, index)) {
+            next.1.insert(operation.key, new_value);
+            branches.push((next, [order, &[index]].concat()));
         }
         branches
     }
 
     /// Returns the current value of the key that operation `index` accesses.
-    fn state(&self, place: &Place, index: usize) -> String {
-        let held = place.1.get(&self.history.operations[index].key);
-        held.map_or_else(|| self.history.model.initial().to_owned(), String::clone)
+    fn current_value(&self, config: &Configuration, index: usize) -> String {
+        let value = config.1.get(&self.history.operations[index].key);
+        value.map_or_else(|| self.history.model.initial().to_owned(), String::clone)
     }
 
-    /// Returns the value after applying operation `index` to `state`, or `None` if its response
+    /// Returns the value after applying operation `index` to `current_value`, or `None` if its response
     /// does not match.
-    fn after(&self, index: usize, state: &str) -> Option<String> {
-        let text = |value| self.history.values.spelling(value);
-        match self.history.operations[index].as_known() {
-            Action::Read(saw) => {
-                let fits = saw.is_none_or(|saw| text(saw) == state);
-                fits.then(|| state.to_owned())
+    fn state_after(&self, index: usize, state: &str) -> Option<String> {
+        let text = |value| self.history.values.text(value);
+        match self.history.operations[index].known_action() {
+            Action::Read(observed) => {
+                let is_valid = observed.is_none_or(|observed| text(observed) == state);
+                is_valid.then(|| state.to_owned())
             }
             Action::Write(value) => Some(text(value).to_owned()),
-            Action::Append(tail) => Some([state, text(tail)].concat()),
-            Action::Cas { from, to, worked } => {
-                let works = text(from) == state;
-                let fits = worked.is_none_or(|worked| worked == works);
-                fits.then(|| if works { text(to) } else { state }.to_owned())
+            Action::Append(suffix) => Some([state, text(suffix)].concat()),
+            Action::Cas {
+                from,
+                to,
+                succeeded,
+            } => {
+                let matches = text(from) == state;
+                let is_valid = succeeded.is_none_or(|worked| worked == matches);
+                is_valid.then(|| if matches { text(to) } else { state }.to_owned())
             }
         }
     }

@@ -6,20 +6,20 @@
 
 use std::collections::BTreeMap;
 
-use crate::history::{Value, Values};
-use crate::prefix_ranges::{Stretch, Stretches};
+use crate::history::{Value, ValueInterner};
+use crate::prefix_ranges::{PrefixIndex, PrefixRange};
 use crate::problem::{NEVER, Rank};
 
-/// An index into [`States`].
+/// An index into [`StateInterner`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct State(pub u32);
+pub struct StateId(pub u32);
 
 /// The state that represents every value that will not be observed.
-pub const UNSEEN: State = State(0);
+pub const UNOBSERVED: StateId = StateId(0);
 
 /// The values that the search has to distinguish.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Seen {
+pub enum ObservedValues {
     /// Every value, because more operations may follow.
     All,
     /// Only these values, each until the rank of the last return that observes it.
@@ -28,164 +28,177 @@ pub enum Seen {
 
 /// The interned argument of an append.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Tail(pub u32);
+pub struct SuffixId(pub u32);
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Form {
-    Unseen,
+enum StateRepr {
+    Unobserved,
     Value(Value),
-    /// A full string, used with [`Seen::All`].
+    /// A full string, used with [`ObservedValues::All`].
     Text(String),
-    /// A prefix of an observed string, used with [`Seen::Until`].
-    Start(Stretch),
+    /// A prefix of an observed string, used with [`ObservedValues::Until`].
+    Prefix(PrefixRange),
 }
 
 /// The interner for states and append suffixes.
 #[derive(Clone, Debug)]
-pub struct States {
-    strings: bool,
-    seen: Seen,
-    stretches: Stretches,
-    forms: Vec<Form>,
-    numbers: BTreeMap<Form, State>,
+pub struct StateInterner {
+    string_valued: bool,
+    observed: ObservedValues,
+    prefixes: PrefixIndex,
+    reprs: Vec<StateRepr>,
+    ids: BTreeMap<StateRepr, StateId>,
     /// For each state, the rank of the last return that can observe it.
-    fades: Vec<Rank>,
-    tails: Vec<String>,
-    tail_numbers: BTreeMap<Value, Tail>,
+    last_observed: Vec<Rank>,
+    suffixes: Vec<String>,
+    suffix_ids: BTreeMap<Value, SuffixId>,
     /// Memoized results of appends, by state and suffix.
-    joined: BTreeMap<(State, u32), State>,
+    append_cache: BTreeMap<(StateId, u32), StateId>,
     text_bytes: usize,
 }
 
-impl States {
-    pub fn new(values: &Values, seen: Seen, strings: bool) -> States {
-        let texts = match (&seen, strings) {
-            (Seen::Until(until), true) => until
+impl StateInterner {
+    pub fn new(
+        values: &ValueInterner,
+        observed: ObservedValues,
+        string_valued: bool,
+    ) -> StateInterner {
+        let texts = match (&observed, string_valued) {
+            (ObservedValues::Until(last_ranks), true) => last_ranks
                 .iter()
-                .map(|(&value, &at)| (values.spelling(value).to_owned(), at))
+                .map(|(&value, &rank)| (values.text(value).to_owned(), rank))
                 .collect(),
             _ => Vec::new(),
         };
-        let mut states = States {
-            strings,
-            seen,
-            stretches: Stretches::new(texts),
-            forms: Vec::new(),
-            numbers: BTreeMap::new(),
-            fades: Vec::new(),
-            tails: Vec::new(),
-            tail_numbers: BTreeMap::new(),
-            joined: BTreeMap::new(),
+        let mut states = StateInterner {
+            string_valued,
+            observed,
+            prefixes: PrefixIndex::new(texts),
+            reprs: Vec::new(),
+            ids: BTreeMap::new(),
+            last_observed: Vec::new(),
+            suffixes: Vec::new(),
+            suffix_ids: BTreeMap::new(),
+            append_cache: BTreeMap::new(),
             text_bytes: 0,
         };
-        let first = states.number(Form::Unseen, 0);
-        assert_eq!(first, UNSEEN, "the unobserved state is interned first");
+        let first = states.intern(StateRepr::Unobserved, 0);
+        assert_eq!(first, UNOBSERVED, "the unobserved state is interned first");
         states
     }
 
-    pub fn strings(&self) -> bool {
-        self.strings
+    pub fn string_valued(&self) -> bool {
+        self.string_valued
     }
 
-    /// Returns the state in which the key holds `value`.
-    pub fn of(&mut self, value: Value, values: &Values) -> State {
-        match (&self.seen, self.strings) {
-            (Seen::All, false) => self.number(Form::Value(value), NEVER),
-            (Seen::All, true) => self.number(Form::Text(values.spelling(value).to_owned()), NEVER),
-            (Seen::Until(until), false) => match until.get(&value) {
-                Some(&fades) => self.number(Form::Value(value), fades),
-                None => UNSEEN,
+    /// Returns the state in which the key holds `to_value`.
+    pub fn intern_value(&mut self, value: Value, values: &ValueInterner) -> StateId {
+        match (&self.observed, self.string_valued) {
+            (ObservedValues::All, false) => self.intern(StateRepr::Value(value), NEVER),
+            (ObservedValues::All, true) => {
+                self.intern(StateRepr::Text(values.text(value).to_owned()), NEVER)
+            }
+            (ObservedValues::Until(last_ranks), false) => match last_ranks.get(&value) {
+                Some(&last_observed) => self.intern(StateRepr::Value(value), last_observed),
+                None => UNOBSERVED,
             },
-            (Seen::Until(_), true) => {
-                let all = self.stretches.all();
-                self.start(all.and_then(|all| self.stretches.join(all, values.spelling(value))))
+            (ObservedValues::Until(_), true) => {
+                let empty_prefix = self.prefixes.empty_prefix();
+                self.intern_prefix(empty_prefix.and_then(|empty_prefix| {
+                    self.prefixes.append(empty_prefix, values.text(value))
+                }))
             }
         }
     }
 
-    fn start(&mut self, stretch: Option<Stretch>) -> State {
-        stretch.map_or(UNSEEN, |stretch| {
-            self.number(Form::Start(stretch), self.stretches.until(stretch))
+    fn intern_prefix(&mut self, range: Option<PrefixRange>) -> StateId {
+        range.map_or(UNOBSERVED, |range| {
+            self.intern(StateRepr::Prefix(range), self.prefixes.last_observed(range))
         })
     }
 
-    fn number(&mut self, form: Form, fades: Rank) -> State {
-        if let Some(&known) = self.numbers.get(&form) {
-            return known;
+    fn intern(&mut self, repr: StateRepr, last_observed: Rank) -> StateId {
+        if let Some(&existing) = self.ids.get(&repr) {
+            return existing;
         }
-        let state = State(self.forms.len() as u32);
-        if let Form::Text(text) = &form {
+        let state = StateId(self.reprs.len() as u32);
+        if let StateRepr::Text(text) = &repr {
             self.text_bytes += 2 * text.len();
         }
-        self.forms.push(form.clone());
-        self.numbers.insert(form, state);
-        self.fades.push(fades);
-        assert_eq!(self.forms.len(), self.fades.len());
+        self.reprs.push(repr.clone());
+        self.ids.insert(repr, state);
+        self.last_observed.push(last_observed);
+        assert_eq!(self.reprs.len(), self.last_observed.len());
         state
     }
 
-    /// Returns `state`, or [`UNSEEN`] if its last observer returns before `rank`.
-    pub fn at(&self, state: State, rank: Rank) -> State {
-        match self.fades(state) < rank {
-            true => UNSEEN,
+    /// Returns `state`, or [`UNOBSERVED`] if its last observer returns before `rank`.
+    pub fn canonical_at(&self, state: StateId, rank: Rank) -> StateId {
+        match self.last_observed(state) < rank {
+            true => UNOBSERVED,
             false => state,
         }
     }
 
     /// Returns the rank of the last return that can observe `state`.
-    pub fn fades(&self, state: State) -> Rank {
-        self.fades[state.0 as usize]
+    pub fn last_observed(&self, state: StateId) -> Rank {
+        self.last_observed[state.0 as usize]
     }
 
-    pub fn tail(&mut self, tail: Value, values: &Values) -> Tail {
-        let (tails, next) = (&mut self.tails, Tail(self.tail_numbers.len() as u32));
-        *self.tail_numbers.entry(tail).or_insert_with(|| {
-            tails.push(values.spelling(tail).to_owned());
+    pub fn intern_suffix(&mut self, suffix: Value, values: &ValueInterner) -> SuffixId {
+        let (suffixes, next) = (&mut self.suffixes, SuffixId(self.suffix_ids.len() as u32));
+        *self.suffix_ids.entry(suffix).or_insert_with(|| {
+            suffixes.push(values.text(suffix).to_owned());
             next
         })
     }
 
-    /// Returns the state that results from appending `tail`.
-    pub fn join(&mut self, state: State, tail: Tail) -> State {
-        if let Some(&known) = self.joined.get(&(state, tail.0)) {
-            return known;
+    /// Returns the state that results from appending `intern_suffix`.
+    pub fn append(&mut self, state: StateId, suffix: SuffixId) -> StateId {
+        if let Some(&existing) = self.append_cache.get(&(state, suffix.0)) {
+            return existing;
         }
-        let added = &self.tails[tail.0 as usize];
-        let joined = match &self.forms[state.0 as usize] {
-            Form::Unseen => UNSEEN,
-            Form::Text(text) => {
-                let text = [text.as_str(), added.as_str()].concat();
-                self.number(Form::Text(text), NEVER)
+        let suffix_text = &self.suffixes[suffix.0 as usize];
+        let result = match &self.reprs[state.0 as usize] {
+            StateRepr::Unobserved => UNOBSERVED,
+            StateRepr::Text(text) => {
+                let text = [text.as_str(), suffix_text.as_str()].concat();
+                self.intern(StateRepr::Text(text), NEVER)
             }
-            Form::Start(stretch) => self.start(self.stretches.join(*stretch, added)),
-            Form::Value(_) => unreachable!("only string states support append"),
+            StateRepr::Prefix(range) => {
+                self.intern_prefix(self.prefixes.append(*range, suffix_text))
+            }
+            StateRepr::Value(_) => unreachable!("only string states support append"),
         };
-        self.joined.insert((state, tail.0), joined);
-        joined
+        self.append_cache.insert((state, suffix.0), result);
+        result
     }
 
-    /// Returns whether `start` is a prefix of `state`.
-    pub fn starts_with(&self, state: State, start: State) -> bool {
-        match (&self.forms[state.0 as usize], &self.forms[start.0 as usize]) {
-            (Form::Text(text), Form::Text(start)) => text.starts_with(start.as_str()),
-            (Form::Start(stretch), Form::Start(start)) => stretch.starts_with(*start),
+    /// Returns whether `intern_prefix` is a prefix of `state`.
+    pub fn starts_with(&self, state: StateId, prefix: StateId) -> bool {
+        match (
+            &self.reprs[state.0 as usize],
+            &self.reprs[prefix.0 as usize],
+        ) {
+            (StateRepr::Text(text), StateRepr::Text(prefix)) => text.starts_with(prefix.as_str()),
+            (StateRepr::Prefix(range), StateRepr::Prefix(prefix)) => range.starts_with(*prefix),
             _ => false,
         }
     }
 
-    /// Converts a state back to a value. Requires [`Seen::All`].
-    pub fn value(&self, state: State, values: &mut Values) -> Value {
-        match &self.forms[state.0 as usize] {
-            Form::Value(value) => *value,
-            Form::Text(text) => values.intern(text),
-            Form::Unseen | Form::Start(_) => {
+    /// Converts a state back to a value. Requires [`ObservedValues::All`].
+    pub fn to_value(&self, state: StateId, values: &mut ValueInterner) -> Value {
+        match &self.reprs[state.0 as usize] {
+            StateRepr::Value(value) => *value,
+            StateRepr::Text(text) => values.intern(text),
+            StateRepr::Unobserved | StateRepr::Prefix(_) => {
                 unreachable!("states are not merged when all values are observed")
             }
         }
     }
 
     /// Estimates the memory used by the tables that grow during a search.
-    pub fn bytes(&self) -> usize {
-        (self.forms.len() + self.joined.len()) * 96 + self.text_bytes
+    pub fn memory_usage(&self) -> usize {
+        (self.reprs.len() + self.append_cache.len()) * 96 + self.text_bytes
     }
 }

@@ -12,29 +12,29 @@
 
 use std::collections::BTreeMap;
 
-use crate::kind::Kind;
-use crate::problem::{NEVER, Problem};
-use crate::states::{State, UNSEEN};
+use crate::kind::OpKind;
+use crate::problem::{NEVER, SearchProblem};
+use crate::states::{StateId, UNOBSERVED};
 
 /// A write and the reads that observed it. Ranks are widened to `i64` so that they can be added.
 struct Cluster {
     /// `None` for the initial value.
     write: Option<u32>,
     reads: Vec<u32>,
-    first: i64,
-    last: i64,
+    earliest_return: i64,
+    latest_call: i64,
 }
 
 /// Returns a linearization, `Err` if there is none, or `None` if this algorithm does not apply.
-pub fn check(problem: &Problem) -> Option<Result<Vec<usize>, ()>> {
-    let [(start, used)] = problem.starts.as_slice() else {
+pub fn check(problem: &SearchProblem) -> Option<Result<Vec<usize>, ()>> {
+    let [(start, applied)] = problem.initial_states.as_slice() else {
         return None;
     };
-    if !used.is_empty() || problem.states.strings() {
+    if !applied.is_empty() || problem.states.string_valued() {
         return None;
     }
     match clusters(problem, *start)? {
-        Some(mut clusters) => Some(in_order(problem, &mut clusters)),
+        Some(mut clusters) => Some(linearize_clusters(problem, &mut clusters)),
         None => Some(Err(())),
     }
 }
@@ -43,98 +43,104 @@ pub fn check(problem: &Problem) -> Option<Result<Vec<usize>, ()>> {
 ///
 /// Returns `None` if an observed value has two sources, or if an operation is not a plain read or
 /// write. Returns `Some(None)` if a read observed a value that cannot have been written yet.
-fn clusters(problem: &Problem, start: State) -> Option<Option<Vec<Cluster>>> {
-    let before_all = Cluster {
+fn clusters(problem: &SearchProblem, start: StateId) -> Option<Option<Vec<Cluster>>> {
+    let initial = Cluster {
         write: None,
         reads: Vec::new(),
-        first: -1,
-        last: -1,
+        earliest_return: -1,
+        latest_call: -1,
     };
-    let mut clusters = vec![before_all];
-    let mut of: BTreeMap<State, usize> = BTreeMap::from([(start, 0)]);
-    for (number, op) in problem.ops.iter().enumerate() {
-        let Kind::Set(made) = op.kind else {
+    let mut clusters = vec![initial];
+    let mut cluster_of: BTreeMap<StateId, usize> = BTreeMap::from([(start, 0)]);
+    for (op_id, op) in problem.ops.iter().enumerate() {
+        let OpKind::Set(produced) = op.kind else {
             continue;
         };
         // Unobserved values need not be distinct.
-        let known = of.insert(made, clusters.len());
-        if known.is_some() && made != UNSEEN {
+        let previous = cluster_of.insert(produced, clusters.len());
+        if previous.is_some() && produced != UNOBSERVED {
             return None;
         }
         clusters.push(Cluster {
-            write: Some(number as u32),
+            write: Some(op_id as u32),
             reads: Vec::new(),
-            first: op.returned.into(),
-            last: op.call.into(),
+            earliest_return: op.returned.into(),
+            latest_call: op.call.into(),
         });
     }
-    let mut all_seen = true;
-    for (number, op) in problem.ops.iter().enumerate() {
+    let mut all_reads_valid = true;
+    for (op_id, op) in problem.ops.iter().enumerate() {
         match op.kind {
-            Kind::Observe(wanted) => match of.get(&wanted) {
-                Some(&at) => {
-                    let cluster = &mut clusters[at];
+            OpKind::Expect(required) => match cluster_of.get(&required) {
+                Some(&index) => {
+                    let cluster = &mut clusters[index];
                     let write = cluster.write.map(|write| problem.op(write));
-                    all_seen &= write.is_none_or(|write| write.call < op.returned);
-                    cluster.reads.push(number as u32);
-                    cluster.first = cluster.first.min(op.returned.into());
-                    cluster.last = cluster.last.max(op.call.into());
+                    all_reads_valid &= write.is_none_or(|write| write.call < op.returned);
+                    cluster.reads.push(op_id as u32);
+                    cluster.earliest_return = cluster.earliest_return.min(op.returned.into());
+                    cluster.latest_call = cluster.latest_call.max(op.call.into());
                 }
-                None => all_seen = false,
+                None => all_reads_valid = false,
             },
-            Kind::Set(_) | Kind::Nothing => {}
-            Kind::Differ(_) | Kind::Swap(..) | Kind::Try(..) | Kind::Append(_) => return None,
+            OpKind::Set(_) | OpKind::NoOp => {}
+            OpKind::ExpectNot(_) | OpKind::Swap(..) | OpKind::TrySwap(..) | OpKind::Append(_) => {
+                return None;
+            }
         }
     }
     // Drop the optional writes that no read observed.
-    let seen = |cluster: &Cluster| {
+    let is_needed = |cluster: &Cluster| {
         let optional = cluster
             .write
-            .is_some_and(|write| problem.op(write).optional());
+            .is_some_and(|write| problem.op(write).is_optional());
         !(optional && cluster.reads.is_empty())
     };
-    clusters.retain(seen);
-    Some(all_seen.then_some(clusters))
+    clusters.retain(is_needed);
+    Some(all_reads_valid.then_some(clusters))
 }
 
-fn in_order(problem: &Problem, clusters: &mut [Cluster]) -> Result<Vec<usize>, ()> {
-    clusters.sort_by_key(|cluster| cluster.first + cluster.last);
+fn linearize_clusters(problem: &SearchProblem, clusters: &mut [Cluster]) -> Result<Vec<usize>, ()> {
+    clusters.sort_by_key(|cluster| cluster.earliest_return + cluster.latest_call);
     let mut latest = i64::MIN;
     for cluster in clusters.iter() {
-        if cluster.first < latest {
+        if cluster.earliest_return < latest {
             return Err(());
         }
-        latest = latest.max(cluster.last);
+        latest = latest.max(cluster.latest_call);
     }
     let mut order: Vec<u32> = Vec::new();
     for cluster in clusters {
         // The reads are in call order, like `problem.ops`.
         order.extend(cluster.write.iter().chain(&cluster.reads));
     }
-    let idle = problem
+    let no_ops = problem
         .ops
         .iter()
-        .filter(|op| op.kind == Kind::Nothing && op.returned != NEVER);
-    let seen = order.into_iter().map(|op| problem.op(op).index).collect();
-    Ok(weave(problem, seen, idle.map(|op| op.index).collect()))
+        .filter(|op| op.kind == OpKind::NoOp && op.returned != NEVER);
+    let indices = order.into_iter().map(|op| problem.op(op).index).collect();
+    Ok(merge_no_ops(
+        problem,
+        indices,
+        no_ops.map(|op| op.index).collect(),
+    ))
 }
 
 /// Merges no-ops, given in call order, into `order` at positions that respect real-time order.
-fn weave(problem: &Problem, order: Vec<usize>, idle: Vec<usize>) -> Vec<usize> {
-    if idle.is_empty() {
+fn merge_no_ops(problem: &SearchProblem, order: Vec<usize>, no_ops: Vec<usize>) -> Vec<usize> {
+    if no_ops.is_empty() {
         return order;
     }
     let calls: BTreeMap<usize, u32> = problem.ops.iter().map(|op| (op.index, op.call)).collect();
-    let mut woven = Vec::with_capacity(order.len() + idle.len());
-    let mut idle = idle.into_iter().peekable();
+    let mut merged = Vec::with_capacity(order.len() + no_ops.len());
+    let mut no_ops = no_ops.into_iter().peekable();
     let mut latest = 0;
     for index in order {
         latest = latest.max(calls[&index]);
-        while let Some(index) = idle.next_if(|index| calls[index] < latest) {
-            woven.push(index);
+        while let Some(index) = no_ops.next_if(|index| calls[index] < latest) {
+            merged.push(index);
         }
-        woven.push(index);
+        merged.push(index);
     }
-    woven.extend(idle);
-    woven
+    merged.extend(no_ops);
+    merged
 }

@@ -2,35 +2,35 @@
 //! model checker's models and the protocol tests use the concrete types directly.
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Key, Order, RequestId};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 
-use crate::bracha::Broadcast;
+use crate::bracha::Bracha;
 use crate::extensions::{ChainView, DecisionLabels, NodeRef, SourceView};
-use crate::fenced_lock::Lock;
-use crate::inspect::{Face, Label, ShownLog, Teach};
-use crate::kafka_isr::InSync;
-use crate::nakamoto::Chain;
+use crate::fenced_lock::FencedLock;
+use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
+use crate::kafka_isr::KafkaIsr;
+use crate::nakamoto::Nakamoto;
 use crate::paxos::multi::MultiPaxos;
 use crate::paxos::single::SinglePaxos;
 use crate::pbft::Pbft;
-use crate::primary_backup::Primary;
-use crate::queue::Queue;
+use crate::primary_backup::PrimaryBackup;
+use crate::queue::WorkQueue;
 use crate::raft::Raft;
 use crate::register::Register;
-use crate::scripted::Own;
-use crate::view_model::Spec;
-use crate::view_model::input::Last;
+use crate::scripted::ScriptedProtocol;
+use crate::view_model::ProtocolInfo;
+use crate::view_model::input::LastDecision;
 use crate::vote::ballotless::BallotlessVote;
-use crate::vote::coordinator::PrimaryVote;
+use crate::vote::coordinator::CoordinatorVote;
 use crate::zab::Zab;
-use crate::{Capabilities, Held, Input, Outbox, Output, Protocol, Slot, State};
+use crate::{Capabilities, Input, Outbox, Output, Protocol, Slot, SlotContent, State};
 
-const NEVER_MIXED: &str = "state and messages belong to the protocol of the run";
+const SAME_PROTOCOL: &str = "state and messages belong to the protocol of the run";
 
-macro_rules! all_as_one {
+macro_rules! any_protocol {
     ($($name:ident($protocol:ty)),* $(,)?) => {
-        /// An enum over all protocols that forwards [`Protocol`] and [`Teach`] to the active
+        /// An enum over all protocols that forwards [`Protocol`] and [`Inspect`] to the active
         /// variant.
         ///
         /// Its methods panic if given a state, message or timer of a different variant.
@@ -57,7 +57,7 @@ macro_rules! all_as_one {
         pub enum AnyTimer { $($name(<$protocol as Protocol>::Timer)),* }
 
         #[derive(Clone, Debug)]
-        pub enum AnyQuestion { $($name(<$protocol as Teach>::Question)),* }
+        pub enum AnyVoteSubject { $($name(<$protocol as Inspect>::VoteSubject)),* }
 
         $(impl From<$protocol> for AnyProtocol {
             fn from(protocol: $protocol) -> Self {
@@ -81,25 +81,25 @@ macro_rules! all_as_one {
                 match self { $(Self::$name(protocol) => protocol.capabilities()),* }
             }
 
-            fn blank(&self) -> AnyDurable {
-                match self { $(Self::$name(protocol) => AnyDurable::$name(protocol.blank())),* }
+            fn initial_durable(&self) -> AnyDurable {
+                match self { $(Self::$name(protocol) => AnyDurable::$name(protocol.initial_durable())),* }
             }
 
             fn start(
                 &self,
                 me: NodeId,
                 durable: &mut AnyDurable,
-                again: bool,
+                is_restart: bool,
                 out: &mut Outbox<Self>,
             ) -> AnyVolatile {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
                         let mut inner = Outbox::default();
-                        let volatile = protocol.start(me, durable, again, &mut inner);
-                        hand_on(inner, out, AnyMessage::$name, AnyTimer::$name);
+                        let volatile = protocol.start(me, durable, is_restart, &mut inner);
+                        forward_outputs(inner, out, AnyMessage::$name, AnyTimer::$name);
                         AnyVolatile::$name(volatile)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
@@ -123,47 +123,47 @@ macro_rules! all_as_one {
                             }
                             Input::Timeout(AnyTimer::$name(timer)) => Input::Timeout(timer),
                             Input::Request { id, command } => Input::Request { id, command },
-                            Input::Order(order) => Input::Order(order),
-                            _ => unreachable!("{NEVER_MIXED}"),
+                            Input::Admin(command) => Input::Admin(command),
+                            _ => unreachable!("{SAME_PROTOCOL}"),
                         };
                         let mut inner = Outbox::default();
                         protocol.step(me, State { durable, volatile, clock }, input, &mut inner);
-                        hand_on(inner, out, AnyMessage::$name, AnyTimer::$name);
+                        forward_outputs(inner, out, AnyMessage::$name, AnyTimer::$name);
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn first_contact(&self, client: ClientId) -> NodeId {
-                match self { $(Self::$name(protocol) => protocol.first_contact(client)),* }
+            fn default_node(&self, client: ClientId) -> NodeId {
+                match self { $(Self::$name(protocol) => protocol.default_node(client)),* }
             }
 
-            fn held(&self, durable: &AnyDurable, slot: Slot) -> Held {
+            fn slot_content(&self, durable: &AnyDurable, slot: Slot) -> SlotContent {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
-                        protocol.held(durable, slot)
+                        protocol.slot_content(durable, slot)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn never_fails(&self, node: NodeId) -> bool {
-                match self { $(Self::$name(protocol) => protocol.never_fails(node)),* }
+            fn is_external_service(&self, node: NodeId) -> bool {
+                match self { $(Self::$name(protocol) => protocol.is_external_service(node)),* }
             }
 
-            fn takes_requests(&self, node: NodeId) -> bool {
-                match self { $(Self::$name(protocol) => protocol.takes_requests(node)),* }
+            fn accepts_requests(&self, node: NodeId) -> bool {
+                match self { $(Self::$name(protocol) => protocol.accepts_requests(node)),* }
             }
 
-            fn lying(&self) -> Self {
-                match self { $(Self::$name(protocol) => Self::$name(protocol.lying())),* }
+            fn byzantine_variant(&self) -> Self {
+                match self { $(Self::$name(protocol) => Self::$name(protocol.byzantine_variant())),* }
             }
 
-            fn may_repeat(&self, command: Command) -> bool {
-                match self { $(Self::$name(protocol) => protocol.may_repeat(command)),* }
+            fn is_retryable(&self, command: Command) -> bool {
+                match self { $(Self::$name(protocol) => protocol.is_retryable(command)),* }
             }
 
-            fn stored(
+            fn local_value(
                 &self,
                 durable: &AnyDurable,
                 volatile: &AnyVolatile,
@@ -174,23 +174,23 @@ macro_rules! all_as_one {
                         Self::$name(protocol),
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
-                    ) => protocol.stored(durable, volatile, key),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    ) => protocol.local_value(durable, volatile, key),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
+            fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
                 match self {
-                    $(Self::$name(protocol) => protocol.could_go_on_without(keepers)),*
+                    $(Self::$name(protocol) => protocol.quorum_disjoint_from(holders)),*
                 }
             }
 
-            fn unsound(&self, durable: &AnyDurable) -> Option<Say> {
+            fn invariant_violation(&self, durable: &AnyDurable) -> Option<LocalizedMsg> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
-                        protocol.unsound(durable)
+                        protocol.invariant_violation(durable)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
@@ -205,167 +205,167 @@ macro_rules! all_as_one {
 
         // A method that is not forwarded would silently use the trait's default.
         #[deny(clippy::missing_trait_methods)]
-        impl Teach for AnyProtocol {
-            type Question = AnyQuestion;
+        impl Inspect for AnyProtocol {
+            type VoteSubject = AnyVoteSubject;
 
-            fn spec(&self) -> Spec {
-                match self { $(Self::$name(protocol) => protocol.spec()),* }
+            fn info(&self) -> ProtocolInfo {
+                match self { $(Self::$name(protocol) => protocol.info()),* }
             }
 
             fn labels(&self) -> &dyn DecisionLabels {
                 match self { $(Self::$name(protocol) => protocol.labels()),* }
             }
 
-            fn node(
+            fn describe_node(
                 &self,
                 me: NodeId,
                 durable: &AnyDurable,
                 volatile: &AnyVolatile,
-            ) -> Face<AnyQuestion> {
+            ) -> NodeReport<AnyVoteSubject> {
                 match (self, durable, volatile) {
                     $((
                         Self::$name(protocol),
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
-                    ) => protocol.node(me, durable, volatile).map(AnyQuestion::$name),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    ) => protocol.describe_node(me, durable, volatile).map(AnyVoteSubject::$name),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn kept_by(&self, leader: &AnyDurable) -> Option<(NodeSet, u8)> {
+            fn commit_quorum(&self, leader: &AnyDurable) -> Option<(NodeSet, u8)> {
                 match (self, leader) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
-                        protocol.kept_by(durable)
+                        protocol.commit_quorum(durable)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
             fn term(&self, durable: &AnyDurable) -> Option<u64> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.term(durable),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn log(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<ShownLog> {
+            fn log_view(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<LogView> {
                 match (self, durable, volatile) {
                     $((
                         Self::$name(protocol),
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
-                    ) => protocol.log(durable, volatile),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    ) => protocol.log_view(durable, volatile),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn works_on(&self, volatile: &AnyVolatile, request: RequestId) -> bool {
+            fn is_processing(&self, volatile: &AnyVolatile, request: RequestId) -> bool {
                 match (self, volatile) {
                     $((Self::$name(protocol), AnyVolatile::$name(volatile)) => {
-                        protocol.works_on(volatile, request)
+                        protocol.is_processing(volatile, request)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn message(&self, message: &AnyMessage) -> Label {
+            fn describe_message(&self, message: &AnyMessage) -> MessageReport {
                 match (self, message) {
                     $((Self::$name(protocol), AnyMessage::$name(message)) => {
-                        protocol.message(message)
+                        protocol.describe_message(message)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn answer(&self, message: &AnyMessage, question: &AnyQuestion) -> Option<bool> {
-                match (self, message, question) {
+            fn vote_in(&self, message: &AnyMessage, subject: &AnyVoteSubject) -> Option<bool> {
+                match (self, message, subject) {
                     $((
                         Self::$name(protocol),
                         AnyMessage::$name(message),
-                        AnyQuestion::$name(question),
-                    ) => protocol.answer(message, question),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                        AnyVoteSubject::$name(subject),
+                    ) => protocol.vote_in(message, subject),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn question_of(&self, last: &Last) -> Option<AnyQuestion> {
+            fn decision_subject(&self, last: &LastDecision) -> Option<AnyVoteSubject> {
                 match self {
-                    $(Self::$name(protocol) => protocol.question_of(last).map(AnyQuestion::$name)),*
+                    $(Self::$name(protocol) => protocol.decision_subject(last).map(AnyVoteSubject::$name)),*
                 }
             }
 
-            fn groups(&self, question: &AnyQuestion) -> Vec<NodeSet> {
-                match (self, question) {
-                    $((Self::$name(protocol), AnyQuestion::$name(question)) => {
-                        protocol.groups(question)
+            fn explicit_quorums(&self, subject: &AnyVoteSubject) -> Vec<NodeSet> {
+                match (self, subject) {
+                    $((Self::$name(protocol), AnyVoteSubject::$name(subject)) => {
+                        protocol.explicit_quorums(subject)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn in_vain(&self, question: &AnyQuestion) -> Option<Say> {
-                match (self, question) {
-                    $((Self::$name(protocol), AnyQuestion::$name(question)) => {
-                        protocol.in_vain(question)
+            fn rejection_reason(&self, subject: &AnyVoteSubject) -> Option<LocalizedMsg> {
+                match (self, subject) {
+                    $((Self::$name(protocol), AnyVoteSubject::$name(subject)) => {
+                        protocol.rejection_reason(subject)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn timer(&self, timer: AnyTimer) -> Say {
+            fn timer_label(&self, timer: AnyTimer) -> LocalizedMsg {
                 match (self, timer) {
                     $((Self::$name(protocol), AnyTimer::$name(timer)) => {
-                        protocol.timer(timer)
+                        protocol.timer_label(timer)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn election(&self, timer: AnyTimer) -> Option<Micros> {
+            fn max_election_timeout(&self, timer: AnyTimer) -> Option<Micros> {
                 match (self, timer) {
                     $((Self::$name(protocol), AnyTimer::$name(timer)) => {
-                        protocol.election(timer)
+                        protocol.max_election_timeout(timer)
                     })*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
 
-            fn orders(
+            fn admin_commands(
                 &self,
                 me: NodeId,
                 durable: &AnyDurable,
                 volatile: &AnyVolatile,
                 up: NodeSet,
-            ) -> Vec<Order> {
+            ) -> Vec<AdminCommand> {
                 match (self, durable, volatile) {
                     $((
                         Self::$name(protocol),
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
-                    ) => protocol.orders(me, durable, volatile, up),)*
-                    _ => unreachable!("{NEVER_MIXED}"),
+                    ) => protocol.admin_commands(me, durable, volatile, up),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
         }
     };
 }
 
-all_as_one! {
-    PrimaryVote(PrimaryVote),
+any_protocol! {
+    CoordinatorVote(CoordinatorVote),
     BallotlessVote(BallotlessVote),
     SinglePaxos(SinglePaxos),
     MultiPaxos(MultiPaxos),
     Register(Register),
     Raft(Raft),
-    InSync(InSync),
-    Primary(Primary),
+    KafkaIsr(KafkaIsr),
+    PrimaryBackup(PrimaryBackup),
     Zab(Zab),
     Pbft(Pbft),
-    Broadcast(Broadcast),
-    Chain(Chain),
-    Lock(Lock),
-    Queue(Queue),
-    Own(Own),
+    Bracha(Bracha),
+    Nakamoto(Nakamoto),
+    FencedLock(FencedLock),
+    WorkQueue(WorkQueue),
+    Scripted(ScriptedProtocol),
 }
 
 impl AnyProtocol {
@@ -377,14 +377,16 @@ impl AnyProtocol {
         volatile: &'a AnyVolatile,
     ) -> Option<impl ChainView + 'a> {
         match (self, durable, volatile) {
-            (Self::Chain(protocol), AnyDurable::Chain(durable), AnyVolatile::Chain(volatile)) => {
-                Some(NodeRef {
-                    protocol,
-                    id,
-                    durable,
-                    volatile,
-                })
-            }
+            (
+                Self::Nakamoto(protocol),
+                AnyDurable::Nakamoto(durable),
+                AnyVolatile::Nakamoto(volatile),
+            ) => Some(NodeRef {
+                protocol,
+                id,
+                durable,
+                volatile,
+            }),
             _ => None,
         }
     }
@@ -397,39 +399,44 @@ impl AnyProtocol {
         volatile: &'a AnyVolatile,
     ) -> Option<impl SourceView + 'a> {
         match (self, durable, volatile) {
-            (Self::Own(protocol), AnyDurable::Own(durable), AnyVolatile::Own(volatile)) => {
-                Some(NodeRef {
-                    protocol,
-                    id,
-                    durable,
-                    volatile,
-                })
-            }
+            (
+                Self::Scripted(protocol),
+                AnyDurable::Scripted(durable),
+                AnyVolatile::Scripted(volatile),
+            ) => Some(NodeRef {
+                protocol,
+                id,
+                durable,
+                volatile,
+            }),
             _ => None,
         }
     }
 }
 
 /// Moves the outputs of a concrete protocol into `out`, wrapping its messages and timers.
-fn hand_on<P: Protocol>(
+fn forward_outputs<P: Protocol>(
     inner: Outbox<P>,
     out: &mut Outbox<AnyProtocol>,
-    message: fn(P::Message) -> AnyMessage,
-    timer: fn(P::Timer) -> AnyTimer,
+    wrap_message: fn(P::Message) -> AnyMessage,
+    wrap_timer: fn(P::Timer) -> AnyTimer,
 ) {
     out.outputs
         .extend(inner.outputs.into_iter().map(|output| match output {
             Output::Send { to, message: inner } => Output::Send {
                 to,
-                message: message(inner),
+                message: wrap_message(inner),
             },
-            Output::SetTimer { timer: inner, wait } => Output::SetTimer {
-                timer: timer(inner),
-                wait,
+            Output::SetTimer {
+                timer: inner,
+                duration,
+            } => Output::SetTimer {
+                timer: wrap_timer(inner),
+                duration,
             },
-            Output::CancelTimer(inner) => Output::CancelTimer(timer(inner)),
+            Output::CancelTimer(inner) => Output::CancelTimer(wrap_timer(inner)),
             Output::Persisted => Output::Persisted,
-            Output::Answer { id, response } => Output::Answer { id, response },
-            Output::Note(note) => Output::Note(note),
+            Output::Respond { id, response } => Output::Respond { id, response },
+            Output::Event(event) => Output::Event(event),
         }));
 }

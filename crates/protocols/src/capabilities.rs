@@ -18,7 +18,7 @@ pub struct Capabilities {
     /// The time granularity for model checking, if safety depends on clocks.
     pub time_unit: Option<Micros>,
     /// A generous bound on response time if progress is probabilistic, otherwise zero.
-    pub slowest_answer: Micros,
+    pub max_response_time: Micros,
     /// The number of blocks that confirm a request, if the protocol counts blocks instead of votes.
     pub confirmation_depth: Option<u8>,
 }
@@ -31,7 +31,7 @@ impl Default for Capabilities {
             rejection_is_final: true,
             accepts_writes: true,
             time_unit: None,
-            slowest_answer: Micros::ZERO,
+            max_response_time: Micros::ZERO,
             confirmation_depth: None,
         }
     }

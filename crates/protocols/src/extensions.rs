@@ -1,21 +1,21 @@
 //! Optional display traits that only some protocols implement.
 
 use quorate_core::ids::NodeId;
-use quorate_core::localized::Say;
-use quorate_core::op::Decree;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::LogCommand;
 use quorate_core::say;
 
-use crate::view_model::blocktree::{BlockFace, BlockName, Site};
+use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use crate::{Protocol, Slot};
 
 /// Labels for slots and decided values, for use within a sentence.
-/// See [`Teach::labels`](crate::inspect::Teach::labels).
+/// See [`Inspect::labels`](crate::inspect::Inspect::labels).
 pub trait DecisionLabels {
-    fn slot_label(&self, slot: Slot) -> Say {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         say!("place.slot", slot = slot + 1)
     }
 
-    fn decision_label(&self, decree: Decree) -> Say {
+    fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
         say!("clash.value", what = decree.command)
     }
 }
@@ -29,10 +29,10 @@ impl DecisionLabels for LogLabels {}
 /// See [`AnyProtocol::chain_view`](crate::any::AnyProtocol::chain_view).
 pub trait ChainView {
     /// Returns the block that the node is extending.
-    fn tip(&self) -> Site;
+    fn tip(&self) -> ChainTip;
 
     /// Returns the tip and its ancestors, newest first, stopping before the first known block.
-    fn new_blocks(&self, is_known: impl Fn(BlockName) -> bool) -> Vec<BlockFace>;
+    fn new_blocks(&self, is_known: impl Fn(BlockId) -> bool) -> Vec<BlockView>;
 
     /// Returns the node's share of the total mining power, in percent.
     fn mining_share(&self) -> u32;

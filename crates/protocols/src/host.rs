@@ -4,29 +4,29 @@
 //! [`Outbox::apply`] maps outputs to host calls, so that all of them interpret outputs in the same
 //! way.
 
-use quorate_core::ids::Peer;
+use quorate_core::ids::Endpoint;
 
-use crate::{Body, Input, Note, Outbox, Output, Protocol, Wait};
+use crate::{Input, MessageBody, Outbox, Output, Protocol, ProtocolEvent, TimerDuration};
 
 /// The environment of one node during one step.
 pub trait Host<P: Protocol> {
-    fn send(&mut self, to: Peer, body: Body<P>);
+    fn send(&mut self, to: Endpoint, body: MessageBody<P>);
 
     /// Starts a timer, or restarts it if it is already running.
-    fn set_timer(&mut self, timer: P::Timer, wait: Wait);
+    fn set_timer(&mut self, timer: P::Timer, duration: TimerDuration);
 
     fn cancel_timer(&mut self, timer: P::Timer);
 
-    fn note(&mut self, note: Note);
+    fn on_event(&mut self, event: ProtocolEvent);
 
     /// Returns whether the node is Byzantine. Its events are then hidden from property checks.
-    fn lies(&self) -> bool {
+    fn is_byzantine(&self) -> bool {
         false
     }
 
     /// Returns whether this node may send to the given endpoint. Each twin of a Byzantine node
     /// talks to only some endpoints; its messages to the rest are dropped.
-    fn speaks_with(&self, _to: Peer) -> bool {
+    fn can_send_to(&self, _to: Endpoint) -> bool {
         true
     }
 }
@@ -36,22 +36,28 @@ impl<P: Protocol> Outbox<P> {
     pub fn apply(&mut self, host: &mut impl Host<P>) {
         for output in self.outputs.drain(..) {
             match output {
-                Output::Send { to, message } => say(host, to.into(), Body::Between(message)),
-                Output::Answer { id, response } => {
-                    say(host, id.client.into(), Body::Response { id, response });
+                Output::Send { to, message } => {
+                    send_if_allowed(host, to.into(), MessageBody::Protocol(message))
                 }
-                Output::SetTimer { timer, wait } => host.set_timer(timer, wait),
+                Output::Respond { id, response } => {
+                    send_if_allowed(
+                        host,
+                        id.client.into(),
+                        MessageBody::Response { id, response },
+                    );
+                }
+                Output::SetTimer { timer, duration } => host.set_timer(timer, duration),
                 Output::CancelTimer(timer) => host.cancel_timer(timer),
-                Output::Note(note) if !host.lies() => host.note(note),
+                Output::Event(event) if !host.is_byzantine() => host.on_event(event),
                 // Disk writes are modeled as instantaneous, so they do not delay later messages.
-                Output::Note(_) | Output::Persisted => {}
+                Output::Event(_) | Output::Persisted => {}
             }
         }
     }
 }
 
-fn say<P: Protocol>(host: &mut impl Host<P>, to: Peer, body: Body<P>) {
-    if host.speaks_with(to) {
+fn send_if_allowed<P: Protocol>(host: &mut impl Host<P>, to: Endpoint, body: MessageBody<P>) {
+    if host.can_send_to(to) {
         host.send(to, body);
     }
 }
@@ -62,10 +68,12 @@ impl<P: Protocol> Input<P> {
     /// # Panics
     ///
     /// Panics on a response or on a protocol message from a client. Nodes receive neither.
-    pub fn heard(from: Peer, body: Body<P>) -> Input<P> {
+    pub fn from_delivery(from: Endpoint, body: MessageBody<P>) -> Input<P> {
         match (body, from) {
-            (Body::Between(message), Peer::Node(from)) => Input::Message { from, message },
-            (Body::Request { id, command }, _) => Input::Request { id, command },
+            (MessageBody::Protocol(message), Endpoint::Node(from)) => {
+                Input::Message { from, message }
+            }
+            (MessageBody::Request { id, command }, _) => Input::Request { id, command },
             _ => unreachable!(
                 "nodes receive only protocol messages from nodes and requests from clients"
             ),

@@ -63,8 +63,8 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key, Order, RequestId, Response};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 
 pub use capabilities::Capabilities;
 pub use property::{PropertyId, PropertyKind, UnknownPropertyError};
@@ -88,14 +88,14 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     }
 
     /// Returns a node's durable state before its first start.
-    fn blank(&self) -> Self::Durable;
+    fn initial_durable(&self) -> Self::Durable;
 
     /// Starts or restarts a node from its durable state and returns its initial volatile state.
     fn start(
         &self,
         me: NodeId,
         durable: &mut Self::Durable,
-        again: bool,
+        is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Self::Volatile;
 
@@ -103,38 +103,38 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>);
 
     /// Returns the node that a client contacts until it learns of a better one.
-    fn first_contact(&self, client: ClientId) -> NodeId;
+    fn default_node(&self, client: ClientId) -> NodeId;
 
     /// Returns the vote or decision that `durable` stores for `slot`.
-    fn held(&self, durable: &Self::Durable, slot: Slot) -> Held;
+    fn slot_content(&self, durable: &Self::Durable, slot: Slot) -> SlotContent;
 
     /// Returns whether `node` models a service outside the cluster, which is assumed never to fail.
-    fn never_fails(&self, _node: NodeId) -> bool {
+    fn is_external_service(&self, _node: NodeId) -> bool {
         false
     }
 
     /// Returns whether clients may send requests to `node`.
-    fn takes_requests(&self, node: NodeId) -> bool {
-        !self.never_fails(node)
+    fn accepts_requests(&self, node: NodeId) -> bool {
+        !self.is_external_service(node)
     }
 
     /// Returns the configuration that a Byzantine node runs.
     ///
     /// By default, a Byzantine node only equivocates, by running honest twins that talk to
     /// different peers. Override this to send messages that no honest node would send.
-    fn lying(&self) -> Self {
+    fn byzantine_variant(&self) -> Self {
         self.clone()
     }
 
     /// Returns whether a client resends an unanswered request, to the same or another node. Unless
     /// nodes deduplicate requests, a retried request may take effect twice.
-    fn may_repeat(&self, _command: Command) -> bool {
+    fn is_retryable(&self, _command: Command) -> bool {
         true
     }
 
     /// Returns the value of `key` in this node's local state. The convergence check compares these
     /// values across replicas.
-    fn stored(
+    fn local_value(
         &self,
         _durable: &Self::Durable,
         _volatile: &Self::Volatile,
@@ -149,15 +149,15 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     }
 
     /// Describes the invariant that `durable` violates, if any.
-    fn unsound(&self, _durable: &Self::Durable) -> Option<Say> {
+    fn invariant_violation(&self, _durable: &Self::Durable) -> Option<LocalizedMsg> {
         None
     }
 
-    /// Returns a set of nodes, disjoint from `keepers`, that could make new decisions on its own
-    /// and so lose a value stored only on `keepers`. Returns `None` if every quorum intersects
-    /// `keepers`.
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.size()).difference(keepers);
+    /// Returns a set of nodes, disjoint from `holders`, that could make new decisions on its own
+    /// and so lose a value stored only on `holders`. Returns `None` if every quorum intersects
+    /// `holders`.
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.size()).difference(holders);
         (rest.len() >= common::quorum::majority(self.size())).then_some(rest)
     }
 
@@ -172,11 +172,11 @@ pub type Slot = u32;
 
 /// The content of one slot in a node's durable state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Held {
-    Nothing,
+pub enum SlotContent {
+    Empty,
     /// The slot was decided and compacted; only its effect on the state machine remains.
-    Value(Decree),
-    Forgotten,
+    Value(LogCommand),
+    Compacted,
 }
 
 /// Mutable access to a node's state during a step.
@@ -189,7 +189,7 @@ pub struct State<'a, P: Protocol> {
 
 /// The context of one step. Each protocol implements its handlers as methods of its own
 /// instantiation of this type.
-pub struct Turn<'a, P: Protocol> {
+pub struct StepContext<'a, P: Protocol> {
     pub config: &'a P,
     pub me: NodeId,
     pub clock: Micros,
@@ -198,14 +198,14 @@ pub struct Turn<'a, P: Protocol> {
     pub out: &'a mut Outbox<P>,
 }
 
-impl<'a, P: Protocol> Turn<'a, P> {
+impl<'a, P: Protocol> StepContext<'a, P> {
     pub fn new(config: &'a P, me: NodeId, state: State<'a, P>, out: &'a mut Outbox<P>) -> Self {
         let State {
             durable,
             volatile,
             clock,
         } = state;
-        Turn {
+        StepContext {
             config,
             me,
             clock,
@@ -222,23 +222,23 @@ pub enum Input<P: Protocol> {
     Message { from: NodeId, message: P::Message },
     Request { id: RequestId, command: Command },
     Timeout(P::Timer),
-    Order(Order),
+    Admin(AdminCommand),
 }
 
 /// The content of a network message, between two nodes or between a node and a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Body<P: Protocol> {
-    Between(P::Message),
+pub enum MessageBody<P: Protocol> {
+    Protocol(P::Message),
     Request { id: RequestId, command: Command },
     Response { id: RequestId, response: Response },
 }
 
 /// The duration of a timer. The host samples random durations, which keeps protocols deterministic.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Wait {
+pub enum TimerDuration {
     Exactly(Micros),
     /// Uniformly distributed between the two bounds.
-    Between(Micros, Micros),
+    Uniform(Micros, Micros),
     /// Exponentially distributed with this mean, for memoryless processes such as mining.
     Exponential(Micros),
 }
@@ -252,52 +252,52 @@ pub enum Output<P: Protocol> {
     },
     SetTimer {
         timer: P::Timer,
-        wait: Wait,
+        duration: TimerDuration,
     },
     CancelTimer(P::Timer),
     /// Durable state was modified. The write completes before any message of this step is sent.
     Persisted,
-    Answer {
+    Respond {
         id: RequestId,
         response: Response,
     },
-    Note(Note),
+    Event(ProtocolEvent),
 }
 
 /// An event that a node reports to the property monitor and the timeline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Note {
+pub enum ProtocolEvent {
     /// The node's durable state now stores this vote for the slot.
-    Holds { slot: Slot, decree: Decree },
+    Stored { slot: Slot, decree: LogCommand },
     /// The node has compacted all slots below `below`, which are decided.
-    Settled { below: Slot },
+    Compacted { below: Slot },
     /// The node's durable state no longer stores any slot at or after `from`.
-    Cleared { from: Slot },
+    Truncated { from: Slot },
     /// The node discarded a client's entry because the current leader does not have it.
-    Dropped { decree: Decree },
+    Discarded { decree: LogCommand },
     /// The voting members according to the decided slots below `below`. In a joint configuration, a
-    /// decision needs a majority of both sets; otherwise `joining` is empty.
-    Voters {
+    /// decision needs a majority of both sets; otherwise `new_voters` is empty.
+    VotersCommitted {
         below: Slot,
         voters: NodeSet,
-        joining: NodeSet,
+        new_voters: NodeSet,
     },
     /// The node considers the slot decided.
-    Decided { slot: Slot, decree: Decree },
+    Decided { slot: Slot, decree: LogCommand },
     /// The node became the leader of a term.
-    Leads { term: u32 },
+    BecameLeader { term: u32 },
     /// Enough nodes store this write for its coordinator to acknowledge it. Used by protocols whose
     /// writes have no slot.
-    Wrote { command: Command },
+    WriteCommitted { command: Command },
     /// The node no longer considers the slot decided. `lost` is set if it does not have the command
     /// in another slot either.
-    TakenBack {
+    Reverted {
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
         lost: bool,
     },
     /// The node abandoned a proposal because it cannot reach a quorum, or not in time.
-    GaveUp { slot: Slot },
+    Abandoned { slot: Slot },
 }
 
 #[derive(Debug)]
@@ -326,14 +326,14 @@ impl<P: Protocol> Outbox<P> {
     }
 
     /// Sends `message` to all nodes except `me`.
-    pub fn broadcast(&mut self, me: NodeId, n: u8, message: &P::Message) {
-        for to in (0..n).map(NodeId).filter(|&to| to != me) {
+    pub fn broadcast(&mut self, me: NodeId, cluster_size: u8, message: &P::Message) {
+        for to in (0..cluster_size).map(NodeId).filter(|&to| to != me) {
             self.send(to, message.clone());
         }
     }
 
-    pub fn set_timer(&mut self, timer: P::Timer, wait: Wait) {
-        self.outputs.push(Output::SetTimer { timer, wait });
+    pub fn set_timer(&mut self, timer: P::Timer, duration: TimerDuration) {
+        self.outputs.push(Output::SetTimer { timer, duration });
     }
 
     pub fn cancel_timer(&mut self, timer: P::Timer) {
@@ -344,11 +344,11 @@ impl<P: Protocol> Outbox<P> {
         self.outputs.push(Output::Persisted);
     }
 
-    pub fn answer(&mut self, id: RequestId, response: Response) {
-        self.outputs.push(Output::Answer { id, response });
+    pub fn respond(&mut self, id: RequestId, response: Response) {
+        self.outputs.push(Output::Respond { id, response });
     }
 
-    pub fn note(&mut self, note: Note) {
-        self.outputs.push(Output::Note(note));
+    pub fn emit(&mut self, event: ProtocolEvent) {
+        self.outputs.push(Output::Event(event));
     }
 }

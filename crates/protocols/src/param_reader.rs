@@ -8,22 +8,22 @@ use std::ops::RangeInclusive;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
 use quorate_core::say;
-use quorate_core::serde_ids::micros_of;
+use quorate_core::serde_ids::parse_micros;
 
 use crate::PropertyId;
-use crate::params::{BROKEN_RULES, BadParam, ParamKind, ParamSpec, ParamValue, Params};
-use crate::view_model::Rule;
+use crate::params::{DISABLED_RULES, ParamError, ParamKind, ParamSpec, ParamValue, Params};
+use crate::view_model::SafetyRule;
 
 /// The id of a parameter or rule in scenario files, and the text keys of its label and help.
 #[derive(Clone, Copy)]
-pub struct Named {
+pub struct ParamKey {
     pub id: &'static str,
     pub name: TextKey,
     pub hint: TextKey,
 }
 
-/// `param!(raft, nodes)` describes the parameter `nodes`, with the text keys `raft.param.nodes` and
-/// `raft.param.nodes.hint`.
+/// `param!(raft, node_count)` describes the parameter `node_count`, with the text keys `raft.param.node_count` and
+/// `raft.param.node_count.hint`.
 #[macro_export]
 macro_rules! param {
     ($protocol:ident, $id:ident) => {
@@ -43,7 +43,7 @@ macro_rules! rule {
 #[macro_export]
 macro_rules! named {
     ($protocol:ident, $kind:ident, $id:ident) => {
-        $crate::param_reader::Named {
+        $crate::param_reader::ParamKey {
             id: stringify!($id),
             name: quorate_core::key!(concat!(
                 stringify!($protocol),
@@ -80,87 +80,87 @@ macro_rules! words {
 }
 
 /// The switch for client sessions (request deduplication), shared by most log-based protocols.
-pub const SESSIONS: Named = crate::param!(settings, sessions);
+pub const SESSIONS: ParamKey = crate::param!(settings, sessions);
 
 /// Reads the parameters of a scenario and records their specs.
-pub struct Form<'a> {
-    set: &'a Params,
+pub struct ParamReader<'a> {
+    values: &'a Params,
     disabled_rules: &'a [String],
     /// Seeds choices that should vary between runs.
-    pub lot: u64,
+    pub seed: u64,
     /// The parameters read so far, in display order.
     pub params: Vec<ParamSpec>,
     /// The rules that can be disabled with the current parameters.
-    pub rules: Vec<Rule>,
+    pub rules: Vec<SafetyRule>,
     known_rules: Vec<&'static str>,
 }
 
-impl<'a> Form<'a> {
-    pub fn new(set: &'a Params, disabled_rules: &'a [String], lot: u64) -> Form<'a> {
-        Form {
-            set,
+impl<'a> ParamReader<'a> {
+    pub fn new(values: &'a Params, disabled_rules: &'a [String], seed: u64) -> ParamReader<'a> {
+        ParamReader {
+            values,
             disabled_rules,
-            lot,
+            seed,
             params: Vec::new(),
             rules: Vec::new(),
             known_rules: Vec::new(),
         }
     }
 
-    fn read(&mut self, named: Named, kind: ParamKind, value: ParamValue) {
+    fn record(&mut self, param_key: ParamKey, kind: ParamKind, value: ParamValue) {
         self.params.push(ParamSpec {
-            id: named.id,
-            name: named.name,
-            hint: named.hint,
+            id: param_key.id,
+            name: param_key.name,
+            hint: param_key.hint,
             kind,
             value,
             hidden: false,
         });
     }
 
-    /// Reads a number within `range`. The default is clamped to the range.
+    /// Reads a number within `out_of_range`. The default is clamped to the range.
     pub fn number(
         &mut self,
-        named: Named,
+        param_key: ParamKey,
         range: RangeInclusive<u32>,
         default: u32,
-    ) -> Result<u32, BadParam> {
+    ) -> Result<u32, ParamError> {
         let (min, max) = range.into_inner();
-        let number = match self.set.get(named.id) {
+        let number = match self.values.get(param_key.id) {
             None => default.clamp(min, max),
             Some(ParamValue::Number(number)) if (min..=max).contains(number) => *number,
-            Some(_) => return Err(BadParam::range(named.id, min, max)),
+            Some(_) => return Err(ParamError::out_of_range(param_key.id, min, max)),
         };
         let kind = ParamKind::Number { min, max };
-        self.read(named, kind, ParamValue::Number(number));
+        self.record(param_key, kind, ParamValue::Number(number));
         Ok(number)
     }
 
     /// Reads a number of nodes.
-    pub fn nodes(
+    pub fn node_count(
         &mut self,
-        named: Named,
+        param_key: ParamKey,
         range: RangeInclusive<u8>,
         default: u8,
-    ) -> Result<u8, BadParam> {
+    ) -> Result<u8, ParamError> {
         let (min, max) = range.into_inner();
-        let number = self.number(named, min.into()..=max.into(), default.into())?;
+        let number = self.number(param_key, min.into()..=max.into(), default.into())?;
         Ok(u8::try_from(number).expect("the range fits in u8"))
     }
 
     /// Reads a duration, given as a number of milliseconds or as a string such as `"2s"`.
-    pub fn millis(
+    pub fn duration(
         &mut self,
-        named: Named,
+        param_key: ParamKey,
         range: RangeInclusive<u32>,
         default: u32,
-    ) -> Result<Micros, BadParam> {
-        let Some(ParamValue::Word(word)) = self.set.get(named.id) else {
-            let number = self.number(named, range, default)?;
+    ) -> Result<Micros, ParamError> {
+        let Some(ParamValue::Text(text)) = self.values.get(param_key.id) else {
+            let number = self.number(param_key, range, default)?;
             return Ok(Micros::from_millis(number.into()));
         };
         let (min, max) = range.into_inner();
-        let micros = micros_of(word).filter(|micros| micros.is_multiple_of(1_000));
+        let micros = parse_micros(text).filter(|micros| micros.is_multiple_of(1_000));
         let millis = micros.and_then(|micros| u32::try_from(micros / 1_000).ok());
         let millis = millis.filter(|millis| (min..=max).contains(millis));
         let millis = millis.ok_or_else(|| {
@@ -168,10 +168,10 @@ impl<'a> Form<'a> {
                 Micros::from_millis(min.into()),
                 Micros::from_millis(max.into()),
             );
-            BadParam::new(named.id, say!("error.span", min = min, max = max))
+            ParamError::new(param_key.id, say!("error.span", min = min, max = max))
         })?;
-        self.read(
-            named,
+        self.record(
+            param_key,
             ParamKind::Number { min, max },
             ParamValue::Number(millis),
         );
@@ -181,43 +181,50 @@ impl<'a> Form<'a> {
     /// Reads one of several named options. The first option is the default.
     pub fn choice<T: Copy, const N: usize>(
         &mut self,
-        named: Named,
-        words: [(&'static str, TextKey, T); N],
-    ) -> Result<T, BadParam> {
-        let chosen = match self.set.get(named.id) {
-            None => words.first(),
-            Some(ParamValue::Word(word)) => words.iter().find(|(known, ..)| known == word),
+        param_key: ParamKey,
+        options: [(&'static str, TextKey, T); N],
+    ) -> Result<T, ParamError> {
+        let chosen = match self.values.get(param_key.id) {
+            None => options.first(),
+            Some(ParamValue::Text(name)) => options.iter().find(|(known, ..)| known == name),
             Some(ParamValue::Number(_)) => None,
         };
-        let Some(&(word, _, value)) = chosen else {
-            return Err(BadParam::one_of(named.id, words.map(|(word, ..)| word)));
+        let Some(&(name, _, value)) = chosen else {
+            return Err(ParamError::not_one_of(
+                param_key.id,
+                options.map(|(name, ..)| name),
+            ));
         };
-        let labels = words.iter().map(|(word, label, _)| (*word, *label));
+        let labels = options.iter().map(|(name, label, _)| (*name, *label));
         let kind = ParamKind::Choice(labels.collect());
-        self.read(named, kind, ParamValue::Word(word.to_owned()));
+        self.record(param_key, kind, ParamValue::Text(name.to_owned()));
         Ok(value)
     }
 
     /// Reads a boolean.
-    pub fn switch(&mut self, named: Named, default: bool) -> Result<bool, BadParam> {
-        let on = match self.set.get(named.id) {
+    pub fn switch(&mut self, param_key: ParamKey, default: bool) -> Result<bool, ParamError> {
+        let on = match self.values.get(param_key.id) {
             None => default,
             Some(value) if *value == ParamValue::switch(true) => true,
             Some(value) if *value == ParamValue::switch(false) => false,
-            Some(_) => return Err(BadParam::new(named.id, say!("file.yes_or_no"))),
+            Some(_) => return Err(ParamError::new(param_key.id, say!("file.yes_or_no"))),
         };
-        self.read(named, ParamKind::Switch, ParamValue::switch(on));
+        self.record(param_key, ParamKind::Switch, ParamValue::switch(on));
         Ok(on)
     }
 
     /// Reads the source code of a program.
-    pub fn program(&mut self, named: Named, usual: &str) -> Result<String, BadParam> {
-        let text = match self.set.get(named.id) {
-            None => usual.to_owned(),
-            Some(ParamValue::Word(text)) => text.clone(),
+    pub fn program(&mut self, param_key: ParamKey, default: &str) -> Result<String, ParamError> {
+        let text = match self.values.get(param_key.id) {
+            None => default.to_owned(),
+            Some(ParamValue::Text(text)) => text.clone(),
             Some(ParamValue::Number(number)) => number.to_string(),
         };
-        self.read(named, ParamKind::Program, ParamValue::Word(text.clone()));
+        self.record(
+            param_key,
+            ParamKind::Program,
+            ParamValue::Text(text.clone()),
+        );
         Ok(text)
     }
 
@@ -231,40 +238,45 @@ impl<'a> Form<'a> {
 
     /// Registers a rule and returns whether the scenario disables it.
     ///
-    /// `breaks` lists the properties that disabling the rule can violate. If `applies` is false,
+    /// `violates` lists the properties that disabling the rule can violate. If `applies` is false,
     /// the rule has no effect with the current parameters and the UI does not offer it, but a
     /// scenario may still name it.
-    pub fn broken(&mut self, named: Named, breaks: &'static [PropertyId], applies: bool) -> bool {
-        self.known_rules.push(named.id);
+    pub fn rule_disabled(
+        &mut self,
+        param_key: ParamKey,
+        violates: &'static [PropertyId],
+        applies: bool,
+    ) -> bool {
+        self.known_rules.push(param_key.id);
         if applies {
-            self.rules.push(Rule {
-                id: named.id,
-                name: named.name,
-                hint: named.hint,
-                breaks,
+            self.rules.push(SafetyRule {
+                id: param_key.id,
+                name: param_key.name,
+                hint: param_key.hint,
+                violates,
             });
         }
-        self.disabled_rules.iter().any(|rule| rule == named.id)
+        self.disabled_rules.iter().any(|rule| rule == param_key.id)
     }
 
     /// Fails if the scenario names a parameter or rule that was never read.
-    pub fn finish(&self) -> Result<(), BadParam> {
+    pub fn finish(&self) -> Result<(), ParamError> {
         let known = |id: &&String| self.params.iter().any(|param| param.id == **id);
-        if let Some(id) = self.set.keys().find(|id| !known(id)) {
+        if let Some(id) = self.values.keys().find(|id| !known(id)) {
             let known: Vec<&str> = self.params.iter().map(|param| param.id).collect();
-            let why = say!("error.unknown_field", known = known.join(", ").as_str());
-            return Err(BadParam::new(id, why));
+            let reason = say!("error.unknown_field", known = known.join(", ").as_str());
+            return Err(ParamError::new(id, reason));
         }
         let known = |rule: &&String| self.known_rules.contains(&rule.as_str());
         match self.disabled_rules.iter().find(|rule| !known(rule)) {
             Some(rule) => {
                 let known = self.known_rules.join(", ");
-                let why = say!(
+                let reason = say!(
                     "error.unknown_rule",
                     name = rule.as_str(),
                     known = known.as_str()
                 );
-                Err(BadParam::new(BROKEN_RULES, why))
+                Err(ParamError::new(DISABLED_RULES, reason))
             }
             None => Ok(()),
         }
@@ -278,37 +290,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_read_is_on_the_form_and_what_is_not_is_refused() {
-        let set = Params::from([
+    fn records_read_params_and_rejects_unread_ones() {
+        let values = Params::from([
             ("nodes".to_owned(), ParamValue::Number(7)),
-            ("reads".to_owned(), ParamValue::Word("index".to_owned())),
+            ("reads".to_owned(), ParamValue::Text("index".to_owned())),
         ]);
         let rules = ["forget_vote".to_owned()];
-        let mut form = Form::new(&set, &rules, 0);
-        assert_eq!(form.nodes(param!(raft, nodes), 1..=9, 5), Ok(7));
-        let refused = form.finish().expect_err("`reads` has not been read");
-        assert_eq!(refused.id, "reads");
+        let mut reader = ParamReader::new(&values, &rules, 0);
+        assert_eq!(reader.node_count(param!(raft, nodes), 1..=9, 5), Ok(7));
+        let error = reader.finish().expect_err("`reads` has not been read");
+        assert_eq!(error.id, "reads");
         let words = words!(raft, reads: log = 1, index = 2);
-        assert_eq!(form.choice(param!(raft, reads), words), Ok(2));
+        assert_eq!(reader.choice(param!(raft, reads), words), Ok(2));
         assert_eq!(
-            form.finish().map_err(|bad| bad.id),
+            reader.finish().map_err(|error| error.id),
             Err("broken_rules".to_owned())
         );
-        assert!(form.broken(rule!(raft, forget_vote), &[PropertyId::Agreement], true));
-        assert_eq!(form.finish(), Ok(()));
+        assert!(reader.rule_disabled(rule!(raft, forget_vote), &[PropertyId::Agreement], true));
+        assert_eq!(reader.finish(), Ok(()));
         assert_eq!(
-            form.params[1].kind,
+            reader.params[1].kind,
             ParamKind::Choice(vec![
                 ("log", key!("raft.reads.log")),
                 ("index", key!("raft.reads.index")),
             ])
         );
-        assert!(form.number(param!(raft, nodes), 1..=6, 5).is_err());
+        assert!(reader.number(param!(raft, nodes), 1..=6, 5).is_err());
     }
 
     #[test]
-    fn a_time_may_have_a_unit() {
-        for (typed, wanted) in [
+    fn duration_accepts_unit_suffix() {
+        for (input, expected) in [
             ("60", Some(60)),
             ("60ms", Some(60)),
             ("2s", Some(2_000)),
@@ -316,10 +328,10 @@ mod tests {
             ("20s", None),
             ("soon", None),
         ] {
-            let set = Params::from([("patience_ms".to_owned(), ParamValue::typed(typed))]);
-            let mut form = Form::new(&set, &[], 0);
-            let read = form.millis(param!(raft, patience_ms), 20..=10_000, 250);
-            assert_eq!(read.ok(), wanted.map(Micros::from_millis), "{typed}");
+            let values = Params::from([("patience_ms".to_owned(), ParamValue::from_input(input))]);
+            let mut reader = ParamReader::new(&values, &[], 0);
+            let read = reader.duration(param!(raft, patience_ms), 20..=10_000, 250);
+            assert_eq!(read.ok(), expected.map(Micros::from_millis), "{input}");
         }
     }
 }

@@ -6,7 +6,7 @@ use std::fmt;
 
 use quorate_core::expected::ExpectedValue;
 use quorate_core::i18n::TextKey;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use serde::de::{Error, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -52,16 +52,18 @@ pub struct ParamSpec {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ParamValue {
     Number(u32),
-    Word(String),
+    Text(String),
 }
 
 impl Serialize for ParamValue {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
-            ParamValue::Number(number) => to.serialize_u32(*number),
+            ParamValue::Number(number) => serializer.serialize_u32(*number),
             // One array element per line keeps programs readable and easy to diff.
-            ParamValue::Word(text) if text.contains('\n') => to.collect_seq(text.split('\n')),
-            ParamValue::Word(word) => to.serialize_str(word),
+            ParamValue::Text(text) if text.contains('\n') => {
+                serializer.collect_seq(text.split('\n'))
+            }
+            ParamValue::Text(text) => serializer.serialize_str(text),
         }
     }
 }
@@ -84,32 +86,32 @@ impl schemars::JsonSchema for ParamValue {
 }
 
 impl<'de> Deserialize<'de> for ParamValue {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_any(EitherKind)
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(ParamValueVisitor)
     }
 }
 
 /// Accepts a number, a string, a boolean (for a switch) or a list of lines (for a program).
-struct EitherKind;
+struct ParamValueVisitor;
 
-impl<'de> Visitor<'de> for EitherKind {
+impl<'de> Visitor<'de> for ParamValueVisitor {
     type Value = ParamValue;
 
-    fn expecting(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        to.write_str(ExpectedValue::Parameter.description())
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(ExpectedValue::Parameter.description())
     }
 
     fn visit_u64<E: Error>(self, number: u64) -> Result<ParamValue, E> {
-        let fits = u32::try_from(number).map(ParamValue::Number);
-        fits.map_err(|_| E::invalid_value(Unexpected::Unsigned(number), &self))
+        let value = u32::try_from(number).map(ParamValue::Number);
+        value.map_err(|_| E::invalid_value(Unexpected::Unsigned(number), &self))
     }
 
     fn visit_bool<E: Error>(self, on: bool) -> Result<ParamValue, E> {
         Ok(ParamValue::switch(on))
     }
 
-    fn visit_str<E: Error>(self, word: &str) -> Result<ParamValue, E> {
-        Ok(ParamValue::Word(word.to_owned()))
+    fn visit_str<E: Error>(self, text: &str) -> Result<ParamValue, E> {
+        Ok(ParamValue::Text(text.to_owned()))
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut lines: A) -> Result<ParamValue, A::Error> {
@@ -117,61 +119,61 @@ impl<'de> Visitor<'de> for EitherKind {
         while let Some(line) = lines.next_element::<String>()? {
             text.push(line);
         }
-        Ok(ParamValue::Word(text.join("\n")))
+        Ok(ParamValue::Text(text.join("\n")))
     }
 }
 
 impl ParamValue {
     /// Interprets user input as a number or boolean if possible, and otherwise as a string.
-    pub fn typed(text: &str) -> ParamValue {
+    pub fn from_input(text: &str) -> ParamValue {
         match (text.parse(), text) {
             (Ok(number), _) => ParamValue::Number(number),
             (_, "true") => ParamValue::switch(true),
             (_, "false") => ParamValue::switch(false),
-            (_, word) => ParamValue::Word(word.to_owned()),
+            (_, text) => ParamValue::Text(text.to_owned()),
         }
     }
 
     /// Returns the value that represents a boolean.
     pub fn switch(on: bool) -> ParamValue {
-        ParamValue::Word(if on { YES } else { NO }.to_owned())
+        ParamValue::Text(if on { YES } else { NO }.to_owned())
     }
 }
 
-/// The [`BadParam::id`] of an error in the scenario's `protocol` field.
+/// The [`ParamError::id`] of an error in the scenario's `protocol` field.
 pub const PROTOCOL: &str = "protocol";
-/// The [`BadParam::id`] of an error in the scenario's list of disabled rules.
-pub const BROKEN_RULES: &str = "broken_rules";
+/// The [`ParamError::id`] of an error in the scenario's list of disabled rules.
+pub const DISABLED_RULES: &str = "broken_rules";
 
 /// The error returned when a parameter is invalid.
 #[derive(Clone, PartialEq, Debug)]
-pub struct BadParam {
+pub struct ParamError {
     pub id: String,
-    pub why: Say,
+    pub reason: LocalizedMsg,
     /// Another parameter whose change made this one invalid.
     pub changed: Option<String>,
 }
 
-impl BadParam {
+impl ParamError {
     /// Returns the error message, including the JSON pointer to the field in the scenario file.
-    pub fn say(self) -> Say {
+    pub fn into_message(self) -> LocalizedMsg {
         let field = match self.id.as_str() {
-            id @ (PROTOCOL | BROKEN_RULES) => format!("/{id}"),
+            id @ (PROTOCOL | DISABLED_RULES) => format!("/{id}"),
             id => format!("/params/{id}"),
         };
-        say!("error.param", field = field.as_str(), why = self.why)
+        say!("error.param", field = field.as_str(), why = self.reason)
     }
 
-    pub fn new(id: &str, why: Say) -> BadParam {
-        BadParam {
+    pub fn new(id: &str, reason: LocalizedMsg) -> ParamError {
+        ParamError {
             id: id.to_owned(),
-            why,
+            reason,
             changed: None,
         }
     }
 
     /// Records which other parameter was just changed, so that the UI can show the error there too.
-    pub fn after_change(mut self, before: &Params, after: &Params) -> BadParam {
+    pub fn after_change(mut self, before: &Params, after: &Params) -> ParamError {
         let changed = after
             .iter()
             .find(|(id, value)| before.get(*id) != Some(*value));
@@ -182,13 +184,13 @@ impl BadParam {
     }
 
     /// Creates the error for a value that is not among the `known` options.
-    pub fn one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> BadParam {
+    pub fn not_one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> ParamError {
         let known: Vec<&str> = known.into_iter().collect();
-        BadParam::new(id, say!("file.one_of", known = known.join(", ").as_str()))
+        ParamError::new(id, say!("file.one_of", known = known.join(", ").as_str()))
     }
 
     /// Creates the error for a number outside `min..=max`.
-    pub fn range(id: &str, min: u32, max: u32) -> BadParam {
-        BadParam::new(id, say!("field.range", min = min, max = max))
+    pub fn out_of_range(id: &str, min: u32, max: u32) -> ParamError {
+        ParamError::new(id, say!("field.range", min = min, max = max))
     }
 }

@@ -4,18 +4,18 @@ use quorate_core::i18n::TextKey;
 use quorate_core::key;
 
 use crate::any::AnyProtocol;
-use crate::param_reader::Form;
-use crate::params::{BadParam, PROTOCOL};
+use crate::param_reader::ParamReader;
+use crate::params::{PROTOCOL, ParamError};
 use crate::{
     bracha, fenced_lock, kafka_isr, nakamoto, paxos, pbft, primary_backup, queue, raft, register,
     scripted, vote, zab,
 };
 
 /// Constructs a protocol from its parameters.
-type Build = fn(&mut Form<'_>) -> Result<AnyProtocol, BadParam>;
+type Constructor = fn(&mut ParamReader<'_>) -> Result<AnyProtocol, ParamError>;
 
 /// Each protocol's id in scenario files, its display name and its constructor.
-pub const PROTOCOLS: &[(&str, TextKey, Build)] = &[
+pub const PROTOCOLS: &[(&str, TextKey, Constructor)] = &[
     ("vote", key!("vote.name"), vote::build),
     ("register", key!("register.name"), register::build),
     ("paxos", key!("paxos.name"), paxos::build),
@@ -32,12 +32,12 @@ pub const PROTOCOLS: &[(&str, TextKey, Build)] = &[
 ];
 
 /// Constructs the protocol with the given id. Fails on an unknown id or invalid parameters.
-pub fn build(id: &str, form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
+pub fn build(id: &str, reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let Some((.., construct)) = PROTOCOLS.iter().find(|(known, ..)| *known == id) else {
         let known = PROTOCOLS.iter().map(|(id, ..)| *id);
-        return Err(BadParam::one_of(PROTOCOL, known));
+        return Err(ParamError::not_one_of(PROTOCOL, known));
     };
-    let protocol = construct(form)?;
-    form.finish()?;
+    let protocol = construct(reader)?;
+    reader.finish()?;
     Ok(protocol)
 }

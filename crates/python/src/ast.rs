@@ -3,67 +3,67 @@
 //! Chains such as `a + b + c` and `if … elif …` are stored as flat lists, not nested nodes, because
 //! the tree is traversed recursively and the WebAssembly stack is small.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 
 use crate::value::Val;
 
 /// An interned identifier: an index into the program's symbol table.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Name(pub u16);
+pub struct Symbol(pub u16);
 
 /// A byte offset into the source code.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct At(pub u32);
+pub struct SourceOffset(pub u32);
 
 /// An error from the lexer, parser or compiler.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Wrong {
-    pub at: At,
-    pub why: Say,
+pub struct CompileError {
+    pub offset: SourceOffset,
+    pub message: LocalizedMsg,
 }
 
-pub type Read<T> = Result<T, Wrong>;
+pub type CompileResult<T> = Result<T, CompileError>;
 
-/// Returns a [`Wrong`] as an `Err`.
-pub fn wrong<T>(at: At, why: Say) -> Read<T> {
-    Err(Wrong { at, why })
+/// Returns a [`CompileError`] as an `Err`.
+pub fn compile_error<T>(offset: SourceOffset, message: LocalizedMsg) -> CompileResult<T> {
+    Err(CompileError { offset, message })
 }
 
 /// An arithmetic or bitwise binary operator.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Operator {
+pub enum BinaryOp {
     Add,
     Subtract,
     Multiply,
     Divide,
-    DivideWhole,
+    FloorDivide,
     Remainder,
     Power,
-    Or,
-    And,
-    Xor,
+    BitOr,
+    BitAnd,
+    BitXor,
 }
 
-impl Operator {
+impl BinaryOp {
     /// Returns the operator as written in Python.
-    pub fn sign(self) -> &'static str {
+    pub fn symbol(self) -> &'static str {
         match self {
-            Operator::Add => "+",
-            Operator::Subtract => "-",
-            Operator::Multiply => "*",
-            Operator::Divide => "/",
-            Operator::DivideWhole => "//",
-            Operator::Remainder => "%",
-            Operator::Power => "**",
-            Operator::Or => "|",
-            Operator::And => "&",
-            Operator::Xor => "^",
+            BinaryOp::Add => "+",
+            BinaryOp::Subtract => "-",
+            BinaryOp::Multiply => "*",
+            BinaryOp::Divide => "/",
+            BinaryOp::FloorDivide => "//",
+            BinaryOp::Remainder => "%",
+            BinaryOp::Power => "**",
+            BinaryOp::BitOr => "|",
+            BinaryOp::BitAnd => "&",
+            BinaryOp::BitXor => "^",
         }
     }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Comparison {
+pub enum CompareOp {
     Equal,
     NotEqual,
     Less,
@@ -78,36 +78,36 @@ pub enum Comparison {
 
 #[derive(Clone, Debug)]
 pub struct Expr {
-    pub at: At,
+    pub offset: SourceOffset,
     pub kind: ExprKind,
 }
 
 #[derive(Clone, Debug)]
 pub enum ExprKind {
     /// A number, a string, `None`, `True` or `False`.
-    Value(Val),
+    Literal(Val),
     /// An f-string: its parts, each with a format specifier that may be empty.
-    Format(Vec<(Expr, String)>),
-    Name(String),
+    FString(Vec<(Expr, String)>),
+    Identifier(String),
     List(Vec<Expr>),
     Tuple(Vec<Expr>),
     Set(Vec<Expr>),
     Dict(Vec<(Expr, Expr)>),
     Not(Box<Expr>),
-    Negative(Box<Expr>),
+    Negate(Box<Expr>),
     /// A left-associative chain such as `a + b - c`.
-    Calculate(Box<Expr>, Vec<(At, Operator, Expr)>),
+    Binary(Box<Expr>, Vec<(SourceOffset, BinaryOp, Expr)>),
     /// A comparison chain such as `a < b <= c`.
-    Compare(Box<Expr>, Vec<(Comparison, Expr)>),
+    Compare(Box<Expr>, Vec<(CompareOp, Expr)>),
     And(Vec<Expr>),
     Or(Vec<Expr>),
-    If {
+    Conditional {
         condition: Box<Expr>,
-        yes: Box<Expr>,
-        no: Box<Expr>,
+        if_true: Box<Expr>,
+        if_false: Box<Expr>,
     },
     Attribute(Box<Expr>, String),
-    Index(Box<Expr>, Box<Expr>),
+    Subscript(Box<Expr>, Box<Expr>),
     /// The sliced value, and the start, stop and step.
     Slice(Box<Expr>, [Option<Box<Expr>>; 3]),
     /// A function or method call.
@@ -121,11 +121,11 @@ pub enum ExprKind {
 pub struct Call {
     pub function: Expr,
     pub args: Vec<Expr>,
-    pub named: Vec<(String, Expr)>,
+    pub keyword_args: Vec<(String, Expr)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Collect {
+pub enum ComprehensionKind {
     List,
     Set,
     Dict,
@@ -135,25 +135,25 @@ pub enum Collect {
 
 #[derive(Clone, Debug)]
 pub struct Comprehension {
-    pub into: Collect,
+    pub kind: ComprehensionKind,
     /// The element expression, or the key in a dict comprehension.
-    pub item: Expr,
+    pub element: Expr,
     /// The value expression of a dict comprehension.
     pub value: Option<Expr>,
-    pub clauses: Vec<Clause>,
+    pub clauses: Vec<ForClause>,
 }
 
 /// One `for … in … if …` clause of a comprehension.
 #[derive(Clone, Debug)]
-pub struct Clause {
+pub struct ForClause {
     pub target: Expr,
-    pub from: Expr,
+    pub iterable: Expr,
     pub conditions: Vec<Expr>,
 }
 
 #[derive(Clone, Debug)]
 pub struct Stmt {
-    pub at: At,
+    pub offset: SourceOffset,
     pub kind: StmtKind,
 }
 
@@ -163,12 +163,12 @@ pub enum StmtKind {
     /// `a = b = value`.
     Assign(Vec<Expr>, Expr),
     /// `a += value`.
-    Update(Expr, Operator, Expr),
+    AugAssign(Expr, BinaryOp, Expr),
     /// The `if` and `elif` branches, and the `else` block.
     If(Vec<(Expr, Vec<Stmt>)>, Vec<Stmt>),
     /// The condition, the body and the `else` block, which is skipped by `break`.
     While(Expr, Vec<Stmt>, Vec<Stmt>),
-    For(Box<For>),
+    For(Box<ForLoop>),
     Return(Option<Expr>),
     /// The condition and the optional message.
     Assert(Expr, Option<Expr>),
@@ -176,24 +176,24 @@ pub enum StmtKind {
     Break,
     Continue,
     Pass,
-    Def(Def),
+    FunctionDef(FunctionDef),
     Class(String, Vec<Stmt>),
 }
 
 #[derive(Clone, Debug)]
-pub struct For {
+pub struct ForLoop {
     pub target: Expr,
-    pub from: Expr,
+    pub iterable: Expr,
     pub body: Vec<Stmt>,
     /// Runs when the loop ends without `break`.
-    pub otherwise: Vec<Stmt>,
+    pub else_block: Vec<Stmt>,
 }
 
 #[derive(Clone, Debug)]
-pub struct Def {
+pub struct FunctionDef {
     pub name: String,
-    pub at: At,
+    pub offset: SourceOffset,
     /// Parameter names with their default values.
-    pub takes: Vec<(String, Option<Expr>)>,
+    pub params: Vec<(String, Option<Expr>)>,
     pub body: Vec<Stmt>,
 }

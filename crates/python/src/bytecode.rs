@@ -2,229 +2,234 @@
 
 use std::rc::Rc;
 
-use crate::ast::{At, Comparison, Name, Operator};
-use crate::builtins::Function;
-use crate::quorum_inference::Looked;
+use crate::ast::{BinaryOp, CompareOp, SourceOffset, Symbol};
+use crate::builtins::BuiltinId;
+use crate::quorum_inference::LoopInfo;
 use crate::value::Val;
 
 /// Read-only attributes that `self` always has. They are interned first, as [`DISK`] and [`ID`].
-pub const GIVEN: [&str; 2] = ["disk", "id"];
-pub const DISK: Name = Name(0);
-pub const ID: Name = Name(1);
+pub const BUILTIN_ATTRIBUTES: [&str; 2] = ["disk", "id"];
+pub const DISK: Symbol = Symbol(0);
+pub const ID: Symbol = Symbol(1);
 
 /// A bytecode instruction. Instructions pop their operands from the stack and push their result.
 /// Jump targets are instruction indices.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Op {
+pub enum Instruction {
     /// Pushes an entry of the constant pool.
-    Constant(u16),
+    LoadConst(u16),
     Load(u16),
     Store(u16),
     LoadGlobal(u16),
     StoreGlobal(u16),
     /// Pushes a tuple of all nodes.
-    Nodes,
+    LoadNodes,
     /// Pushes a tuple of all nodes except this one.
-    Others,
+    LoadOthers,
     /// Pushes the size of a majority quorum.
-    Majority,
-    Attribute(Name),
+    LoadMajority,
+    GetAttribute(Symbol),
     /// Pops an object, then the value to store in its attribute.
-    SetAttribute(Name),
-    Index,
+    SetAttribute(Symbol),
+    GetIndex,
     SetIndex,
     DeleteIndex,
     Slice,
-    Calculate(Operator),
+    Binary(BinaryOp),
     /// Augmented assignment such as `+=`, which mutates a list, set or dict in place.
-    Update(Operator),
-    Compare(Comparison),
+    InPlace(BinaryOp),
+    Compare(CompareOp),
     Not,
-    Negative,
+    Negate,
     Jump(u32),
-    JumpIfNot(u32),
-    /// If the truth value of the top of the stack equals `if_is`, jumps and keeps it; otherwise
+    JumpIfFalse(u32),
+    /// If the truth value of the top of the stack equals `jump_if`, jumps and keeps it; otherwise
     /// pops it. Implements short-circuit evaluation.
     JumpOrPop {
-        if_is: bool,
-        to: u32,
+        jump_if: bool,
+        target: u32,
     },
-    List(u16),
-    Tuple(u16),
-    Set(u16),
-    Dict(u16),
+    BuildList(u16),
+    BuildTuple(u16),
+    BuildSet(u16),
+    BuildDict(u16),
     /// Pops a value and adds it to the list or set that lies below this many other values.
     Append(u16),
     /// Pops a value and a key, and inserts them into the dict that lies below this many other
     /// values.
-    AppendPair(u16),
+    InsertPair(u16),
     /// Starts a loop by replacing the iterable with two values: a sequence and a position in it. If
-    /// `taken` is set, nothing else refers to the iterable, so the loop may discard replies as it
+    /// `consume` is set, nothing else refers to the iterable, so the loop may discard replies as it
     /// reads them.
-    Iterate {
-        taken: bool,
+    StartLoop {
+        consume: bool,
     },
     /// Pushes the loop's next item. At the end, pops the loop's two values and jumps.
-    Next(u32),
+    NextItem(u32),
     Unpack(u16),
     /// Duplicates this many values at the top of the stack.
-    Copy(u16),
+    Duplicate(u16),
     Pop(u16),
     /// Moves the top of the stack below this many other values.
-    Sink(u16),
+    Rotate(u16),
     /// Calls a function. The operands are the argument count and an index into
     /// [`Program::keywords`] that names the trailing arguments.
     Call(u16, u16),
-    /// Calls a local or remote method. The other operands are as for [`Op::Call`].
-    Method(Name, u16, u16),
+    /// Calls a local or remote method. The other operands are as for [`Instruction::Call`].
+    CallMethod(Symbol, u16, u16),
     /// Calls a remote method without expecting replies.
-    Tell(Name, u16, u16),
+    CallOneWay(Symbol, u16, u16),
     /// Blocks until a call to a single node has been answered, and replaces it with the reply.
     /// Leaves any other value unchanged.
     Await,
     Sleep,
     Return,
     /// Raises an assertion failure. The operand is true if a message is on the stack.
-    Failed(bool),
+    AssertFailed(bool),
     /// Formats a value with the format specifier at this index of the constant pool.
     Format(u16),
     /// Concatenates this many values as strings.
-    Join(u16),
+    Concat(u16),
     /// Creates a closure. The operands are the function index and the number of captured values.
-    Lambda(u16, u16),
+    MakeClosure(u16, u16),
 }
 
 /// A compiled function, method, lambda or module body.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Code {
-    pub name: Option<Name>,
-    pub at: At,
+pub struct CodeObject {
+    pub name: Option<Symbol>,
+    pub offset: SourceOffset,
     /// The parameters, excluding `self`.
-    pub takes: Vec<Name>,
+    pub params: Vec<Symbol>,
     /// Default values of the trailing parameters.
-    pub usual: Vec<Val>,
+    pub defaults: Vec<Val>,
     /// Whether slot 0 holds an implicit `self`.
-    pub method: bool,
+    pub is_method: bool,
     /// The name of each local variable slot; `None` for compiler temporaries.
-    pub slots: Vec<Option<Name>>,
-    pub ops: Vec<Op>,
+    pub slots: Vec<Option<Symbol>>,
+    pub ops: Vec<Instruction>,
     /// The source offset of each instruction.
-    pub ats: Vec<At>,
+    pub offsets: Vec<SourceOffset>,
     /// For each instruction, a bit mask of the slots that are live before it. Covers the first 64
     /// slots.
-    pub live: Vec<u64>,
+    pub live_slots: Vec<u64>,
     /// The results of quorum inference for each loop.
-    pub looked: Vec<Looked>,
+    pub loops: Vec<LoopInfo>,
 }
 
-impl Code {
+impl CodeObject {
     /// Runs live-variable analysis, a backward dataflow pass iterated to a fixed point.
-    pub fn find_live(&mut self) {
-        self.live = vec![0; self.ops.len() + 1];
+    pub fn compute_liveness(&mut self) {
+        self.live_slots = vec![0; self.ops.len() + 1];
         let mut changed = true;
         while changed {
             changed = false;
-            for at in (0..self.ops.len()).rev() {
-                let live = self.live_at(at);
-                changed |= live != self.live[at];
-                self.live[at] = live;
+            for pc in (0..self.ops.len()).rev() {
+                let live = self.live_at(pc);
+                changed |= live != self.live_slots[pc];
+                self.live_slots[pc] = live;
             }
         }
     }
 
-    fn live_at(&self, at: usize) -> u64 {
+    fn live_at(&self, pc: usize) -> u64 {
         let bit = |slot: u16| 1u64.checked_shl(slot.into()).unwrap_or(0);
-        let next = self.live[at + 1];
-        match self.ops[at] {
-            Op::Load(slot) => next | bit(slot),
-            Op::Store(slot) => next & !bit(slot),
-            Op::Jump(to) => self.live[to as usize],
-            Op::JumpIfNot(to) | Op::JumpOrPop { to, .. } | Op::Next(to) => {
-                next | self.live[to as usize]
-            }
-            Op::Return => 0,
+        let next = self.live_slots[pc + 1];
+        match self.ops[pc] {
+            Instruction::Load(slot) => next | bit(slot),
+            Instruction::Store(slot) => next & !bit(slot),
+            Instruction::Jump(target) => self.live_slots[target as usize],
+            Instruction::JumpIfFalse(target)
+            | Instruction::JumpOrPop { target, .. }
+            | Instruction::NextItem(target) => next | self.live_slots[target as usize],
+            Instruction::Return => 0,
             _ => next,
         }
     }
 }
 
-/// A compiled program. Functions are identified by their index into `codes`.
+/// A compiled program. Functions are identified by their index into `functions`.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Program {
-    pub text: String,
+    pub source: String,
     /// The symbol table.
-    pub words: Vec<Rc<str>>,
-    pub codes: Vec<Code>,
+    pub symbols: Vec<Rc<str>>,
+    pub functions: Vec<CodeObject>,
     pub consts: Vec<Val>,
     /// The keyword argument names used by call sites. Entry 0 is the empty list.
-    pub keywords: Vec<Vec<Name>>,
-    pub methods: Vec<(Name, u16)>,
-    pub globals: Vec<Name>,
+    pub keywords: Vec<Vec<Symbol>>,
+    pub methods: Vec<(Symbol, u16)>,
+    pub globals: Vec<Symbol>,
     /// The top-level statements, if any. They run before `start`.
     pub module: Option<u16>,
     /// The `start` method, or else `__init__`.
     pub start: Option<u16>,
     /// The length of the first tuple expression that contains the value parameter of `write`, and
     /// the parameter's position in it. Used to find the client's value in stored tuples.
-    pub value_at: Option<(usize, usize)>,
+    pub value_position: Option<(usize, usize)>,
 }
 
 impl Program {
-    pub fn name(&self, name: Name) -> &str {
-        &self.words[usize::from(name.0)]
+    pub fn resolve(&self, name: Symbol) -> &str {
+        &self.symbols[usize::from(name.0)]
     }
 
-    pub fn named(&self, word: &str) -> Option<Name> {
-        let at = self.words.iter().position(|it| **it == *word)?;
-        Some(Name(at as u16))
+    pub fn symbol(&self, name: &str) -> Option<Symbol> {
+        let index = self.symbols.iter().position(|symbol| **symbol == *name)?;
+        Some(Symbol(index as u16))
     }
 
-    pub fn method(&self, name: Name) -> Option<u16> {
-        let (_, code) = self.methods.iter().find(|(known, _)| *known == name)?;
+    pub fn method(&self, name: Symbol) -> Option<u16> {
+        let (_, code) = self
+            .methods
+            .iter()
+            .find(|(method_name, _)| *method_name == name)?;
         Some(*code)
     }
 
-    pub fn method_named(&self, word: &str) -> Option<u16> {
-        self.method(self.named(word)?)
+    pub fn method_named(&self, name: &str) -> Option<u16> {
+        self.method(self.symbol(name)?)
     }
 
-    pub fn code(&self, code: u16) -> &Code {
-        &self.codes[usize::from(code)]
+    pub fn code(&self, code: u16) -> &CodeObject {
+        &self.functions[usize::from(code)]
     }
 
     /// Returns whether `method` may return `True`. The analysis is conservative: it only rules out
     /// methods that always return other constants.
-    pub fn may_say_yes(&self, method: u16) -> bool {
+    pub fn may_return_true(&self, method: u16) -> bool {
         let ops = &self.code(method).ops;
-        let is_jumped_to = |place: usize| {
+        let is_jump_target = |pc: usize| {
             ops.iter().any(|op| match op {
-                Op::Jump(to) | Op::JumpOrPop { to, .. } => *to as usize == place,
+                Instruction::Jump(target) | Instruction::JumpOrPop { target, .. } => {
+                    *target as usize == pc
+                }
                 _ => false,
             })
         };
-        (1..ops.len()).any(|at| match (ops[at - 1], ops[at]) {
-            (Op::Constant(what), Op::Return) => {
-                self.consts[usize::from(what)] == Val::Bool(true) || is_jumped_to(at)
+        (1..ops.len()).any(|pc| match (ops[pc - 1], ops[pc]) {
+            (Instruction::LoadConst(constant), Instruction::Return) => {
+                self.consts[usize::from(constant)] == Val::Bool(true) || is_jump_target(pc)
             }
-            (_, op) => op == Op::Return,
+            (_, op) => op == Instruction::Return,
         })
     }
 
     /// Returns whether the program refers to the named built-in function, such as `decide`.
-    pub fn uses(&self, function: &str) -> bool {
-        let function = Function::named(function).map(Val::Native);
+    pub fn uses_builtin(&self, function: &str) -> bool {
+        let function = BuiltinId::from_name(function).map(Val::Builtin);
         function.is_some_and(|function| self.consts.contains(&function))
     }
 
     /// Returns the 1-based line and column of a byte offset.
-    pub fn place(&self, at: u32) -> (usize, usize) {
-        place(&self.text, at)
+    pub fn line_column(&self, offset: u32) -> (usize, usize) {
+        line_column(&self.source, offset)
     }
 }
 
-/// Returns the 1-based line and column of a byte offset in `text`.
-pub fn place(text: &str, at: u32) -> (usize, usize) {
-    let before = &text[..text.floor_char_boundary(at as usize)];
+/// Returns the 1-based line and column of a byte offset in `source`.
+pub fn line_column(source: &str, offset: u32) -> (usize, usize) {
+    let before = &source[..source.floor_char_boundary(offset as usize)];
     let line = before.matches('\n').count() + 1;
     let start = before.rfind('\n').map_or(0, |end| end + 1);
     (line, before[start..].chars().count() + 1)

@@ -1,135 +1,166 @@
 //! Read-only views of a node's VM state for display: its running coroutines and pending RPCs.
 
-use crate::bytecode::{Op, Program};
-pub use crate::quorum_inference::Counts;
-use crate::quorum_inference::Kept;
-use crate::value::{Answers, Obj, Val, int, length, shown};
-use crate::vm::{Disk, Frame, Memory, Task, Wait, looks_at};
+use crate::bytecode::{Instruction, Program};
+pub use crate::quorum_inference::ReplyFilter;
+use crate::quorum_inference::TrackedVariable;
+use crate::value::{Obj, Replies, Val, as_int, display_string, length};
+use crate::vm::{CallFrame, Coroutine, DurableState, VolatileState, WaitState, inspected_operands};
 
 /// A method invocation that has not finished.
 #[derive(Clone, PartialEq, Debug)]
-pub struct UnderWay<'a> {
+pub struct CoroutineView<'a> {
     pub method: &'a str,
     /// The 1-based source line at which it is suspended.
     pub line: usize,
-    pub wait: Wait,
+    pub wait: WaitState,
     /// The live local variables and their formatted values. Inner frames shadow outer ones.
-    pub names: Vec<(&'a str, String)>,
+    pub locals: Vec<(&'a str, String)>,
 }
 
 /// An RPC for which some replies are outstanding.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Asking<'a> {
-    pub answers: &'a Answers,
-    pub counts: Counts,
+pub struct PendingRpc<'a> {
+    pub replies: &'a Replies,
+    pub filter: ReplyFilter,
     /// How many more counting replies the waiting coroutine needs. `None` if that cannot be
     /// inferred or no coroutine is waiting.
     pub missing: Option<u32>,
 }
 
-impl Memory {
-    pub fn under_way<'a>(&self, program: &'a Program, disk: &Disk) -> Vec<UnderWay<'a>> {
-        let heap = self.with_disk(disk);
-        let tasks = self.tasks.iter();
+impl VolatileState {
+    pub fn coroutine_views<'a>(
+        &self,
+        program: &'a Program,
+        disk: &DurableState,
+    ) -> Vec<CoroutineView<'a>> {
+        let heap = self.combined_heap(disk);
+        let tasks = self.coroutines.iter();
         tasks
-            .filter_map(|task| under_way(task, program, &heap))
+            .filter_map(|task| coroutine_view(task, program, &heap))
             .collect()
     }
 
-    /// Returns the pending RPCs of node `me` in a cluster of `nodes` nodes.
-    pub fn asking(&self, program: &Program, disk: &Disk, me: u8, nodes: u8) -> Vec<Asking<'_>> {
-        let heap = self.with_disk(disk);
-        let waits = self.tasks.iter().filter(|task| task.wait == Wait::Answers);
-        let frames: Vec<&Frame> = waits.filter_map(|task| task.frames.last()).collect();
-        let answers = self
+    /// Returns the pending RPCs of node `me` in a cluster of `node_count` nodes.
+    pub fn pending_rpcs(
+        &self,
+        program: &Program,
+        disk: &DurableState,
+        me: u8,
+        node_count: u8,
+    ) -> Vec<PendingRpc<'_>> {
+        let heap = self.combined_heap(disk);
+        let waiting = self
+            .coroutines
+            .iter()
+            .filter(|task| task.wait == WaitState::Replies);
+        let frames: Vec<&CallFrame> = waiting.filter_map(|task| task.frames.last()).collect();
+        let replies = self
             .heap
             .iter()
             .enumerate()
-            .filter_map(|(place, obj)| match obj {
-                Obj::Answers(answers) if answers.open != 0 => Some((place, answers)),
+            .filter_map(|(address, obj)| match obj {
+                Obj::Replies(replies) if replies.pending != 0 => Some((address, replies)),
                 _ => None,
             });
-        let asking = answers.map(|(place, answers)| {
-            let place = (disk.heap.len() + place) as u32;
-            let wait = |frame: &&Frame| waited_for(program, &heap, frame, place, me, nodes);
-            let (counts, missing) = match frames.iter().find_map(wait) {
-                Some((counts, missing)) => (counts, missing),
-                None => (Counts::NoRefusal, None),
+        let pending = replies.map(|(address, replies)| {
+            let address = (disk.heap.len() + address) as u32;
+            let requirement = |frame: &&CallFrame| {
+                reply_requirement(program, &heap, frame, address, me, node_count)
             };
-            Asking {
-                answers,
-                counts,
+            let (filter, missing) = match frames.iter().find_map(requirement) {
+                Some((filter, missing)) => (filter, missing),
+                None => (ReplyFilter::TruthyOrNone, None),
+            };
+            PendingRpc {
+                replies,
+                filter,
                 missing,
             }
         });
-        asking.collect()
+        pending.collect()
     }
 
     /// Returns the durable and volatile heaps concatenated, which is what [`Val::Ref`] indexes.
-    pub fn with_disk(&self, disk: &Disk) -> Vec<Obj> {
+    pub fn combined_heap(&self, disk: &DurableState) -> Vec<Obj> {
         disk.heap.iter().chain(&self.heap).cloned().collect()
     }
 }
 
-fn under_way<'a>(task: &Task, program: &'a Program, heap: &[Obj]) -> Option<UnderWay<'a>> {
+fn coroutine_view<'a>(
+    task: &Coroutine,
+    program: &'a Program,
+    heap: &[Obj],
+) -> Option<CoroutineView<'a>> {
     let (outer, inner) = (task.frames.first()?, task.frames.last()?);
     // A sleeping coroutine is already past its `sleep` instruction, while one that waits for
     // replies has yet to execute the blocking instruction.
-    let asleep = u32::from(matches!(task.wait, Wait::Sleep(_)));
-    let at = program.code(inner.code).ats[(inner.next - asleep) as usize];
-    let mut names: Vec<(&str, String)> = Vec::new();
+    let asleep = u32::from(matches!(task.wait, WaitState::Sleep(_)));
+    let offset = program.code(inner.code).offsets[(inner.pc - asleep) as usize];
+    let mut locals: Vec<(&str, String)> = Vec::new();
     for frame in task.frames.iter().rev() {
         for (name, val) in program.code(frame.code).slots.iter().zip(&frame.vals) {
-            let Some(name) = name.map(|name| program.name(name)) else {
+            let Some(name) = name.map(|name| program.resolve(name)) else {
                 continue;
             };
-            let is_known = names.iter().any(|(known, _)| *known == name);
-            if *val != Val::Gone && name != "self" && !is_known {
-                names.push((name, shown(heap, val)));
+            let is_shadowed = locals.iter().any(|(existing, _)| *existing == name);
+            if *val != Val::Unbound && name != "self" && !is_shadowed {
+                locals.push((name, display_string(heap, val)));
             }
         }
     }
-    Some(UnderWay {
-        method: program.name(program.code(outer.code).name?),
-        line: program.place(at.0).0,
+    Some(CoroutineView {
+        method: program.resolve(program.code(outer.code).name?),
+        line: program.line_column(offset.0).0,
         wait: task.wait,
-        names,
+        locals,
     })
 }
 
-/// If `frame` is blocked on the replies at heap address `place`, returns which replies count and,
+/// If `frame` is blocked on the replies at heap address `line_column`, returns which replies count and,
 /// if known, how many more are needed.
-fn waited_for(
+fn reply_requirement(
     program: &Program,
     heap: &[Obj],
-    frame: &Frame,
-    place: u32,
+    frame: &CallFrame,
+    address: u32,
     me: u8,
-    nodes: u8,
-) -> Option<(Counts, Option<u32>)> {
-    let Some(Obj::Answers(answers)) = heap.get(place as usize) else {
+    node_count: u8,
+) -> Option<(ReplyFilter, Option<u32>)> {
+    let Some(Obj::Replies(replies)) = heap.get(address as usize) else {
         return None;
     };
-    let is_it = |val: &Val| *val == Val::Ref(place);
+    let is_target = |val: &Val| *val == Val::Ref(address);
     let code = program.code(frame.code);
-    match code.ops[frame.next as usize] {
-        Op::Await => is_it(&frame.top(1)[0]).then_some((Counts::NoRefusal, Some(1))),
-        Op::Next(_) if is_it(&frame.top(2)[0]) => {
-            let looked = code.looked.iter().find(|it| it.at == frame.next)?;
-            let kept = |variable: Kept| match variable {
-                Kept::Number(slot) => int(&frame.vals[usize::from(slot)]),
-                Kept::List(slot) => length(heap, &frame.vals[usize::from(slot)]),
-            };
-            let open = answers.open.count_ones();
-            let enough = looked.enough.as_ref();
-            let missing = enough.and_then(|it| it.missing(open, nodes, kept));
-            Some((looked.counts, missing))
+    match code.ops[frame.pc as usize] {
+        Instruction::Await => {
+            is_target(&frame.top(1)[0]).then_some((ReplyFilter::TruthyOrNone, Some(1)))
         }
-        Op::Next(_) => None,
+        Instruction::NextItem(_) if is_target(&frame.top(2)[0]) => {
+            let loop_info = code
+                .loops
+                .iter()
+                .find(|candidate| candidate.pc == frame.pc)?;
+            let read_variable = |variable: TrackedVariable| match variable {
+                TrackedVariable::Value(slot) => as_int(&frame.vals[usize::from(slot)]),
+                TrackedVariable::Length(slot) => length(heap, &frame.vals[usize::from(slot)]),
+            };
+            let outstanding = replies.pending.count_ones();
+            let quorum = loop_info.quorum.as_ref();
+            let missing = quorum
+                .and_then(|candidate| candidate.missing(outstanding, node_count, read_variable));
+            Some((loop_info.filter, missing))
+        }
+        Instruction::NextItem(_) => None,
         op => {
-            let looked_at = looks_at(op, frame, me).max(usize::from(op == Op::Return));
-            let waits = frame.top(looked_at).iter().any(is_it);
-            waits.then(|| (Counts::NoRefusal, Some(answers.open.count_ones())))
+            let operand_count =
+                inspected_operands(op, frame, me).max(usize::from(op == Instruction::Return));
+            let waiting = frame.top(operand_count).iter().any(is_target);
+            waiting.then(|| {
+                (
+                    ReplyFilter::TruthyOrNone,
+                    Some(replies.pending.count_ones()),
+                )
+            })
         }
     }
 }

@@ -12,88 +12,97 @@
 //! the number of missing replies can be computed from the VM state at any time. The analysis only
 //! recognizes simple patterns and infers nothing for other loops.
 
-use crate::ast::{At, Call, Comparison, Expr, ExprKind, For, Operator, Stmt, StmtKind};
-use crate::compiler::names::{each_part, names_used};
+use crate::ast::{
+    BinaryOp, Call, CompareOp, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind,
+};
+use crate::compiler::names::{collect_names, for_each_leaf};
 use crate::value::Val;
 
 /// The exit condition of a loop over replies.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Enough {
+pub enum InferredQuorum {
     /// The loop ends when every node has replied.
     All,
     /// The first reply that counts ends the loop.
-    One,
+    First,
     /// The loop ends when a counter that is incremented per reply reaches a threshold.
-    Count {
-        counter: Kept,
-        comparison: Comparison,
-        of: Size,
+    Threshold {
+        counter: TrackedVariable,
+        comparison: CompareOp,
+        threshold: ThresholdExpr,
     },
 }
 
 /// Which replies count toward a quorum.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Counts {
+pub enum ReplyFilter {
     All,
     /// Only truthy replies, because the loop tests `if reply` or similar.
     True,
     /// Truthy replies and `None`: a method that returns nothing has not rejected the request.
-    NoRefusal,
+    TruthyOrNone,
 }
 
-impl Counts {
-    /// Returns whether `answer`, whose truth value is `is_true`, counts.
-    pub fn has(self, answer: &Val, is_true: bool) -> bool {
+impl ReplyFilter {
+    /// Returns whether `reply`, whose truth value is `is_truthy`, counts.
+    pub fn accepts(self, reply: &Val, is_truthy: bool) -> bool {
         match self {
-            Counts::All => true,
-            Counts::True => is_true,
-            Counts::NoRefusal => is_true || *answer == Val::None,
+            ReplyFilter::All => true,
+            ReplyFilter::True => is_truthy,
+            ReplyFilter::TruthyOrNone => is_truthy || *reply == Val::None,
         }
     }
 }
 
 /// The inferred properties of one loop.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Looked {
+pub struct LoopInfo {
     /// The index of the loop's [`Op::Next`](crate::bytecode::Op::Next) instruction.
-    pub at: u32,
-    pub enough: Option<Enough>,
-    pub counts: Counts,
+    pub pc: u32,
+    pub quorum: Option<InferredQuorum>,
+    pub filter: ReplyFilter,
 }
 
 /// The integer value or the length of a local variable, identified by its slot.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Kept {
-    Number(u16),
-    List(u16),
+pub enum TrackedVariable {
+    Value(u16),
+    Length(u16),
 }
 
 /// An arithmetic expression whose value does not change during the loop.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Size {
+pub enum ThresholdExpr {
     Number(i64),
     Nodes,
     Others,
     Majority,
-    Kept(Kept),
-    Calculated(Box<Size>, Operator, Box<Size>),
+    Variable(TrackedVariable),
+    Binary(Box<ThresholdExpr>, BinaryOp, Box<ThresholdExpr>),
 }
 
-impl Size {
-    fn of(&self, nodes: u8, kept: &impl Fn(Kept) -> Option<i64>) -> Option<f64> {
+impl ThresholdExpr {
+    fn evaluate(
+        &self,
+        node_count: u8,
+        read_variable: &impl Fn(TrackedVariable) -> Option<i64>,
+    ) -> Option<f64> {
         Some(match self {
-            Size::Number(number) => *number as f64,
-            Size::Nodes => f64::from(nodes),
-            Size::Others => f64::from(nodes) - 1.0,
-            Size::Majority => f64::from(nodes / 2 + 1),
-            Size::Kept(it) => kept(*it)? as f64,
-            Size::Calculated(a, operator, b) => {
-                let (a, b) = (a.of(nodes, kept)?, b.of(nodes, kept)?);
+            ThresholdExpr::Number(number) => *number as f64,
+            ThresholdExpr::Nodes => f64::from(node_count),
+            ThresholdExpr::Others => f64::from(node_count) - 1.0,
+            ThresholdExpr::Majority => f64::from(node_count / 2 + 1),
+            ThresholdExpr::Variable(variable) => read_variable(*variable)? as f64,
+            ThresholdExpr::Binary(a, operator, b) => {
+                let (a, b) = (
+                    a.evaluate(node_count, read_variable)?,
+                    b.evaluate(node_count, read_variable)?,
+                );
                 match operator {
-                    Operator::Add => a + b,
-                    Operator::Subtract => a - b,
-                    Operator::Multiply => a * b,
-                    Operator::DivideWhole => (a / b).floor(),
+                    BinaryOp::Add => a + b,
+                    BinaryOp::Subtract => a - b,
+                    BinaryOp::Multiply => a * b,
+                    BinaryOp::FloorDivide => (a / b).floor(),
                     _ => a / b,
                 }
             }
@@ -101,89 +110,100 @@ impl Size {
     }
 }
 
-impl Enough {
-    /// Returns how many of the `open` outstanding replies are still needed, assuming that they all
-    /// count. `kept` reads a local variable. For a threshold, returns `None` if it is unreachable
+impl InferredQuorum {
+    /// Returns how many of the `outstanding` outstanding replies are still needed, assuming that they all
+    /// count. `match_variable` reads a local variable. For a threshold, returns `None` if it is unreachable
     /// or already met.
-    pub fn missing(&self, open: u32, nodes: u8, kept: impl Fn(Kept) -> Option<i64>) -> Option<u32> {
+    pub fn missing(
+        &self,
+        outstanding: u32,
+        node_count: u8,
+        read_variable: impl Fn(TrackedVariable) -> Option<i64>,
+    ) -> Option<u32> {
         match self {
-            Enough::All => Some(open),
-            Enough::One => Some(1),
-            Enough::Count {
+            InferredQuorum::All => Some(outstanding),
+            InferredQuorum::First => Some(1),
+            InferredQuorum::Threshold {
                 counter,
                 comparison,
-                of,
+                threshold,
             } => {
-                let (have, need) = (kept(*counter)?, of.of(nodes, &kept)?);
+                let (count, required) = (
+                    read_variable(*counter)?,
+                    threshold.evaluate(node_count, &read_variable)?,
+                );
                 let is_enough = |more: &u32| {
-                    let have = have as f64 + f64::from(*more);
+                    let count = count as f64 + f64::from(*more);
                     match comparison {
-                        Comparison::Greater => have > need,
-                        Comparison::GreaterOrEqual => have >= need,
-                        _ => have == need,
+                        CompareOp::Greater => count > required,
+                        CompareOp::GreaterOrEqual => count >= required,
+                        _ => count == required,
                     }
                 };
                 // If the threshold is met and the loop still waits, it has some other condition.
-                (0..=open).find(is_enough).filter(|more| *more > 0)
+                (0..=outstanding).find(is_enough).filter(|more| *more > 0)
             }
         }
     }
 }
 
 /// Name resolution at the position of a loop.
-pub trait Names {
+pub trait NameScope {
     /// Returns the slot of a local variable.
     fn slot(&self, name: &str) -> Option<u16>;
     /// Returns whether the program defines `name`, shadowing any built-in of that name.
-    fn is_taken(&self, name: &str) -> bool;
+    fn is_user_defined(&self, name: &str) -> bool;
 }
 
 /// Infers the exit condition of a loop, if it follows a recognized pattern.
-pub fn enough(over: &For, names: &impl Names) -> Option<Enough> {
-    if leaves_at_once(&over.body) {
-        return Some(Enough::One);
+pub fn infer_quorum(for_loop: &ForLoop, scope: &impl NameScope) -> Option<InferredQuorum> {
+    if always_exits(&for_loop.body) {
+        return Some(InferredQuorum::First);
     }
     let mut exits = Vec::new();
-    find_exits(&over.body, &over.target, &mut exits)?;
+    find_exits(&for_loop.body, &for_loop.target, &mut exits)?;
     match exits[..] {
-        [] => Some(Enough::All),
-        [condition] if is_same_name(condition, &over.target) => Some(Enough::One),
-        [condition] => counted(condition, &over.body, names),
+        [] => Some(InferredQuorum::All),
+        [condition] if is_same_name(condition, &for_loop.target) => Some(InferredQuorum::First),
+        [condition] => match_threshold(condition, &for_loop.body, scope),
         _ => None,
     }
 }
 
 /// Infers which replies count, from an `if` that tests the reply before anything is counted.
-pub fn counts(answer: &Expr, body: &[Stmt]) -> Counts {
-    let mut names = Vec::new();
-    each_part(answer, &mut |name| names_used(name, &mut names));
+pub fn infer_reply_filter(reply: &Expr, body: &[Stmt]) -> ReplyFilter {
+    let mut reply_names = Vec::new();
+    for_each_leaf(reply, &mut |name| collect_names(name, &mut reply_names));
     for stmt in body {
         match &stmt.kind {
-            StmtKind::If(cases, _) => {
-                let looks =
-                    |(condition, _): &&(Expr, _)| names.iter().any(|it| uses(condition, it));
-                match cases.iter().find(looks) {
-                    Some((condition, _)) if is_false(condition) => return Counts::NoRefusal,
-                    Some(_) => return Counts::True,
+            StmtKind::If(branches, _) => {
+                let tests_reply = |(condition, _): &&(Expr, _)| {
+                    reply_names.iter().any(|name| uses(condition, name))
+                };
+                match branches.iter().find(tests_reply) {
+                    Some((condition, _)) if compares_to_false(condition) => {
+                        return ReplyFilter::TruthyOrNone;
+                    }
+                    Some(_) => return ReplyFilter::True,
                     None => {}
                 }
             }
-            StmtKind::Update(..) | StmtKind::Expr(_) => break,
+            StmtKind::AugAssign(..) | StmtKind::Expr(_) => break,
             _ => {}
         }
     }
-    Counts::All
+    ReplyFilter::All
 }
 
 /// Matches `x is False` and `x == False`.
-fn is_false(condition: &Expr) -> bool {
+fn compares_to_false(condition: &Expr) -> bool {
     let ExprKind::Compare(_, rest) = &condition.kind else {
         return false;
     };
-    let [(Comparison::Is | Comparison::Equal, than)] = &rest[..] else {
+    let [(CompareOp::Is | CompareOp::Equal, operand)] = &rest[..] else {
         return false;
     };
-    matches!(than.kind, ExprKind::Value(Val::Bool(false)))
+    matches!(operand.kind, ExprKind::Literal(Val::Bool(false)))
 }
 
 /// Collects the conditions under which `body` exits its loop. Returns `None` if the control flow is
@@ -191,25 +211,25 @@ fn is_false(condition: &Expr) -> bool {
 ///
 /// Exits on a rejection (`if not reply`) are ignored, since such a loop still needs all replies to
 /// succeed.
-fn find_exits<'a>(body: &'a [Stmt], answer: &Expr, exits: &mut Vec<&'a Expr>) -> Option<()> {
+fn find_exits<'a>(body: &'a [Stmt], reply: &Expr, exits: &mut Vec<&'a Expr>) -> Option<()> {
     for stmt in body {
         match &stmt.kind {
-            StmtKind::If(cases, otherwise) => {
-                let is_plain = cases.len() == 1 && otherwise.is_empty();
-                for (condition, block) in cases {
-                    match leaves_at_once(block) {
-                        false => find_exits(block, answer, exits)?,
-                        true if !is_plain => return None,
-                        true if is_no(condition, answer) => {}
+            StmtKind::If(branches, else_block) => {
+                let is_single_branch = branches.len() == 1 && else_block.is_empty();
+                for (condition, block) in branches {
+                    match always_exits(block) {
+                        false => find_exits(block, reply, exits)?,
+                        true if !is_single_branch => return None,
+                        true if is_rejection_test(condition, reply) => {}
                         true => exits.push(condition),
                     }
                 }
-                if leaves_at_once(otherwise) {
+                if always_exits(else_block) {
                     return None;
                 }
-                find_exits(otherwise, answer, exits)?;
+                find_exits(else_block, reply, exits)?;
             }
-            StmtKind::While(..) | StmtKind::For(_) if leaves(std::slice::from_ref(stmt)) => {
+            StmtKind::While(..) | StmtKind::For(_) if may_exit(std::slice::from_ref(stmt)) => {
                 return None;
             }
             _ => {}
@@ -219,33 +239,36 @@ fn find_exits<'a>(body: &'a [Stmt], answer: &Expr, exits: &mut Vec<&'a Expr>) ->
 }
 
 /// Returns whether `block` unconditionally exits the enclosing loop.
-fn leaves_at_once(block: &[Stmt]) -> bool {
-    let leaves = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Break | StmtKind::Return(_));
-    block.iter().any(leaves)
+fn always_exits(block: &[Stmt]) -> bool {
+    let is_exit = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Break | StmtKind::Return(_));
+    block.iter().any(is_exit)
 }
 
 /// Returns whether `block` contains a `break` or `return` at any depth. Conservatively includes a
 /// `break` that only exits an inner loop.
-fn leaves(block: &[Stmt]) -> bool {
-    let within = |stmt: &Stmt| match &stmt.kind {
-        StmtKind::If(cases, otherwise) => {
-            cases.iter().any(|(_, block)| leaves(block)) || leaves(otherwise)
+fn may_exit(block: &[Stmt]) -> bool {
+    let nested_may_exit = |stmt: &Stmt| match &stmt.kind {
+        StmtKind::If(branches, else_block) => {
+            branches.iter().any(|(_, block)| may_exit(block)) || may_exit(else_block)
         }
-        StmtKind::While(_, block, otherwise) => leaves(block) || leaves(otherwise),
-        StmtKind::For(inner) => leaves(&inner.body) || leaves(&inner.otherwise),
+        StmtKind::While(_, block, else_block) => may_exit(block) || may_exit(else_block),
+        StmtKind::For(inner) => may_exit(&inner.body) || may_exit(&inner.else_block),
         _ => false,
     };
-    leaves_at_once(block) || block.iter().any(within)
+    always_exits(block) || block.iter().any(nested_may_exit)
 }
 
 /// Matches `not reply`, and tests of the reply against `None` or `False`.
-fn is_no(condition: &Expr, answer: &Expr) -> bool {
+fn is_rejection_test(condition: &Expr, reply: &Expr) -> bool {
     match &condition.kind {
-        ExprKind::Not(of) => is_same_name(of, answer),
-        ExprKind::Compare(of, rest) => match &rest[..] {
-            [(Comparison::Is | Comparison::Equal, no)] => {
-                let is_no = matches!(no.kind, ExprKind::Value(Val::None | Val::Bool(false)));
-                is_no && is_same_name(of, answer)
+        ExprKind::Not(operand) => is_same_name(operand, reply),
+        ExprKind::Compare(operand, rest) => match &rest[..] {
+            [(CompareOp::Is | CompareOp::Equal, literal)] => {
+                let is_falsy_literal = matches!(
+                    literal.kind,
+                    ExprKind::Literal(Val::None | Val::Bool(false))
+                );
+                is_falsy_literal && is_same_name(operand, reply)
             }
             _ => false,
         },
@@ -254,55 +277,63 @@ fn is_no(condition: &Expr, answer: &Expr) -> bool {
 }
 
 fn is_same_name(a: &Expr, b: &Expr) -> bool {
-    matches!(&b.kind, ExprKind::Name(name) if is_name(a, name))
+    matches!(&b.kind, ExprKind::Identifier(name) if is_name(a, name))
 }
 
 fn is_name(expr: &Expr, name: &str) -> bool {
-    matches!(&expr.kind, ExprKind::Name(it) if it == name)
+    matches!(&expr.kind, ExprKind::Identifier(identifier) if identifier == name)
 }
 
 /// Matches a threshold test such as `acks > len(nodes) / 2`, alone or as an operand of `and`.
-fn counted(condition: &Expr, body: &[Stmt], names: &impl Names) -> Option<Enough> {
+fn match_threshold(
+    condition: &Expr,
+    body: &[Stmt],
+    scope: &impl NameScope,
+) -> Option<InferredQuorum> {
     if let ExprKind::And(parts) = &condition.kind {
-        return parts.iter().find_map(|part| counted(part, body, names));
+        return parts
+            .iter()
+            .find_map(|part| match_threshold(part, body, scope));
     }
     let ExprKind::Compare(counter, rest) = &condition.kind else {
         return None;
     };
-    let [(comparison, of)] = &rest[..] else {
+    let [(comparison, threshold)] = &rest[..] else {
         return None;
     };
-    let grows = matches!(
+    let is_lower_bound = matches!(
         comparison,
-        Comparison::Greater | Comparison::GreaterOrEqual | Comparison::Equal
+        CompareOp::Greater | CompareOp::GreaterOrEqual | CompareOp::Equal
     );
     let name = match &counter.kind {
-        ExprKind::Name(name) => name,
-        _ => length_of(counter, names)?,
+        ExprKind::Identifier(name) => name,
+        _ => len_argument(counter, scope)?,
     };
-    let mut grown = Vec::new();
-    growth(body, name, &mut grown)?;
+    let mut increments = Vec::new();
+    find_increments(body, name, &mut increments)?;
     // A test that precedes the increment would need one more reply.
-    if !grows || grown.len() != 1 || grown[0].0 > condition.at.0 {
+    if !is_lower_bound || increments.len() != 1 || increments[0].0 > condition.offset.0 {
         return None;
     }
-    Some(Enough::Count {
-        counter: kept(counter, names)?,
+    Some(InferredQuorum::Threshold {
+        counter: match_variable(counter, scope)?,
         comparison: *comparison,
-        of: size(of, body, names)?,
+        threshold: match_threshold_expr(threshold, body, scope)?,
     })
 }
 
 /// Matches `x` or `len(x)` for a local variable `x`.
-fn kept(expr: &Expr, names: &impl Names) -> Option<Kept> {
+fn match_variable(expr: &Expr, scope: &impl NameScope) -> Option<TrackedVariable> {
     match &expr.kind {
-        ExprKind::Name(name) => names.slot(name).map(Kept::Number),
-        _ => names.slot(length_of(expr, names)?).map(Kept::List),
+        ExprKind::Identifier(name) => scope.slot(name).map(TrackedVariable::Value),
+        _ => scope
+            .slot(len_argument(expr, scope)?)
+            .map(TrackedVariable::Length),
     }
 }
 
 /// Matches `len(x)` and returns the name `x`.
-fn length_of<'a>(expr: &'a Expr, names: &impl Names) -> Option<&'a String> {
+fn len_argument<'a>(expr: &'a Expr, scope: &impl NameScope) -> Option<&'a String> {
     let ExprKind::Call(call) = &expr.kind else {
         return None;
     };
@@ -310,35 +341,37 @@ fn length_of<'a>(expr: &'a Expr, names: &impl Names) -> Option<&'a String> {
     match &args[..] {
         [
             Expr {
-                kind: ExprKind::Name(name),
+                kind: ExprKind::Identifier(name),
                 ..
             },
-        ] if is_name(function, "len") && !names.is_taken("len") => Some(name),
+        ] if is_name(function, "len") && !scope.is_user_defined("len") => Some(name),
         _ => None,
     }
 }
 
 /// Collects the statements in `body` that increment the variable `name` or append to it. Returns
 /// `None` if the variable may change in any other way.
-fn growth(body: &[Stmt], name: &str, grown: &mut Vec<At>) -> Option<()> {
+fn find_increments(body: &[Stmt], name: &str, increments: &mut Vec<SourceOffset>) -> Option<()> {
     for stmt in body {
         match &stmt.kind {
-            StmtKind::Update(target, operator, by) if is_name(target, name) => {
-                let is_one = matches!(by.kind, ExprKind::Value(Val::Int(1)));
-                if *operator != Operator::Add || !is_one {
+            StmtKind::AugAssign(target, operator, amount) if is_name(target, name) => {
+                let is_one = matches!(amount.kind, ExprKind::Literal(Val::Int(1)));
+                if *operator != BinaryOp::Add || !is_one {
                     return None;
                 }
-                grown.push(stmt.at);
+                increments.push(stmt.offset);
             }
-            StmtKind::Expr(expr) if appends_to(expr, name) => grown.push(stmt.at),
+            StmtKind::Expr(expr) if appends_to(expr, name) => increments.push(stmt.offset),
             StmtKind::Expr(expr) | StmtKind::Delete(expr) if uses(expr, name) => return None,
-            StmtKind::If(cases, otherwise) => {
-                for (_, block) in cases {
-                    growth(block, name, grown)?;
+            StmtKind::If(branches, else_block) => {
+                for (_, block) in branches {
+                    find_increments(block, name, increments)?;
                 }
-                growth(otherwise, name, grown)?;
+                find_increments(else_block, name, increments)?;
             }
-            StmtKind::Assign(targets, _) if targets.iter().any(|it| uses(it, name)) => return None,
+            StmtKind::Assign(targets, _) if targets.iter().any(|target| uses(target, name)) => {
+                return None;
+            }
             StmtKind::While(..) | StmtKind::For(_) => return None,
             _ => {}
         }
@@ -348,7 +381,7 @@ fn growth(body: &[Stmt], name: &str, grown: &mut Vec<At>) -> Option<()> {
 
 fn uses(expr: &Expr, name: &str) -> bool {
     let mut used = Vec::new();
-    names_used(expr, &mut used);
+    collect_names(expr, &mut used);
     used.contains(&name)
 }
 
@@ -357,45 +390,50 @@ fn appends_to(expr: &Expr, name: &str) -> bool {
         return false;
     };
     match &call.function.kind {
-        ExprKind::Attribute(of, method) => is_name(of, name) && method == "append",
+        ExprKind::Attribute(receiver, method) => is_name(receiver, name) && method == "append",
         _ => false,
     }
 }
 
 /// Converts `expr` to a threshold, provided that the loop `body` does not change its value.
-fn size(expr: &Expr, body: &[Stmt], names: &impl Names) -> Option<Size> {
-    let given = |name: &str| match name {
-        _ if names.is_taken(name) => None,
-        "nodes" => Some(Size::Nodes),
-        "others" => Some(Size::Others),
-        "majority" => Some(Size::Majority),
+fn match_threshold_expr(
+    expr: &Expr,
+    body: &[Stmt],
+    scope: &impl NameScope,
+) -> Option<ThresholdExpr> {
+    let builtin = |name: &str| match name {
+        _ if scope.is_user_defined(name) => None,
+        "nodes" => Some(ThresholdExpr::Nodes),
+        "others" => Some(ThresholdExpr::Others),
+        "majority" => Some(ThresholdExpr::Majority),
         _ => None,
     };
     let name = match &expr.kind {
-        ExprKind::Value(Val::Int(number)) => return Some(Size::Number(*number)),
-        ExprKind::Calculate(first, rest) => {
-            let first = size(first, body, names)?;
-            return rest.iter().try_fold(first, |all, (_, operator, next)| {
-                let next = Box::new(size(next, body, names)?);
-                is_plain(*operator).then(|| Size::Calculated(Box::new(all), *operator, next))
+        ExprKind::Literal(Val::Int(number)) => return Some(ThresholdExpr::Number(*number)),
+        ExprKind::Binary(first, rest) => {
+            let first = match_threshold_expr(first, body, scope)?;
+            return rest.iter().try_fold(first, |left, (_, operator, next)| {
+                let next = Box::new(match_threshold_expr(next, body, scope)?);
+                is_supported(*operator)
+                    .then(|| ThresholdExpr::Binary(Box::new(left), *operator, next))
             });
         }
-        ExprKind::Name(name) => name,
-        _ => length_of(expr, names)?,
+        ExprKind::Identifier(name) => name,
+        _ => len_argument(expr, scope)?,
     };
-    let mut grown = Vec::new();
-    growth(body, name, &mut grown)?;
-    let kept = kept(expr, names).filter(|_| grown.is_empty());
-    given(name).or(kept.map(Size::Kept))
+    let mut increments = Vec::new();
+    find_increments(body, name, &mut increments)?;
+    let variable = match_variable(expr, scope).filter(|_| increments.is_empty());
+    builtin(name).or(variable.map(ThresholdExpr::Variable))
 }
 
-fn is_plain(operator: Operator) -> bool {
+fn is_supported(operator: BinaryOp) -> bool {
     matches!(
         operator,
-        Operator::Add
-            | Operator::Subtract
-            | Operator::Multiply
-            | Operator::Divide
-            | Operator::DivideWhole
+        BinaryOp::Add
+            | BinaryOp::Subtract
+            | BinaryOp::Multiply
+            | BinaryOp::Divide
+            | BinaryOp::FloorDivide
     )
 }

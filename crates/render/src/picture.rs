@@ -2,33 +2,33 @@
 
 use std::f64::consts::TAU;
 
-use quorate_protocols::view_model::Tone;
+use quorate_protocols::view_model::SemanticColor;
 
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
+use crate::geometry::{Point, Rect, point};
 use crate::text_metrics;
 
 /// A semantic color, resolved to RGB by a [`Theme`] or by the style sheet.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Ink {
+pub enum ColorToken {
     None,
     /// The page background.
-    Paper,
+    Background,
     /// The fill of surfaces on top of the background.
     Panel,
-    Ink,
-    Soft,
-    Line,
+    Foreground,
+    Muted,
+    Border,
     Accent,
-    Yes,
-    YesSoft,
-    No,
-    NoSoft,
-    Wait,
-    WaitSoft,
+    Success,
+    SuccessSoft,
+    Danger,
+    DangerSoft,
+    Pending,
+    PendingSoft,
     AccentSoft,
-    Dead,
-    DeadSoft,
+    Inactive,
+    InactiveSoft,
     Client,
     Term1,
     Term2,
@@ -37,7 +37,7 @@ pub enum Ink {
 }
 
 /// Opacity of the tint behind one side of a partition, low enough to keep text on it legible.
-pub const PALE: f64 = 0.07;
+pub const TINT_OPACITY: f64 = 0.07;
 
 /// The color scheme of an exported picture.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -47,73 +47,99 @@ pub enum Theme {
     Dark,
 }
 
-impl Ink {
+impl ColorToken {
     /// Every token except `None`, in declaration order, with its CSS variable and its light and
     /// dark values.
-    pub const ALL: [(Ink, &'static str, [&'static str; 2]); 20] = [
-        (Ink::Paper, "var(--paper)", ["#ffffff", "#151a23"]),
-        (Ink::Panel, "var(--panel)", ["#ffffff", "#1a1f29"]),
-        (Ink::Ink, "var(--ink)", ["#1d2330", "#e8eaf0"]),
-        (Ink::Soft, "var(--soft)", ["#5b6475", "#9aa4b5"]),
-        (Ink::Line, "var(--line)", ["#dcd9d0", "#3a4252"]),
-        (Ink::Accent, "var(--accent)", ["#2f5bd7", "#86a6ff"]),
-        (Ink::Yes, "var(--yes)", ["#08704f", "#3ecf9a"]),
-        (Ink::YesSoft, "var(--yes-soft)", ["#d8f0e6", "#12352a"]),
-        (Ink::No, "var(--no)", ["#b03a0a", "#ff8a5c"]),
-        (Ink::NoSoft, "var(--no-soft)", ["#fbe3d6", "#40241a"]),
-        (Ink::Wait, "var(--wait)", ["#7a6000", "#e6c34d"]),
-        (Ink::WaitSoft, "var(--wait-soft)", ["#f7edc8", "#3a3214"]),
+    pub const ALL: [(ColorToken, &'static str, [&'static str; 2]); 20] = [
         (
-            Ink::AccentSoft,
+            ColorToken::Background,
+            "var(--paper)",
+            ["#ffffff", "#151a23"],
+        ),
+        (ColorToken::Panel, "var(--panel)", ["#ffffff", "#1a1f29"]),
+        (ColorToken::Foreground, "var(--ink)", ["#1d2330", "#e8eaf0"]),
+        (ColorToken::Muted, "var(--soft)", ["#5b6475", "#9aa4b5"]),
+        (ColorToken::Border, "var(--line)", ["#dcd9d0", "#3a4252"]),
+        (ColorToken::Accent, "var(--accent)", ["#2f5bd7", "#86a6ff"]),
+        (ColorToken::Success, "var(--yes)", ["#08704f", "#3ecf9a"]),
+        (
+            ColorToken::SuccessSoft,
+            "var(--yes-soft)",
+            ["#d8f0e6", "#12352a"],
+        ),
+        (ColorToken::Danger, "var(--no)", ["#b03a0a", "#ff8a5c"]),
+        (
+            ColorToken::DangerSoft,
+            "var(--no-soft)",
+            ["#fbe3d6", "#40241a"],
+        ),
+        (ColorToken::Pending, "var(--wait)", ["#7a6000", "#e6c34d"]),
+        (
+            ColorToken::PendingSoft,
+            "var(--wait-soft)",
+            ["#f7edc8", "#3a3214"],
+        ),
+        (
+            ColorToken::AccentSoft,
             "var(--accent-soft)",
             ["#e3eafc", "#1f2b4d"],
         ),
-        (Ink::Dead, "var(--dead)", ["#858d9b", "#6f7a8d"]),
-        (Ink::DeadSoft, "var(--dead-soft)", ["#eceae4", "#232936"]),
-        (Ink::Client, "var(--client)", ["#6b4bb8", "#b79bff"]),
-        (Ink::Term1, "var(--term-1)", ["#5f6c84", "#9aa8c0"]),
-        (Ink::Term2, "var(--term-2)", ["#a3447b", "#ee8fc4"]),
-        (Ink::Term3, "var(--term-3)", ["#17759f", "#62bfe6"]),
-        (Ink::Term4, "var(--term-4)", ["#8a5a00", "#e0b060"]),
+        (ColorToken::Inactive, "var(--dead)", ["#858d9b", "#6f7a8d"]),
+        (
+            ColorToken::InactiveSoft,
+            "var(--dead-soft)",
+            ["#eceae4", "#232936"],
+        ),
+        (ColorToken::Client, "var(--client)", ["#6b4bb8", "#b79bff"]),
+        (ColorToken::Term1, "var(--term-1)", ["#5f6c84", "#9aa8c0"]),
+        (ColorToken::Term2, "var(--term-2)", ["#a3447b", "#ee8fc4"]),
+        (ColorToken::Term3, "var(--term-3)", ["#17759f", "#62bfe6"]),
+        (ColorToken::Term4, "var(--term-4)", ["#8a5a00", "#e0b060"]),
     ];
 
-    fn known(self) -> Option<&'static (Ink, &'static str, [&'static str; 2])> {
+    fn table_entry(self) -> Option<&'static (ColorToken, &'static str, [&'static str; 2])> {
         // `None` has discriminant 0 and no entry in the table.
-        Ink::ALL.get((self as usize).checked_sub(1)?)
+        ColorToken::ALL.get((self as usize).checked_sub(1)?)
     }
 
     /// Returns the color as `#rrggbb`, or `none`.
     pub fn hex(self, theme: Theme) -> &'static str {
-        self.known()
-            .map_or("none", |(.., colours)| colours[theme as usize])
+        self.table_entry()
+            .map_or("none", |(.., colors)| colors[theme as usize])
     }
 
     /// Returns the CSS `var()` expression, which follows the page's current theme.
     pub fn css(self) -> &'static str {
-        self.known().map_or("none", |(_, variable, _)| variable)
+        self.table_entry()
+            .map_or("none", |(_, variable, _)| variable)
     }
 
-    pub fn of(tone: Tone) -> Ink {
+    pub fn from_semantic(tone: SemanticColor) -> ColorToken {
         match tone {
-            Tone::Plain => Ink::Soft,
-            Tone::Accent => Ink::Accent,
-            Tone::Yes => Ink::Yes,
-            Tone::No => Ink::No,
-            Tone::Wait => Ink::Wait,
-            Tone::Dead => Ink::Dead,
-            Tone::Client => Ink::Client,
+            SemanticColor::Neutral => ColorToken::Muted,
+            SemanticColor::Accent => ColorToken::Accent,
+            SemanticColor::Yes => ColorToken::Success,
+            SemanticColor::No => ColorToken::Danger,
+            SemanticColor::Wait => ColorToken::Pending,
+            SemanticColor::Dead => ColorToken::Inactive,
+            SemanticColor::Client => ColorToken::Client,
         }
     }
 
     /// Returns the color of a term. Terms cycle through four colors.
-    pub fn term(term: u32) -> Ink {
-        let inks = [Ink::Term1, Ink::Term2, Ink::Term3, Ink::Term4];
-        inks[term.saturating_sub(1) as usize % inks.len()]
+    pub fn for_term(term: u32) -> ColorToken {
+        let colors = [
+            ColorToken::Term1,
+            ColorToken::Term2,
+            ColorToken::Term3,
+            ColorToken::Term4,
+        ];
+        colors[term.saturating_sub(1) as usize % colors.len()]
     }
 
-    /// Returns the color of a Byzantine node's `number`th twin. Twins cycle through three colors.
-    pub fn story(number: usize) -> Ink {
-        [Ink::Term3, Ink::Term2, Ink::Term4][number % 3]
+    /// Returns the color of a Byzantine node's `index`th twin. Twins cycle through three colors.
+    pub fn for_twin(index: usize) -> ColorToken {
+        [ColorToken::Term3, ColorToken::Term2, ColorToken::Term4][index % 3]
     }
 }
 
@@ -127,7 +153,7 @@ pub enum Anchor {
 
 impl Anchor {
     /// Returns the value of the SVG `text-anchor` attribute.
-    pub fn name(self) -> &'static str {
+    pub fn svg_name(self) -> &'static str {
         match self {
             Anchor::Start => "start",
             Anchor::Middle => "middle",
@@ -140,7 +166,7 @@ impl Anchor {
 pub struct TextStyle {
     pub size: f64,
     pub anchor: Anchor,
-    pub ink: Ink,
+    pub color: ColorToken,
     pub bold: bool,
     /// Width of a background-colored outline that keeps text legible where lines pass behind it.
     pub halo: f64,
@@ -148,16 +174,16 @@ pub struct TextStyle {
 }
 
 impl TextStyle {
-    pub fn new(size: f64, anchor: Anchor, ink: Ink) -> TextStyle {
+    pub fn new(size: f64, anchor: Anchor, color: ColorToken) -> TextStyle {
         TextStyle {
             size,
             anchor,
-            ink,
+            color,
             bold: false,
             // Text in these colors is only drawn on filled shapes, where a halo would blur it.
-            halo: match ink {
-                Ink::Paper | Ink::Panel => 0.0,
-                _ => HALO,
+            halo: match color {
+                ColorToken::Background | ColorToken::Panel => 0.0,
+                _ => DEFAULT_HALO_WIDTH,
             },
             opacity: 1.0,
         }
@@ -171,48 +197,48 @@ impl TextStyle {
         TextStyle { halo, ..self }
     }
 
-    pub fn faint(self, opacity: f64) -> TextStyle {
+    pub fn with_opacity(self, opacity: f64) -> TextStyle {
         TextStyle { opacity, ..self }
     }
 }
 
-const HALO: f64 = 3.0;
+const DEFAULT_HALO_WIDTH: f64 = 3.0;
 
 /// The fill and stroke of a shape.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Paint {
-    pub fill: Ink,
-    pub stroke: Ink,
-    pub width: f64,
+    pub fill: ColorToken,
+    pub stroke: ColorToken,
+    pub stroke_width: f64,
     /// Alternating dash and gap lengths. Empty for a solid line.
     pub dashes: &'static [f64],
-    pub round: bool,
+    pub round_caps: bool,
     pub opacity: f64,
 }
 
 impl Paint {
-    pub const fn fill(fill: Ink) -> Paint {
+    pub const fn fill(fill: ColorToken) -> Paint {
         Paint {
             fill,
-            ..Paint::line(Ink::None, 0.0)
+            ..Paint::line(ColorToken::None, 0.0)
         }
     }
 
-    pub const fn line(stroke: Ink, width: f64) -> Paint {
+    pub const fn line(stroke: ColorToken, stroke_width: f64) -> Paint {
         Paint {
-            fill: Ink::None,
+            fill: ColorToken::None,
             stroke,
-            width,
+            stroke_width,
             dashes: &[],
-            round: false,
+            round_caps: false,
             opacity: 1.0,
         }
     }
 
-    pub const fn rim(self, stroke: Ink, width: f64) -> Paint {
+    pub const fn with_stroke(self, stroke: ColorToken, stroke_width: f64) -> Paint {
         Paint {
             stroke,
-            width,
+            stroke_width,
             ..self
         }
     }
@@ -221,14 +247,14 @@ impl Paint {
         Paint { dashes, ..self }
     }
 
-    pub const fn round(self) -> Paint {
+    pub const fn round_caps(self) -> Paint {
         Paint {
-            round: true,
+            round_caps: true,
             ..self
         }
     }
 
-    pub const fn faint(self, opacity: f64) -> Paint {
+    pub const fn with_opacity(self, opacity: f64) -> Paint {
         Paint { opacity, ..self }
     }
 
@@ -241,9 +267,9 @@ impl Paint {
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Shape {
-    Drawn(Outline, Paint),
+    Path(Outline, Paint),
     Text {
-        at: Point,
+        position: Point,
         text: String,
         style: TextStyle,
     },
@@ -251,28 +277,33 @@ pub enum Shape {
 
 impl Shape {
     /// Returns the estimated bounding box of a text shape, or `None` for other shapes.
-    pub fn words(&self) -> Option<Rect> {
-        let Shape::Text { at, text, style } = self else {
+    pub fn text_bounds(&self) -> Option<Rect> {
+        let Shape::Text {
+            position,
+            text,
+            style,
+        } = self
+        else {
             return None;
         };
-        let w = text_metrics::width(text, style.size);
+        let w = text_metrics::text_width(text, style.size);
         let x = match style.anchor {
-            Anchor::Start => at.x,
-            Anchor::Middle => at.x - w / 2.0,
-            Anchor::End => at.x - w,
+            Anchor::Start => position.x,
+            Anchor::Middle => position.x - w / 2.0,
+            Anchor::End => position.x - w,
         };
         Some(Rect {
             x,
-            y: at.y - style.size + 1.0,
+            y: position.y - style.size + 1.0,
             w,
             h: style.size + 2.0,
         })
     }
 }
 
-const DASHES: &[f64] = &[3.0, 5.0];
-const BOX_RIM: f64 = 1.2;
-const RIM: f64 = 1.0;
+const DASH_PATTERN: &[f64] = &[3.0, 5.0];
+const RECT_STROKE_WIDTH: f64 = 1.2;
+const POLYGON_STROKE_WIDTH: f64 = 1.0;
 
 /// A list of shapes in back-to-front order.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -295,14 +326,14 @@ impl Picture {
     }
 
     pub fn draw(&mut self, outline: Outline, paint: Paint) {
-        self.shapes.push(Shape::Drawn(outline, paint));
+        self.shapes.push(Shape::Path(outline, paint));
     }
 
     /// Draws a line. Consecutive lines with the same paint are merged into one shape.
-    pub fn line(&mut self, from: Point, to: Point, ink: Ink, width: f64, dashed: bool) {
-        let paint = Paint::line(ink, width).dashed(if dashed { DASHES } else { &[] });
-        if let Some(Shape::Drawn(Outline::Lines(lines), known)) = self.shapes.last_mut()
-            && *known == paint
+    pub fn line(&mut self, from: Point, to: Point, color: ColorToken, width: f64, dashed: bool) {
+        let paint = Paint::line(color, width).dashed(if dashed { DASH_PATTERN } else { &[] });
+        if let Some(Shape::Path(Outline::Lines(lines), last_paint)) = self.shapes.last_mut()
+            && *last_paint == paint
         {
             lines.push((from, to));
             return;
@@ -310,96 +341,133 @@ impl Picture {
         self.draw(Outline::Lines(vec![(from, to)]), paint);
     }
 
-    pub fn circle(&mut self, at: Point, r: f64, fill: Ink, stroke: Ink, width: f64) {
-        self.draw(Outline::Circle(at, r), Paint::fill(fill).rim(stroke, width));
-    }
-
-    pub fn rect(&mut self, rect: Rect, round: f64, fill: Ink, stroke: Ink) {
+    pub fn circle(
+        &mut self,
+        center: Point,
+        r: f64,
+        fill: ColorToken,
+        stroke: ColorToken,
+        width: f64,
+    ) {
         self.draw(
-            Outline::Rect(rect, round),
-            Paint::fill(fill).rim(stroke, BOX_RIM),
+            Outline::Circle(center, r),
+            Paint::fill(fill).with_stroke(stroke, width),
         );
     }
 
-    pub fn polygon(&mut self, corners: &[Point], fill: Ink, stroke: Ink) {
+    pub fn rect(&mut self, rect: Rect, corner_radius: f64, fill: ColorToken, stroke: ColorToken) {
+        self.draw(
+            Outline::Rect(rect, corner_radius),
+            Paint::fill(fill).with_stroke(stroke, RECT_STROKE_WIDTH),
+        );
+    }
+
+    pub fn polygon(&mut self, corners: &[Point], fill: ColorToken, stroke: ColorToken) {
         let outline = Outline::Polygon(corners.to_vec());
-        self.draw(outline, Paint::fill(fill).rim(stroke, RIM));
+        self.draw(
+            outline,
+            Paint::fill(fill).with_stroke(stroke, POLYGON_STROKE_WIDTH),
+        );
     }
 
     /// Draws the head of an arrow that points from `from` to `tip`.
-    pub fn head(&mut self, from: Point, tip: Point, size: f64, fill: Ink) {
-        let way = tip.minus(from).unit();
-        let back = tip.minus(way.times(size));
-        let side = way.left().times(size * 0.45);
-        self.polygon(&[tip, back.plus(side), back.minus(side)], fill, Ink::None);
+    pub fn arrowhead(&mut self, from: Point, tip: Point, size: f64, fill: ColorToken) {
+        let direction = tip.minus(from).normalize();
+        let base = tip.minus(direction.times(size));
+        let half_width = direction.perp().times(size * 0.45);
+        self.polygon(
+            &[tip, base.plus(half_width), base.minus(half_width)],
+            fill,
+            ColorToken::None,
+        );
     }
 
     /// Draws a regular polygon, rotated by a fraction of a full turn.
-    pub fn regular(&mut self, middle: Point, r: f64, corners: u32, turn: f64, fill: Ink) {
-        let corner = |i| Point::polar(middle, TAU * (turn + f64::from(i) / f64::from(corners)), r);
+    pub fn regular_polygon(
+        &mut self,
+        center: Point,
+        r: f64,
+        corners: u32,
+        rotation: f64,
+        fill: ColorToken,
+    ) {
+        let corner = |i| {
+            Point::polar(
+                center,
+                TAU * (rotation + f64::from(i) / f64::from(corners)),
+                r,
+            )
+        };
         let corners: Vec<Point> = (0..corners).map(corner).collect();
-        self.polygon(&corners, fill, Ink::Paper);
+        self.polygon(&corners, fill, ColorToken::Background);
     }
 
-    pub fn star(&mut self, middle: Point, r: f64, fill: Ink) {
+    pub fn star(&mut self, center: Point, r: f64, fill: ColorToken) {
         let corner = |i: u32| {
-            let reach = if i.is_multiple_of(2) { r } else { r * 0.45 };
-            Point::polar(middle, TAU * (f64::from(i) / 10.0 - 0.25), reach)
+            let radius = if i.is_multiple_of(2) { r } else { r * 0.45 };
+            Point::polar(center, TAU * (f64::from(i) / 10.0 - 0.25), radius)
         };
         let corners: Vec<Point> = (0..10).map(corner).collect();
-        self.polygon(&corners, fill, Ink::Paper);
+        self.polygon(&corners, fill, ColorToken::Background);
     }
 
-    pub fn cross(&mut self, middle: Point, r: f64, ink: Ink) {
-        let corner = |x: f64, y: f64| middle.plus(at(x, y));
-        self.line(corner(-r, -r), corner(r, r), ink, 1.6, false);
-        self.line(corner(-r, r), corner(r, -r), ink, 1.6, false);
+    pub fn cross(&mut self, center: Point, r: f64, color: ColorToken) {
+        let corner = |x: f64, y: f64| center.plus(point(x, y));
+        self.line(corner(-r, -r), corner(r, r), color, 1.6, false);
+        self.line(corner(-r, r), corner(r, -r), color, 1.6, false);
     }
 
-    pub fn text(&mut self, at: Point, text: &str, style: TextStyle) {
+    pub fn text(&mut self, position: Point, text: &str, style: TextStyle) {
         self.shapes.push(Shape::Text {
-            at,
+            position,
             text: text.to_owned(),
             style,
         });
     }
 
     /// Draws word-wrapped text and returns the position of the line that would follow it.
-    pub fn lines(&mut self, top: Point, text: &str, style: TextStyle, room: f64) -> Point {
-        let mut place = top;
-        for line in broken(text, style.size, room) {
-            self.text(place, &line, style);
-            place = place.plus(at(0.0, style.size * 1.4));
+    pub fn wrapped_text(
+        &mut self,
+        top: Point,
+        text: &str,
+        style: TextStyle,
+        max_width: f64,
+    ) -> Point {
+        let mut position = top;
+        for line in wrap_lines(text, style.size, max_width) {
+            self.text(position, &line, style);
+            position = position.plus(point(0.0, style.size * 1.4));
         }
-        place
+        position
     }
 }
 
 /// Wraps text greedily, breaking at spaces and next to CJK characters.
-fn broken(text: &str, size: f64, room: f64) -> Vec<String> {
+fn wrap_lines(text: &str, size: f64, max_width: f64) -> Vec<String> {
     let mut lines = Vec::new();
     let mut line = String::new();
     let mut word = String::new();
-    let wide = |c: char| ('\u{2e80}'..='\u{ffef}').contains(&c);
+    let is_cjk = |c: char| ('\u{2e80}'..='\u{ffef}').contains(&c);
     // Chinese typography forbids starting a line with closing punctuation.
-    let closes = |c: char| "，。；：！？）”、".contains(c);
-    let mut put = |line: &mut String, word: &mut String| {
-        let both = format!("{line}{word}");
-        if !line.is_empty() && text_metrics::width(both.trim_end(), size) > room {
+    let is_closing_punctuation = |c: char| "，。；：！？）”、".contains(c);
+    let mut flush_word = |line: &mut String, word: &mut String| {
+        let extended = format!("{line}{word}");
+        if !line.is_empty() && text_metrics::text_width(extended.trim_end(), size) > max_width {
             lines.push(line.trim_end().to_owned());
             line.clear();
         }
         line.push_str(word);
         word.clear();
     };
-    let mut letters = text.chars().peekable();
-    while let Some(letter) = letters.next() {
-        word.push(letter);
-        let next = letters.peek().copied();
-        let may_break =
-            next.is_none_or(|next| !closes(next) && (letter == ' ' || wide(letter) || wide(next)));
+    let mut chars = text.chars().peekable();
+    while let Some(ch) = chars.next() {
+        word.push(ch);
+        let next = chars.peek().copied();
+        let may_break = next.is_none_or(|next| {
+            !is_closing_punctuation(next) && (ch == ' ' || is_cjk(ch) || is_cjk(next))
+        });
         if may_break {
-            put(&mut line, &mut word);
+            flush_word(&mut line, &mut word);
         }
     }
     if !line.is_empty() {
@@ -413,23 +481,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_broken_where_they_may_be() {
+    fn text_wraps_at_spaces_and_cjk_characters() {
         assert_eq!(
-            broken("two short words", 10.0, 60.0),
+            wrap_lines("two short words", 10.0, 60.0),
             ["two short", "words"]
         );
         assert_eq!(
-            broken("节点停机，三票就够。", 10.0, 45.0),
+            wrap_lines("节点停机，三票就够。", 10.0, 45.0),
             ["节点停", "机，三票", "就够。"]
         );
-        assert_eq!(broken("", 10.0, 45.0), [""; 0]);
+        assert_eq!(wrap_lines("", 10.0, 45.0), [""; 0]);
     }
 
     #[test]
-    fn both_themes_have_every_ink() {
-        for (place, (ink, ..)) in Ink::ALL.into_iter().enumerate() {
-            assert_eq!(ink as usize, place + 1, "the table is in declaration order");
-            assert_ne!(ink.hex(Theme::Light), ink.hex(Theme::Dark));
+    fn color_table_is_ordered_and_differs_by_theme() {
+        for (index, (color, ..)) in ColorToken::ALL.into_iter().enumerate() {
+            assert_eq!(
+                color as usize,
+                index + 1,
+                "the table is in declaration order"
+            );
+            assert_ne!(color.hex(Theme::Light), color.hex(Theme::Dark));
         }
     }
 }

@@ -5,32 +5,38 @@ use std::fmt::Write as _;
 use qrcodegen::{QrCode, QrCodeEcc, QrSegment, Version};
 
 /// Width of the blank border that scanners require, in modules (squares).
-const QUIET: i32 = 4;
+const QUIET_ZONE: i32 = 4;
 
 /// The largest QR version that a phone can scan across a room: 117 modules per side.
-const LARGEST: u8 = 25;
+const MAX_VERSION: u8 = 25;
 
 /// The number of arbitrary bytes that fit in the largest version.
-pub const LETTERS_MAX: usize = 1_273;
+pub const MAX_BYTES: usize = 1_273;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Code {
+pub struct QrPath {
     /// Modules per side, including the quiet zone.
     pub side: u32,
     /// SVG path data for the dark modules.
-    pub dark: String,
+    pub path: String,
 }
 
 /// Encodes `text`, or returns `None` if it is too long.
-pub fn code(text: &str) -> Option<Code> {
+pub fn encode(text: &str) -> Option<QrPath> {
     let segments = QrSegment::make_segments(text);
-    let (least, largest, mask) = (Version::MIN, Version::new(LARGEST), None);
+    let (min_version, max_version, mask) = (Version::MIN, Version::new(MAX_VERSION), None);
     // The last argument raises the error correction level as far as the size allows.
-    let code =
-        QrCode::encode_segments_advanced(&segments, QrCodeEcc::Low, least, largest, mask, true);
+    let code = QrCode::encode_segments_advanced(
+        &segments,
+        QrCodeEcc::Low,
+        min_version,
+        max_version,
+        mask,
+        true,
+    );
     let code = code.ok()?;
     let size = code.size();
-    let mut dark = String::new();
+    let mut path = String::new();
     for y in 0..size {
         let mut x = 0;
         while x < size {
@@ -40,16 +46,16 @@ pub fn code(text: &str) -> Option<Code> {
                 x += 1;
             }
             if x > start {
-                let (left, top, wide) = (start + QUIET, y + QUIET, x - start);
-                write!(dark, "M{left} {top}h{wide}v1h-{wide}z")
+                let (left, top, width) = (start + QUIET_ZONE, y + QUIET_ZONE, x - start);
+                write!(path, "M{left} {top}h{width}v1h-{width}z")
                     .expect("writing to a String cannot fail");
             }
             x += 1;
         }
     }
-    Some(Code {
-        side: (size + 2 * QUIET) as u32,
-        dark,
+    Some(QrPath {
+        side: (size + 2 * QUIET_ZONE) as u32,
+        path,
     })
 }
 
@@ -58,8 +64,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_corners_are_where_readers_look() {
-        let code = code("https://quorate.example/#s=AQEEdm90ZQ").expect("the URL fits");
+    fn finder_patterns_are_in_three_corners() {
+        let code = encode("https://quorate.example/#s=AQEEdm90ZQ").expect("the URL fits");
         assert_eq!(code.side, 29 + 8);
         for (row, runs) in [
             (4, ["M4 4h7v1h-7z", "M26 4h7v1h-7z"]),
@@ -68,14 +74,14 @@ mod tests {
             (26, ["M4 26h7v1h-7z", "M4 32h7v1h-7z"]),
         ] {
             for run in runs {
-                assert!(code.dark.contains(run), "row {row} lacks {run}");
+                assert!(code.path.contains(run), "row {row} lacks {run}");
             }
         }
     }
 
     #[test]
-    fn what_is_too_long_has_none() {
-        assert!(code(&"a".repeat(LETTERS_MAX)).is_some());
-        assert_eq!(code(&"a".repeat(LETTERS_MAX + 1)), None);
+    fn oversized_input_yields_no_qr_code() {
+        assert!(encode(&"a".repeat(MAX_BYTES)).is_some());
+        assert_eq!(encode(&"a".repeat(MAX_BYTES + 1)), None);
     }
 }

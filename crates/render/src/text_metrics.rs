@@ -3,7 +3,7 @@
 //! Measuring in the browser would be exact, but slow and not testable natively.
 
 /// Returns the estimated width of `text` at font size `size`, in units.
-pub fn width(text: &str, size: f64) -> f64 {
+pub fn text_width(text: &str, size: f64) -> f64 {
     text.chars().map(advance).sum::<f64>() * size
 }
 
@@ -20,18 +20,18 @@ fn advance(c: char) -> f64 {
     }
 }
 
-/// Truncates `text` with an ellipsis if it is wider than `room`.
-pub fn shorten(text: &str, size: f64, room: f64) -> String {
-    if width(text, size) <= room {
+/// Truncates `text` with an ellipsis if it is wider than `max_width`.
+pub fn ellipsize(text: &str, size: f64, max_width: f64) -> String {
+    if text_width(text, size) <= max_width {
         return text.to_owned();
     }
-    let room = room - width("…", size);
+    let max_width = max_width - text_width("…", size);
     let mut used = 0.0;
     let mut short: String = text
         .chars()
         .take_while(|&c| {
             used += advance(c) * size;
-            used <= room
+            used <= max_width
         })
         .collect();
     short.truncate(short.trim_end().len());
@@ -44,14 +44,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_fits_stays_and_what_does_not_is_shortened() {
-        assert_eq!(shorten("x = 7", 13.0, 60.0), "x = 7");
-        let short = shorten("waiting for three more votes", 13.0, 100.0);
+    fn only_overlong_text_is_ellipsized() {
+        assert_eq!(ellipsize("x = 7", 13.0, 60.0), "x = 7");
+        let short = ellipsize("waiting for three more votes", 13.0, 100.0);
         assert!(
-            short.ends_with('…') && width(&short, 13.0) <= 100.0,
+            short.ends_with('…') && text_width(&short, 13.0) <= 100.0,
             "{short}"
         );
-        assert_eq!(shorten("等待更多选票", 10.0, 35.0), "等待…");
-        assert_eq!(shorten("long", 13.0, 0.0), "…");
+        assert_eq!(ellipsize("等待更多选票", 10.0, 35.0), "等待…");
+        assert_eq!(ellipsize("long", 13.0, 0.0), "…");
     }
 }

@@ -5,7 +5,7 @@ mod paxos;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use quorate_core::ids::Micros;
-use quorate_run::search::{Hunt, Job};
+use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_sim::scenario::catalog;
 
 fn main() {
@@ -25,10 +25,10 @@ fn paxos_stateright() {
 /// The counterexample search as the page's worker runs it, with all its passes.
 #[divan::bench(sample_count = 3, sample_size = 1)]
 fn counterexample_search(bencher: Bencher) {
-    let scenario = catalog::named("paxos-flexible").expect("the scenario exists");
+    let scenario = catalog::by_id("paxos-flexible").expect("the scenario exists");
     let search = || {
-        let job = Job::about(&scenario, Micros::ZERO).expect("the scenario is valid");
-        let mut search = Hunt::new(job).expect("the job is valid");
+        let job = SearchJob::for_scenario(&scenario, Micros::ZERO).expect("the scenario is valid");
+        let mut search = CounterexampleSearch::new(job).expect("the job is valid");
         while !search.is_done() {
             search.run_for(4_000);
         }

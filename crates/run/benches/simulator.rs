@@ -33,20 +33,20 @@ fn seek(bencher: Bencher) {
     let sample = Cell::new(1);
     bencher
         .with_inputs(|| Micros(end.0 * (sample.replace(sample.get() + 1) * 73 % 200) / 200))
-        .bench_local_values(|time| run.go_to_time(time));
+        .bench_local_values(|time| run.seek_to_time(time));
 }
 
 /// Builds the cluster's view model during the first second of an all-to-all vote of 101 nodes.
 #[divan::bench(sample_count = 100, sample_size = 1)]
 fn cluster_view(bencher: Bencher) {
     let mut scenario = catalog::vote("peer", 101);
-    scenario.clients.busy_every = Some(millis(50));
+    scenario.clients.request_interval = Some(millis(50));
     let run = RefCell::new(open_scenario(&scenario));
     bencher
         .with_inputs(|| {
             let mut run = run.borrow_mut();
-            let next = run.moment().at.plus(millis(10));
+            let next = run.position().at.saturating_add(millis(10));
             run.advance_to(next);
         })
-        .bench_local_values(|()| run.borrow().stage());
+        .bench_local_values(|()| run.borrow().cluster_view());
 }

@@ -12,17 +12,17 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_run::Run;
 use quorate_run::view_model::BranchId;
 use quorate_sim::action::Action;
-use quorate_sim::rng::{Draw, For};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::{golden_links, open_scenario, repo_path};
 
 fn main() -> io::Result<()> {
-    for ((version, table), samples) in (1..).zip(golden_links::FORMS).zip(samples()) {
+    for ((version, table), samples) in (1..).zip(golden_links::LINKS_BY_FORMAT).zip(samples()) {
         for (name, link) in samples {
             let prefix = format!("{name} ");
             if !table.lines().any(|line| line.starts_with(&prefix)) {
                 let tree = permalink::decode_tree(&link).expect("the link decodes");
-                let ends = golden_links::ends(&tree).join(" ");
+                let ends = golden_links::branch_ends(&tree).join(" ");
                 append(
                     &format!("form-{version}.txt"),
                     &format!("{name} {link} {ends}"),
@@ -32,7 +32,7 @@ fn main() -> io::Result<()> {
     }
     for (result, links) in corrupted_links() {
         let suffix = format!(" {result}");
-        if !golden_links::BROKEN
+        if !golden_links::MALFORMED_LINKS
             .lines()
             .any(|line| line.ends_with(&suffix))
         {
@@ -52,12 +52,15 @@ fn append(table: &str, line: &str) -> io::Result<()> {
 /// Returns named sample links for each format version.
 fn samples() -> [Vec<(String, String)>; 4] {
     let named = |name: &str, link: String| (name.to_owned(), link);
-    let mut first: Vec<_> = catalog::ENTRIES
+    let mut first: Vec<_> = catalog::EMBEDDED_SCENARIOS
         .iter()
         .map(|entry| named(entry.id, permalink::encode(&entry.scenario())))
         .filter(|(_, link)| link.starts_with("AQ"))
         .collect();
-    first.push(named("opening", permalink::encode(&catalog::opening())));
+    first.push(named(
+        "opening",
+        permalink::encode(&catalog::default_scenario()),
+    ));
     let protocols = quorate_run::PROTOCOLS
         .iter()
         .map(|(protocol, ..)| *protocol);
@@ -66,25 +69,28 @@ fn samples() -> [Vec<(String, String)>; 4] {
         named(protocol, permalink::encode(&scenario))
     });
     let trees = protocols.clone().flat_map(|protocol| {
-        [catalog::plain(protocol), busy(protocol)].map(|scenario| {
+        [catalog::default_for_protocol(protocol), busy(protocol)].map(|scenario| {
             let clients = scenario.clients.count;
             let name = format!("{protocol}-{clients}-branched");
-            named(&name, permalink::encode_tree(&branched(&scenario).tree()))
+            named(
+                &name,
+                permalink::encode_tree(&branched(&scenario).to_tree()),
+            )
         })
     });
     let grouped = protocols.map(|protocol| {
         let run = grouped(&busy(protocol));
         let name = format!("{protocol}-grouped");
-        named(&name, permalink::encode_tree(&run.tree()))
+        named(&name, permalink::encode_tree(&run.to_tree()))
     });
     [first, mixed.collect(), trees.collect(), grouped.collect()]
 }
 
 /// Returns a scenario whose clients continuously read and write.
 fn busy(protocol: &str) -> Scenario {
-    let mut scenario = catalog::plain(protocol);
+    let mut scenario = catalog::default_for_protocol(protocol);
     scenario.clients.count = 2;
-    scenario.clients.busy_every = Some(Micros::from_millis(150));
+    scenario.clients.request_interval = Some(Micros::from_millis(150));
     scenario.clients.read_percent = 40;
     scenario.clients.keys = 2;
     scenario.network.loss_permille = 20;
@@ -101,13 +107,13 @@ fn branched(scenario: &Scenario) -> Run {
         (700, Action::Isolate(NodeId(2))),
         (300, Action::Pause(NodeId(0))),
     ] {
-        run.go_to_time(ms(at));
+        run.seek_to_time(ms(at));
         run.act(action).expect("the nodes are up");
         run.advance_to(ms(at + 900));
     }
     let _ = run.undo();
     run.advance_to(ms(2_000));
-    run.call_lane(BranchId(1), "第一个 one")
+    run.rename_branch(BranchId(1), "第一个 one")
         .expect("the name is valid");
     run
 }
@@ -128,9 +134,9 @@ fn grouped(scenario: &Scenario) -> Run {
         (900, [0, 1].map(pause)),
         (600, [1, 2].map(kill)),
     ] {
-        run.go_to_time(ms(at));
+        run.seek_to_time(ms(at));
         run.advance_to(ms(at));
-        run.act_together(&actions).expect("the nodes are up");
+        run.act_as_group(&actions).expect("the nodes are up");
         run.advance_to(ms(at + 500));
     }
     run
@@ -146,7 +152,7 @@ fn corrupted_links() -> BTreeMap<String, Vec<String>> {
         .collect();
     let mut found: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for number in 0..400_000 {
-        let mut draw = Draw::new(number, For::Command, 11, 0);
+        let mut draw = KeyedRng::new(number, RngPurpose::Command, 11, 0);
         let mut bytes = valid[draw.between(0, valid.len() as u64 - 1) as usize].clone();
         for _ in 0..draw.between(1, 3) {
             let at = draw.between(0, bytes.len() as u64 - 1) as usize;
@@ -158,7 +164,7 @@ fn corrupted_links() -> BTreeMap<String, Vec<String>> {
             }
         }
         let link = URL_SAFE_NO_PAD.encode(&bytes);
-        let links = found.entry(golden_links::answer(&link)).or_default();
+        let links = found.entry(golden_links::open_result(&link)).or_default();
         if links.len() < LINKS_PER_RESULT {
             links.push(link);
         }

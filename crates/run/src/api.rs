@@ -3,20 +3,20 @@
 use std::cell::Ref;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
 use quorate_protocols::Protocol;
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::{Condition, Spec};
-use quorate_sim::action::Intervention;
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::view_model::{NodeStatus, ProtocolInfo};
+use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 
-use crate::branch::retention::EVENTS_OF_ALL;
+use crate::branch::retention::MAX_TOTAL_EVENTS;
 use crate::cursor::Cursor;
-use crate::open::spec_of;
-use crate::probe::{Occasion, Probe};
+use crate::open::protocol_info;
+use crate::probe::{Probe, ProbeCacheKey};
 use crate::tree::Run;
-use crate::view_model::{EventLine, Kept, MessageNo, Moment, PromiseState};
+use crate::view_model::{EventSummary, MessageId, PropertyState, Retention, RunPosition};
 
 impl Run {
     /// Returns the scenario that reproduces the current branch, including the user's actions.
@@ -28,13 +28,15 @@ impl Run {
     }
 
     /// Returns the scheduled and user actions of the current branch, in time order.
-    pub fn plan(&self) -> &[Intervention] {
+    pub fn plan(&self) -> &[TimedAction] {
         &self.branch().plan
     }
 
-    pub fn spec(&self) -> Spec {
-        let spec =
-            || spec_of(&self.scenario).expect("the scenario was validated when the run was opened");
+    pub fn spec(&self) -> ProtocolInfo {
+        let spec = || {
+            protocol_info(&self.scenario)
+                .expect("the scenario was validated when the run was opened")
+        };
         self.spec.get_or_init(spec).clone()
     }
 
@@ -45,75 +47,75 @@ impl Run {
     }
 
     /// Returns the position of the cursor.
-    pub fn moment(&self) -> Moment {
-        self.here.moment()
+    pub fn position(&self) -> RunPosition {
+        self.cursor.position()
     }
 
     /// Moves the cursor to `at`, simulating further if the branch has not reached that time.
-    pub fn come_to(&mut self, at: Micros) {
+    pub fn seek_or_simulate(&mut self, at: Micros) {
         match at < self.end().at {
-            true => self.go_to_time(at),
+            true => self.seek_to_time(at),
             false => self.advance_to(at),
         }
     }
 
     /// Moves the cursor to an exact position, simulating further if necessary (see
-    /// [`Run::run_on`]).
-    pub fn reach(&mut self, moment: Moment) {
-        if moment.at < self.moment().at {
-            self.go_to_time(moment.at);
+    /// [`Run::advance_bounded`]).
+    pub fn seek_or_simulate_position(&mut self, position: RunPosition) {
+        if position.at < self.position().at {
+            self.seek_to_time(position.at);
         }
-        self.run_on(moment.at);
+        self.advance_bounded(position.at);
         // Several events can share a timestamp; the step number disambiguates.
-        if self.moment().step > moment.step {
-            self.go_to_step(moment.step);
+        if self.position().step > position.step {
+            self.seek_to_step(position.step);
         }
     }
 
     /// Seeks to a property violation. Step 0 means that only its time is known.
-    pub fn go_to_break(&mut self, moment: Moment) {
-        match moment.step {
-            0 => self.go_to_time(moment.at),
-            step => self.go_to_step(step),
+    pub fn seek_to_violation(&mut self, position: RunPosition) {
+        match position.step {
+            0 => self.seek_to_time(position.at),
+            step => self.seek_to_step(step),
         }
     }
 
     /// Returns the furthest position simulated on the current branch.
-    pub fn end(&self) -> Moment {
-        self.branch().end.moment()
+    pub fn end(&self) -> RunPosition {
+        self.branch().end.position()
     }
 
     /// Returns the earliest position that can still be reached. Older history has been discarded.
-    pub fn beginning(&self) -> Moment {
-        self.branch().beginning()
+    pub fn earliest_position(&self) -> RunPosition {
+        self.branch().earliest_position()
     }
 
     /// Returns the time of the next event or scheduled action, if any.
     pub fn next_event_at(&self) -> Option<Micros> {
-        self.here.next_at(&self.branch().plan)
+        self.cursor.next_at(&self.branch().plan)
     }
 
     /// Returns the event with this zero-based step number on the current branch, if it is retained.
-    pub fn event(&self, step: u64) -> Option<EventLine> {
-        let known = self.branch().record.event(step).is_some();
-        known.then(|| self.event_line(step))
+    pub fn event(&self, step: u64) -> Option<EventSummary> {
+        let is_retained = self.branch().trace.event(step).is_some();
+        is_retained.then(|| self.event_summary(step))
     }
 
     /// Returns the step number of the oldest retained event.
     pub fn first_step(&self) -> u64 {
-        self.branch().record.first_step()
+        self.branch().trace.first_step()
     }
 
     /// Returns the last event before the cursor.
-    pub fn last_event(&self) -> Option<EventLine> {
-        Some(self.event_line(self.here.world.steps().checked_sub(1)?))
+    pub fn last_event(&self) -> Option<EventSummary> {
+        Some(self.event_summary(self.cursor.world.steps().checked_sub(1)?))
     }
 
     pub fn step_back(&mut self) {
         // From between two events, go back to the earlier one without undoing it.
-        let between = self.here.at > self.here.world.now();
-        let steps = self.here.world.steps();
-        self.go_to_step(if between {
+        let between_events = self.cursor.at > self.cursor.world.now();
+        let steps = self.cursor.world.steps();
+        self.seek_to_step(if between_events {
             steps
         } else {
             steps.saturating_sub(1)
@@ -121,80 +123,90 @@ impl Run {
     }
 
     /// Returns the label table that in-flight messages index into.
-    pub fn labels(&self) -> Ref<'_, [Say]> {
+    pub fn labels(&self) -> Ref<'_, [LocalizedMsg]> {
         Ref::map(self.labels.borrow(), |(_, table)| table.as_slice())
     }
 
     /// Returns the running nodes that have an election timer, each with its remaining time as a
     /// fraction of the maximum election timeout.
-    pub fn countdowns(&self) -> Vec<(NodeId, f64)> {
-        let here = &self.here;
-        let nodes = here.world.nodes.iter().enumerate();
-        let up = nodes.filter(|(_, node)| node.condition == Condition::Up);
-        let left = up.filter_map(|(id, node)| {
+    pub fn election_countdowns(&self) -> Vec<(NodeId, f64)> {
+        let cursor = &self.cursor;
+        let nodes = cursor.world.nodes.iter().enumerate();
+        let up = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
+        let remaining = up.filter_map(|(id, node)| {
             let mut timers = node.timers.iter();
-            let (due, longest) =
-                timers.find_map(|it| Some((it.due, self.protocol.election(it.timer)?)))?;
-            let left = due.minus(here.at).0 as f64 / longest.0.max(1) as f64;
-            Some((NodeId(id as u8), left.min(1.0)))
+            let (due, max_timeout) = timers.find_map(|pending| {
+                Some((
+                    pending.due,
+                    self.protocol.max_election_timeout(pending.timer)?,
+                ))
+            })?;
+            let remaining = due.saturating_sub(cursor.at).0 as f64 / max_timeout.0.max(1) as f64;
+            Some((NodeId(id as u8), remaining.min(1.0)))
         });
-        left.collect()
+        remaining.collect()
     }
 
     /// Returns the status of each of the protocol's properties at the cursor.
-    pub fn promises(&self) -> Vec<PromiseState> {
-        let promises = self.protocol.spec().promises;
+    pub fn properties(&self) -> Vec<PropertyState> {
+        let promises = self.protocol.info().properties;
         promises
             .into_iter()
-            .map(|promise| self.promise(promise))
+            .map(|property| self.property_state(property))
             .collect()
     }
 
     /// Returns the message that carried the response to a client's request, if it has arrived by
     /// the cursor.
-    pub fn answer_to(&self, client: ClientId, number: u32) -> Option<MessageNo> {
-        self.answer_of(RequestId { client, number })
+    pub fn response_message(&self, client: ClientId, number: u32) -> Option<MessageId> {
+        self.response_message_for(RequestId { client, number })
     }
 
     /// Starts an availability probe from the state at the cursor.
     pub fn probe(&self) -> Probe {
-        let Cursor { world, monitor, .. } = &self.here;
-        Probe::new(world.clone(), monitor.clone(), self.oldest())
+        let Cursor { world, monitor, .. } = &self.cursor;
+        Probe::new(
+            world.clone(),
+            monitor.clone(),
+            self.oldest_pending_request(),
+        )
     }
 
     /// Returns a key that changes whenever a new probe could give a different result.
-    pub fn occasion(&self) -> Occasion {
-        let calm_since = self.here.monitor.calm_since;
-        Occasion {
-            branch: self.lane(),
-            planned: self.here.planned,
-            calm_since,
-            waiting: self.oldest(),
-            led: self.here.monitor.led,
-            looked_again: Occasion::looked_again(self.here.at.minus(calm_since)),
+    pub fn probe_cache_key(&self) -> ProbeCacheKey {
+        let stable_since = self.cursor.monitor.last_action_at;
+        ProbeCacheKey {
+            branch: self.current_branch_id(),
+            plan_index: self.cursor.plan_index,
+            stable_since,
+            oldest_pending: self.oldest_pending_request(),
+            leader_count: self.cursor.monitor.terms_with_leader,
+            refreshes_due: ProbeCacheKey::refreshes_due(
+                self.cursor.at.saturating_sub(stable_since),
+            ),
         }
     }
 
     pub fn messages_sent(&self) -> u32 {
-        self.here.world.messages_sent()
+        self.cursor.world.messages_sent()
     }
 
     /// Returns a platform-independent hash of the execution up to the cursor.
     pub fn hash(&self) -> u64 {
-        self.here.world.hash()
+        self.cursor.world.hash()
     }
 
     /// Returns the amount of history retained. The byte count is an estimate.
-    pub fn kept(&self) -> Kept {
+    pub fn retention(&self) -> Retention {
         let bytes = self.branches.iter().map(|branch| {
-            let snapshot = size_of_val(&self.here) + 512 * usize::from(self.protocol.size());
-            branch.record.bytes() + branch.snapshots.len() * snapshot
+            let snapshot = size_of_val(&self.cursor) + 512 * usize::from(self.protocol.size());
+            branch.trace.bytes() + branch.snapshots.len() * snapshot
         });
-        Kept {
-            events: self.kept_events(),
-            most: EVENTS_OF_ALL,
+        Retention {
+            events: self.retained_events(),
+            max_events: MAX_TOTAL_EVENTS,
             bytes: bytes.sum(),
-            gone: self.branch().record.first_step(),
+            discarded: self.branch().trace.first_step(),
         }
     }
 }

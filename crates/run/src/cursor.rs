@@ -2,15 +2,15 @@
 
 use std::rc::Rc;
 
-use quorate_check::monitor::{Fact, Monitor};
+use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::Micros;
 use quorate_protocols::any::AnyProtocol;
-use quorate_sim::action::Intervention;
+use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::world::World;
 
-use crate::record::{Record, Tap};
-use crate::view_model::Moment;
+use crate::record::{Recorder, Trace};
+use crate::view_model::RunPosition;
 
 /// The simulator and property monitor at one position in a run.
 ///
@@ -21,60 +21,62 @@ pub struct Cursor {
     pub world: World<AnyProtocol>,
     pub monitor: Monitor,
     /// The number of plan entries already executed.
-    pub planned: usize,
+    pub plan_index: usize,
     /// The displayed time, which may lie between two events.
     pub at: Micros,
 }
 
 impl Cursor {
     /// Starts the cluster at time zero, writing its startup events to `record`.
-    pub fn new(protocol: Rc<AnyProtocol>, scenario: &Scenario, record: &mut Record) -> Cursor {
+    pub fn new(protocol: Rc<AnyProtocol>, scenario: &Scenario, record: &mut Trace) -> Cursor {
         let mut facts = Vec::new();
-        let mut tap = Tap {
-            record: Some(record),
+        let mut recorder = Recorder {
+            trace: Some(record),
             facts: &mut facts,
         };
-        let world = World::new(protocol, scenario, &mut tap);
-        record.work.follow(&world);
+        let world = World::new(protocol, scenario, &mut recorder);
+        record.blocks.update(&world);
         let mut monitor = Monitor::default();
-        monitor.take_in(&world, &facts);
+        monitor.observe(&world, &facts);
         Cursor {
             world,
             monitor,
-            planned: 0,
+            plan_index: 0,
             at: Micros::ZERO,
         }
     }
 
-    pub fn moment(&self) -> Moment {
-        Moment {
+    pub fn position(&self) -> RunPosition {
+        RunPosition {
             step: self.world.steps(),
             at: self.at,
         }
     }
 
     /// Returns the time of the next simulator event or plan entry, whichever is earlier.
-    pub fn next_at(&self, plan: &[Intervention]) -> Option<Micros> {
-        let planned = plan
-            .get(self.planned)
+    pub fn next_at(&self, plan: &[TimedAction]) -> Option<Micros> {
+        let scheduled = plan
+            .get(self.plan_index)
             .map(|next| next.at.max(self.world.now()));
-        match (self.world.next_at(), planned) {
-            (Some(due), Some(planned)) => Some(due.min(planned)),
-            (due, planned) => due.or(planned),
+        match (self.world.next_event_time(), scheduled) {
+            (Some(due), Some(scheduled)) => Some(due.min(scheduled)),
+            (due, scheduled) => due.or(scheduled),
         }
     }
 
     /// Returns `true` if a simulator event is still due at the current time.
-    pub fn settles(&self) -> bool {
-        self.world.next_at().is_some_and(|due| due <= self.at)
+    pub fn has_due_events(&self) -> bool {
+        self.world
+            .next_event_time()
+            .is_some_and(|due| due <= self.at)
     }
 
     /// Executes all simulator events due at the current time without recording or monitoring them.
     /// `facts` is a scratch buffer.
-    pub fn settle(&mut self, facts: &mut Vec<Fact>) {
-        while self.settles() {
-            let record = None;
-            self.world.step(&mut Tap { record, facts });
+    pub fn run_due_events(&mut self, facts: &mut Vec<MonitorEvent>) {
+        while self.has_due_events() {
+            let trace = None;
+            self.world.step(&mut Recorder { trace, facts });
         }
         facts.clear();
     }
@@ -85,33 +87,33 @@ impl Cursor {
     /// recorded again. `facts` is a scratch buffer.
     pub fn step(
         &mut self,
-        plan: &[Intervention],
-        record: &mut Record,
-        facts: &mut Vec<Fact>,
+        plan: &[TimedAction],
+        record: &mut Trace,
+        facts: &mut Vec<MonitorEvent>,
     ) -> bool {
         facts.clear();
-        let new = self.world.steps() >= record.steps();
-        let mut tap = Tap {
-            record: new.then_some(record),
+        let is_new = self.world.steps() >= record.steps();
+        let mut recorder = Recorder {
+            trace: is_new.then_some(record),
             facts,
         };
-        let moved = match (plan.get(self.planned), self.world.next_at()) {
+        let advanced = match (plan.get(self.plan_index), self.world.next_event_time()) {
             (Some(next), due) if due.is_none_or(|due| next.at < due) => {
-                self.planned += 1;
-                self.world.wait_until(next.at);
+                self.plan_index += 1;
+                self.world.advance_to(next.at);
                 // Skip inapplicable actions: the plan may have been written for other parameters.
-                let _ = self.world.act(next.action, &mut tap);
+                let _ = self.world.apply_action(next.action, &mut recorder);
                 true
             }
-            _ => self.world.step(&mut tap),
+            _ => self.world.step(&mut recorder),
         };
-        if new {
-            record.work.follow(&self.world);
+        if is_new {
+            record.blocks.update(&self.world);
         }
         if !facts.is_empty() {
-            self.monitor.take_in(&self.world, facts);
+            self.monitor.observe(&self.world, facts);
         }
         self.at = self.at.max(self.world.now());
-        moved
+        advanced
     }
 }

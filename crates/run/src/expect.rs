@@ -1,102 +1,106 @@
 //! Checks a run against the assertions in its scenario file.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Response};
 use quorate_core::say;
-use quorate_protocols::Note;
-use quorate_sim::scenario::assertions::{Event, Facts, Outcome};
-use quorate_sim::scenario::file::Expect;
-use quorate_sim::scenario::parse::shown;
+use quorate_protocols::ProtocolEvent;
+use quorate_sim::scenario::assertions::{Assertions, ExpectedEvent, ExpectedResponse};
+use quorate_sim::scenario::file::Expectations;
+use quorate_sim::scenario::parse::sanitize;
 use serde::Serialize;
 
 use crate::Run;
-use crate::probe::advice_on;
-use crate::view_model::status_line::summary;
-use crate::view_model::{PromiseState, Seen, Standing};
+use crate::probe::diagnose;
+use crate::view_model::status_line::merge_status;
+use crate::view_model::{ClientOp, PropertyState, PropertyStatus};
 
 /// Runs to `expect.until` and returns a message for every failed expectation.
 ///
 /// A violated invariant is a failure unless the file expects it.
-pub fn unmet(player: &mut Run, expect: &Expect) -> Vec<Say> {
-    player.advance_to(expect.until);
-    player.go_to_time(expect.until);
+pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<LocalizedMsg> {
+    run.advance_to(expect.until);
+    run.seek_to_time(expect.until);
     let moments = expect.moments.iter();
-    let mut unmet: Vec<Say> = moments
-        .flat_map(|facts| untrue(player, facts, expect.until))
+    let mut failures: Vec<LocalizedMsg> = moments
+        .flat_map(|facts| check_assertions_at(run, facts, expect.until))
         .collect();
-    player.go_to_time(expect.until);
-    let promises = player.promises();
-    for state in &promises {
-        let (id, stands) = (state.promise.id.as_str(), state.standing);
-        match expect.promises.get(id) {
-            Some(expected) if expected != stands.word() => {
-                unmet.push(other(id, expected, stands.word()));
+    run.seek_to_time(expect.until);
+    let properties = run.properties();
+    for state in &properties {
+        let (id, status) = (state.property.id.as_str(), state.status);
+        match expect.properties.get(id) {
+            Some(expected) if expected != status.as_str() => {
+                failures.push(mismatch(id, expected, status.as_str()));
             }
-            None if stands == Standing::Broken && state.promise.is_invariant() => {
-                unmet.push(say!("file.unmet.broken", what = id));
+            None if status == PropertyStatus::Violated && state.property.is_invariant() => {
+                failures.push(say!("file.unmet.broken", what = id));
             }
             _ => {}
         }
     }
-    for id in expect.promises.keys() {
-        if !promises.iter().any(|state| state.promise.id.as_str() == id) {
-            unmet.push(no_promise(id, &promises));
+    for id in expect.properties.keys() {
+        if !properties
+            .iter()
+            .any(|state| state.property.id.as_str() == id)
+        {
+            failures.push(unknown_property(id, &properties));
         }
     }
     if let Some(expected) = expect.answered {
-        let history = player.history(usize::MAX);
-        let answered = history
-            .iter()
-            .filter(|seen| seen.answered.is_some())
-            .count();
+        let history = run.history(usize::MAX);
+        let answered = history.iter().filter(|op| op.answered.is_some()).count();
         let found = answered as u32;
         if found != expected {
-            unmet.push(say!(
+            failures.push(say!(
                 "file.unmet.answered",
                 expected = expected,
                 found = found
             ));
         }
     }
-    let hash = format!("{:016x}", player.hash());
+    let hash = format!("{:016x}", run.hash());
     if let Some(expected) = expect.hash.as_ref().filter(|expected| **expected != hash) {
-        unmet.push(other("hash", expected, &hash));
+        failures.push(mismatch("hash", expected, &hash));
     }
-    unmet
+    failures
 }
 
 /// Checks `facts` at their own time, or at `end` if they have none, and returns the failures.
 /// Leaves the cursor at that time.
-pub fn untrue(player: &mut Run, facts: &Facts, end: Micros) -> Vec<Say> {
+pub fn check_assertions_at(run: &mut Run, facts: &Assertions, end: Micros) -> Vec<LocalizedMsg> {
     let at = facts.at.unwrap_or(end);
-    player.advance_to(at);
-    player.go_to_time(at);
-    let untrue = untrue_now(player, facts).into_iter();
-    untrue
-        .map(|why| say!("file.unmet.at", at = at, why = why))
+    run.advance_to(at);
+    run.seek_to_time(at);
+    let failures = check_assertions(run, facts).into_iter();
+    failures
+        .map(|reason| say!("file.unmet.at", at = at, why = reason))
         .collect()
 }
 
 /// Checks `facts` at the cursor and returns the failures.
-pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
-    let mut untrue = Vec::new();
-    let promises = player.promises();
-    if let Some(expected) = facts.verdict {
-        let advice = advice_on(player);
-        let found = summary(&player.stage().scene, Some(&advice), &promises)
-            .verdict
+pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
+    let mut failures = Vec::new();
+    let properties = run.properties();
+    if let Some(expected) = facts.status {
+        let diagnosis = diagnose(run);
+        let found = merge_status(&run.cluster_view().summary, Some(&diagnosis), &properties)
+            .status
             .kind;
         if found != expected {
-            untrue.push(other("verdict", &word(&expected), &word(&found)));
+            failures.push(mismatch(
+                "verdict",
+                &json_spelling(&expected),
+                &json_spelling(&found),
+            ));
         }
     }
-    let history = player.history(usize::MAX);
+    let history = run.history(usize::MAX);
     for (client, expected) in &facts.answered {
-        let its = history.iter().filter(|seen| seen.client == *client);
-        let found = its.filter(|seen| seen.answered.is_some()).count() as u32;
+        let client_ops = history.iter().filter(|op| op.client == *client);
+        let found = client_ops.filter(|op| op.answered.is_some()).count() as u32;
         if found != *expected {
-            untrue.push(say!(
+            failures.push(say!(
                 "file.unmet.answers",
                 who = *client,
                 expected = *expected,
@@ -104,23 +108,23 @@ pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
             ));
         }
     }
-    for (id, expected) in &facts.promises {
-        match promises
+    for (id, expected) in &facts.properties {
+        match properties
             .iter()
-            .find(|state| state.promise.id.as_str() == id)
+            .find(|state| state.property.id.as_str() == id)
         {
-            Some(state) if state.standing.word() == expected => {}
-            Some(state) => untrue.push(other(id, expected, state.standing.word())),
-            None => untrue.push(no_promise(id, &promises)),
+            Some(state) if state.status.as_str() == expected => {}
+            Some(state) => failures.push(mismatch(id, expected, state.status.as_str())),
+            None => failures.push(unknown_property(id, &properties)),
         }
     }
     if let Some(expected) = facts.sent {
-        let now = player.moment().at;
-        let arrows = player.arrows(expected.since, now).into_iter();
-        let sent = arrows.filter(|arrow| arrow.sent >= expected.since && !arrow.background);
+        let now = run.position().at;
+        let arrows = run.arrows(expected.since, now).into_iter();
+        let sent = arrows.filter(|arrow| arrow.sent_at >= expected.since && !arrow.background);
         let sent = sent.count();
         if sent != expected.count as usize {
-            untrue.push(other(
+            failures.push(mismatch(
                 "sent",
                 &expected.count.to_string(),
                 &sent.to_string(),
@@ -128,149 +132,183 @@ pub fn untrue_now(player: &Run, facts: &Facts) -> Vec<Say> {
         }
     }
     for expected in &facts.stored {
-        let found = player.stored(expected.node, expected.key);
+        let found = run.local_value(expected.node, expected.key);
         if found != expected.value {
-            let what = format!("stored/{}", word(&expected.node));
-            untrue.push(other(&what, &word(&expected.value), &word(&found)));
+            let field = format!("stored/{}", json_spelling(&expected.node));
+            failures.push(mismatch(
+                &field,
+                &json_spelling(&expected.value),
+                &json_spelling(&found),
+            ));
         }
     }
-    let wanted = facts.happened.iter().map(|event| (event, true));
-    let unwanted = facts.never.iter().map(|event| (event, false));
-    for (event, wanted) in wanted.chain(unwanted) {
-        let happened = happened(player, &history, event);
-        if happened != wanted {
-            untrue.push(told(event, happened));
+    let expected = facts.happened.iter().map(|event| (event, true));
+    let forbidden = facts.never.iter().map(|event| (event, false));
+    for (event, expected) in expected.chain(forbidden) {
+        let occurred = has_occurred(run, &history, event);
+        if occurred != expected {
+            failures.push(event_mismatch(event, occurred));
         }
     }
-    untrue
+    failures
 }
 
 /// Builds the error for an unknown property id, listing the valid ids.
-fn no_promise(id: &str, promises: &[PromiseState]) -> Say {
-    let known: Vec<&str> = promises
+fn unknown_property(id: &str, properties: &[PropertyState]) -> LocalizedMsg {
+    let known: Vec<&str> = properties
         .iter()
-        .map(|state| state.promise.id.as_str())
+        .map(|state| state.property.id.as_str())
         .collect();
     say!(
         "file.unmet.unknown",
-        what = shown(id).as_str(),
+        what = sanitize(id).as_str(),
         known = known.join(", ").as_str()
     )
 }
 
 /// Describes an event that unexpectedly did or did not occur. Events without a dedicated message
 /// are quoted as JSON.
-fn told(event: &Event, happened: bool) -> Say {
-    let so = u8::from(happened);
-    let (node, why) = match *event {
-        Event::Told {
+fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
+    let occurred_flag = u8::from(occurred);
+    let (node, reason) = match *event {
+        ExpectedEvent::Response {
             client,
             outcome,
             node,
         } => {
-            let what = match outcome {
-                Outcome::Done => say!("message.done"),
-                Outcome::Failed => say!("message.failed"),
-                Outcome::Unknown => say!("message.unsure"),
+            let subject = match outcome {
+                ExpectedResponse::Done => say!("message.done"),
+                ExpectedResponse::Failed => say!("message.failed"),
+                ExpectedResponse::Unknown => say!("message.unsure"),
             };
-            let why = say!("file.unmet.told", who = client, happened = so, what = what);
-            (node, why)
+            let reason = say!(
+                "file.unmet.told",
+                who = client,
+                happened = occurred_flag,
+                what = subject
+            );
+            (node, reason)
         }
-        Event::Read {
+        ExpectedEvent::Read {
             client,
             value: Some(value),
             node,
         } => {
-            let why = say!(
+            let reason = say!(
                 "file.unmet.read",
                 who = client,
-                happened = so,
+                happened = occurred_flag,
                 value = value
             );
-            (node, why)
+            (node, reason)
         }
-        Event::Decided { key, value, node } => {
-            let what = Command::Write { key, value };
-            (node, say!("file.unmet.decided", what = what, happened = so))
+        ExpectedEvent::Decided { key, value, node } => {
+            let subject = Command::Write { key, value };
+            (
+                node,
+                say!(
+                    "file.unmet.decided",
+                    what = subject,
+                    happened = occurred_flag
+                ),
+            )
         }
-        Event::Leads { node, term: None } => {
+        ExpectedEvent::Elected { node, term: None } => {
             return match node {
-                Some(node) => say!("file.unmet.led_by", node = node, happened = so),
-                None => say!("file.unmet.led", happened = so),
+                Some(node) => say!("file.unmet.led_by", node = node, happened = occurred_flag),
+                None => say!("file.unmet.led", happened = occurred_flag),
             };
         }
-        _ if happened => return say!("file.unmet.happened", what = word(event).as_str()),
-        _ => return say!("file.unmet.missing", what = word(event).as_str()),
+        _ if occurred => return say!("file.unmet.happened", what = json_spelling(event).as_str()),
+        _ => return say!("file.unmet.missing", what = json_spelling(event).as_str()),
     };
     match node {
-        Some(node) => say!("file.unmet.at_node", node = node, why = why),
-        None => why,
+        Some(node) => say!("file.unmet.at_node", node = node, why = reason),
+        None => reason,
     }
 }
 
-fn happened(player: &Run, history: &[Seen], event: &Event) -> bool {
+fn has_occurred(run: &Run, history: &[ClientOp], event: &ExpectedEvent) -> bool {
     // An unspecified node matches any node.
-    let is = |wanted: Option<NodeId>, node| wanted.is_none_or(|wanted| wanted == node);
-    let by = |wanted: Option<NodeId>, seen: &Seen| {
-        let answer = || player.message(player.answer_to(seen.client, seen.number)?);
-        wanted.is_none_or(|_| answer().and_then(|it| it.key.from.node()) == wanted)
+    let node_matches =
+        |expected: Option<NodeId>, node| expected.is_none_or(|expected| expected == node);
+    let answered_by = |expected: Option<NodeId>, op: &ClientOp| {
+        let answer = || run.message(run.response_message(op.client, op.number)?);
+        expected.is_none_or(|_| answer().and_then(|reply| reply.key.from.node()) == expected)
     };
-    let noted = |wanted, fits: &dyn Fn(Note) -> bool| {
-        let mut notes = player.notes().into_iter();
-        notes.any(|(node, note)| is(wanted, node) && fits(note))
+    let was_emitted = |expected, predicate: &dyn Fn(ProtocolEvent) -> bool| {
+        let mut notes = run.protocol_events().into_iter();
+        notes.any(|(node, note)| node_matches(expected, node) && predicate(note))
     };
     match *event {
-        Event::Read { client, value, node } => history.iter().any(|seen| {
-            let reads = seen.client == client && matches!(seen.command, Command::Read { .. });
-            let found = matches!(seen.answered, Some((_, Response::Done { value: found })) if found == value);
-            reads && found && by(node, seen)
+        ExpectedEvent::Read {
+            client,
+            value,
+            node,
+        } => history.iter().any(|op| {
+            let is_read = op.client == client && matches!(op.command, Command::Read { .. });
+            let found =
+                matches!(op.answered, Some((_, Response::Done { value: found })) if found == value);
+            is_read && found && answered_by(node, op)
         }),
-        Event::Told { client, outcome, node } => history.iter().any(|seen| {
-            let changes = seen.client == client && !matches!(seen.command, Command::Read { .. });
-            changes && seen.answered.is_some_and(|(_, it)| outcome_of(it) == Some(outcome)) && by(node, seen)
+        ExpectedEvent::Response {
+            client,
+            outcome,
+            node,
+        } => history.iter().any(|op| {
+            let is_update = op.client == client && !matches!(op.command, Command::Read { .. });
+            is_update
+                && op
+                    .answered
+                    .is_some_and(|(_, reply)| outcome_of(reply) == Some(outcome))
+                && answered_by(node, op)
         }),
-        Event::Decided { key, value, node } => {
+        ExpectedEvent::Decided { key, value, node } => {
             let write = Command::Write { key, value };
-            noted(node, &|note| match note {
-                Note::Decided { decree, .. } => decree.command == write,
-                Note::Wrote { command } => command == write,
+            was_emitted(node, &|note| match note {
+                ProtocolEvent::Decided { decree: entry, .. } => entry.command == write,
+                ProtocolEvent::WriteCommitted { command } => command == write,
                 _ => false,
             })
         }
-        Event::TakenBack { key, value, node } => {
+        ExpectedEvent::Revoked { key, value, node } => {
             let write = Command::Write { key, value };
-            noted(
+            was_emitted(
                 node,
-                &|note| matches!(note, Note::TakenBack { decree, lost: true, .. } if decree.command == write),
+                &|note| matches!(note, ProtocolEvent::Reverted { decree: entry, lost: true, .. } if entry.command == write),
             )
         }
-        Event::Leads { node, term } => noted(
+        ExpectedEvent::Elected { node, term } => was_emitted(
             node,
-            &|note| matches!(note, Note::Leads { term: led } if term.is_none_or(|term| led >= term)),
+            &|note| matches!(note, ProtocolEvent::BecameLeader { term: leader_term } if term.is_none_or(|term| leader_term >= term)),
         ),
-        Event::Overwritten { node } => noted(node, &|note| matches!(note, Note::Cleared { .. })),
+        ExpectedEvent::Truncated { node } => was_emitted(node, &|note| {
+            matches!(note, ProtocolEvent::Truncated { .. })
+        }),
     }
 }
 
-fn outcome_of(response: Response) -> Option<Outcome> {
+fn outcome_of(response: Response) -> Option<ExpectedResponse> {
     match response {
-        Response::Done { .. } | Response::Swapped { worked: true } => Some(Outcome::Done),
-        Response::Failed | Response::Swapped { worked: false } => Some(Outcome::Failed),
-        Response::Unsure => Some(Outcome::Unknown),
+        Response::Done { .. } | Response::Swapped { succeeded: true } => {
+            Some(ExpectedResponse::Done)
+        }
+        Response::Failed | Response::Swapped { succeeded: false } => Some(ExpectedResponse::Failed),
+        Response::Indeterminate => Some(ExpectedResponse::Unknown),
         Response::Redirect(_) | Response::Busy => None,
     }
 }
 
 /// Returns a value as it is spelled in a scenario file.
-fn word(what: &impl Serialize) -> String {
-    let word = serde_json::to_string(what).expect("assertion values serialize to JSON");
-    word.trim_matches('"').to_owned()
+fn json_spelling(value: &impl Serialize) -> String {
+    let json = serde_json::to_string(value).expect("assertion values serialize to JSON");
+    json.trim_matches('"').to_owned()
 }
 
-fn other(what: &str, expected: &str, found: &str) -> Say {
+fn mismatch(field: &str, expected: &str, found: &str) -> LocalizedMsg {
     say!(
         "file.unmet.other",
-        what = what,
+        what = field,
         expected = expected,
         found = found
     )

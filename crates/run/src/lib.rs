@@ -29,12 +29,12 @@ pub mod tree;
 pub mod view_model;
 pub mod worker_protocol;
 
-pub use branch::serialize::{EVENTS_AT_ONCE, Grown, open_tree, parting};
+pub use branch::serialize::{MAX_REPLAY_EVENTS, RestoredRun, last_common_position, restore_run};
 pub use cursor::Cursor;
-pub use lint_no_ops::{after_the_end, idle};
-pub use narration::{Stop, story};
-pub use open::{open, protocol_of, spec_of};
+pub use lint_no_ops::{find_late_captions, find_no_ops};
+pub use narration::{NarrationStop, narrate};
+pub use open::{build_protocol, open, protocol_info};
 pub use quorate_protocols::registry::PROTOCOLS;
 pub use tree::Run;
-pub use view_model::property_status::first_broken;
-pub use view_model::timeline::describe;
+pub use view_model::property_status::first_new_violation;
+pub use view_model::timeline::describe_action;

@@ -6,90 +6,90 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_sim::observer::Deaf;
+use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::world::World;
 
-use crate::open::{protocol_of, spec_of};
+use crate::open::{build_protocol, protocol_info};
 
-const TOLD_MAX: usize = 8;
+const MAX_WARNINGS: usize = 8;
 /// Limit on the events simulated while checking the plan.
-const EVENTS_MAX: u32 = 100_000;
+const MAX_EVENTS: u32 = 100_000;
 
 /// Returns a warning, with a JSON pointer, for each entry of a valid file that has no effect, up to
 /// a limit.
-pub fn idle(file: &ScenarioFile) -> Vec<Say> {
-    let expected = file.expect.as_ref().map(|expect| expect.until);
-    let asked = file.question.as_ref().map(|question| question.until);
-    let end = expected.or(asked);
-    let mut told = end.map_or(Vec::new(), |end| after_the_end(&file.captions, end));
-    told.extend(settings(file));
-    told.extend(passed_over(file));
-    told.truncate(TOLD_MAX);
+pub fn find_no_ops(file: &ScenarioFile) -> Vec<LocalizedMsg> {
+    let expect_end = file.expect.as_ref().map(|expect| expect.until);
+    let quiz_end = file.question.as_ref().map(|question| question.until);
+    let end = expect_end.or(quiz_end);
+    let mut told = end.map_or(Vec::new(), |end| find_late_captions(&file.captions, end));
+    told.extend(find_unused_settings(file));
+    told.extend(find_skipped_actions(file));
+    told.truncate(MAX_WARNINGS);
     told
 }
 
-fn no_effect(place: &str, why: Say) -> Say {
-    say!("file.idle", place = place, why = why)
+fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
+    say!("file.idle", place = path, why = reason)
 }
 
 /// Returns a warning for each caption scheduled after `end`.
-pub fn after_the_end(captions: &[Caption], end: Micros) -> Vec<Say> {
+pub fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg> {
     let captions = captions.iter().enumerate();
     let late = captions.filter(|(_, caption)| caption.at > end);
-    let told = late.map(|(number, _)| {
-        let place = format!("/captions/{number}");
-        no_effect(&place, say!("file.after_end", end = end))
+    let told = late.map(|(index, _)| {
+        let path = format!("/captions/{index}");
+        no_effect(&path, say!("file.after_end", end = end))
     });
     told.collect()
 }
 
 /// Reports parameters and rules that only apply with other settings, such as `votes` with a
 /// non-numeric threshold.
-fn settings(file: &ScenarioFile) -> Vec<Say> {
-    let Ok(spec) = spec_of(&file.scenario()) else {
+fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
+    let Ok(spec) = protocol_info(&file.scenario()) else {
         return Vec::new();
     };
     let hidden = spec.params.iter().filter(|param| param.hidden);
     let set = hidden.filter(|param| file.params.contains_key(param.id));
     let params = set.map(|param| format!("/params/{}", param.id));
-    let known = |id: &String| spec.rules.iter().any(|rule| rule.id == id);
-    let rules = file.broken_rules.iter().enumerate();
-    let rules = rules.filter(|(_, id)| !known(id));
-    let places = params.chain(rules.map(|(number, _)| format!("/broken_rules/{number}")));
-    let told = places.map(|place| no_effect(&place, say!("file.by_settings")));
+    let is_known = |id: &String| spec.rules.iter().any(|rule| rule.id == id);
+    let rules = file.disabled_rules.iter().enumerate();
+    let rules = rules.filter(|(_, id)| !is_known(id));
+    let paths = params.chain(rules.map(|(index, _)| format!("/broken_rules/{index}")));
+    let told = paths.map(|path| no_effect(&path, say!("file.by_settings")));
     told.collect()
 }
 
 /// Simulates the plan and reports the actions that are rejected or match no link.
-fn passed_over(file: &ScenarioFile) -> Vec<Say> {
+fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let scenario = file.scenario();
-    let Ok(protocol) = protocol_of(&scenario) else {
+    let Ok(protocol) = build_protocol(&scenario) else {
         return Vec::new();
     };
-    let mut world = World::new(Rc::new(protocol), &scenario, &mut Deaf);
+    let mut world = World::new(Rc::new(protocol), &scenario, &mut NoopObserver);
     let mut told = Vec::new();
     let mut events = 0;
-    for (number, planned) in scenario.plan.iter().enumerate() {
+    for (index, entry) in scenario.plan.iter().enumerate() {
         // Plan entries run after simulator events with the same timestamp.
-        while world.next_at().is_some_and(|due| due <= planned.at) {
-            world.step(&mut Deaf);
+        while world.next_event_time().is_some_and(|due| due <= entry.at) {
+            world.step(&mut NoopObserver);
             events += 1;
-            if events > EVENTS_MAX {
+            if events > MAX_EVENTS {
                 return told;
             }
         }
-        world.wait_until(planned.at);
-        let done = world
-            .may(&planned.action)
-            .and_then(|()| world.finds_links(&planned.action));
+        world.advance_to(entry.at);
+        let result = world
+            .validate_action(&entry.action)
+            .and_then(|()| world.check_changes_links(&entry.action));
         // An action that matches no link is still executed, as it is in a run.
-        let _ = world.act(planned.action, &mut Deaf);
-        if let Err(why) = done {
-            let place = format!("/plan/{number}");
-            told.push(no_effect(&place, why));
+        let _ = world.apply_action(entry.action, &mut NoopObserver);
+        if let Err(reason) = result {
+            let path = format!("/plan/{index}");
+            told.push(no_effect(&path, reason));
         }
     }
     told
@@ -102,34 +102,34 @@ mod tests {
 
     use super::*;
 
-    fn told(plan: &str) -> Vec<String> {
+    fn warnings(plan: &str) -> Vec<String> {
         let file = format!(
             r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{plan}]}}"#
         );
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
-        let told = idle(&file).into_iter();
-        told.map(|say| render(&say, Lang::En)).collect()
+        let told = find_no_ops(&file).into_iter();
+        told.map(|message| render(&message, Lang::En)).collect()
     }
 
     #[test]
-    fn what_does_nothing_is_told_with_its_place() {
+    fn skipped_actions_are_reported_with_their_path() {
         let plan = r#"{"at": "50ms", "action": {"kill": 9}}, {"at": "60ms", "action": {"kill": 2}},
             {"at": "70ms", "action": {"restart": 1}}, {"at": "1s", "action": {"restart": 2}}"#;
-        let told = told(plan);
+        let told = warnings(plan);
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(told[0].contains("/plan/0") && told[0].contains("no such node"));
         assert!(told[1].contains("/plan/2") && told[1].contains("not down"));
     }
 
     #[test]
-    fn what_comes_too_late_or_counts_elsewhere_is_told() {
+    fn late_captions_and_unused_params_are_reported() {
         let file = r#"{"version": 1, "protocol": "vote", "params": {"nodes": 5, "votes": 2},
             "captions": [{"at": "1s", "en": "It ends."}, {"at": "3s", "en": "Nobody sees this."}],
             "expect": {"until": "2s"}}"#;
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
-        let told: Vec<String> = idle(&file)
+        let told: Vec<String> = find_no_ops(&file)
             .iter()
-            .map(|say| render(say, Lang::En))
+            .map(|message| render(message, Lang::En))
             .collect();
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(
@@ -139,9 +139,9 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_with_the_page_does_all_that_it_says() {
-        for entry in quorate_sim::scenario::catalog::ENTRIES {
-            assert_eq!(idle(&entry.file()), [], "{}", entry.id);
+    fn bundled_scenarios_have_no_warnings() {
+        for entry in quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS {
+            assert_eq!(find_no_ops(&entry.file()), [], "{}", entry.id);
         }
     }
 }

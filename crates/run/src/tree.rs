@@ -6,29 +6,29 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
-use quorate_check::monitor::Fact;
+use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::view_model::Spec;
-use quorate_sim::action::{Action, Intervention};
+use quorate_protocols::view_model::ProtocolInfo;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::tree::{Made, Parting};
+use quorate_sim::scenario::tree::{ForkCause, ForkPoint};
 
 use crate::branch::Branch;
-use crate::branch::retention::EVENTS_OF_ALL;
-use crate::branch::serialize::EVENTS_AT_ONCE;
+use crate::branch::retention::MAX_TOTAL_EVENTS;
+use crate::branch::serialize::MAX_REPLAY_EVENTS;
 use crate::cursor::Cursor;
-use crate::probe::{Expected, Occasion};
-use crate::view_model::Moment;
+use crate::probe::{ProbeCacheKey, Prognosis};
+use crate::view_model::RunPosition;
 
 /// Whether branches on the redo stack are protected from eviction. They are not when a new action
 /// is about to clear the stack.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Redo {
-    Kept,
-    Dropped,
+pub(crate) enum RedoPolicy {
+    Keep,
+    Discard,
 }
 
 /// A recorded execution with branches and a movable cursor.
@@ -38,39 +38,39 @@ pub struct Run {
     pub(crate) scenario: Scenario,
     pub(crate) branches: Vec<Branch>,
     pub(crate) current: usize,
-    pub(crate) here: Cursor,
+    pub(crate) cursor: Cursor,
     pub(crate) revision: u64,
     /// The branch index and position from which each undo started.
-    pub(crate) undone: Vec<(usize, Moment)>,
+    pub(crate) redo_stack: Vec<(usize, RunPosition)>,
     /// The most recently deleted branch and its former index.
-    pub(crate) removed: Option<(usize, Branch)>,
+    pub(crate) last_deleted: Option<(usize, Branch)>,
     /// Scratch buffer for the monitor's input, reused between steps.
-    facts: Vec<Fact>,
+    facts: Vec<MonitorEvent>,
     /// Lazily computed protocol metadata.
-    pub(crate) spec: OnceCell<Spec>,
+    pub(crate) spec: OnceCell<ProtocolInfo>,
     /// Cached prognosis for the oldest pending request.
-    pub(crate) expected: Cell<Option<(Occasion, Expected)>>,
+    pub(crate) prognosis_cache: Cell<Option<(ProbeCacheKey, Prognosis)>>,
     /// The generation and contents of the message label table. Each message caches its index and
     /// the generation it is valid for.
-    pub(crate) labels: RefCell<(u16, Vec<Say>)>,
+    pub(crate) labels: RefCell<(u16, Vec<LocalizedMsg>)>,
 }
 
 impl Run {
     pub fn new(protocol: AnyProtocol, scenario: Scenario) -> Run {
         let protocol = Rc::new(protocol);
-        let trunk = Branch::begin(&protocol, &scenario);
+        let trunk = Branch::new(&protocol, &scenario);
         Run {
-            here: trunk.end.clone(),
+            cursor: trunk.end.clone(),
             protocol,
             scenario,
             branches: vec![trunk],
             current: 0,
             revision: 1,
-            undone: Vec::new(),
-            removed: None,
+            redo_stack: Vec::new(),
+            last_deleted: None,
             facts: Vec::new(),
             spec: OnceCell::new(),
-            expected: Cell::new(None),
+            prognosis_cache: Cell::new(None),
             labels: RefCell::new((1, Vec::new())),
         }
     }
@@ -79,227 +79,239 @@ impl Run {
         &self.branches[self.current]
     }
 
-    pub fn here(&self) -> &Cursor {
-        &self.here
+    pub fn cursor(&self) -> &Cursor {
+        &self.cursor
     }
 
     /// Executes or replays one event or plan entry. Returns `false` if there is none.
-    pub(crate) fn one_step(&mut self) -> bool {
+    pub(crate) fn execute_next(&mut self) -> bool {
         let branch = &mut self.branches[self.current];
-        let moved = self
-            .here
-            .step(&branch.plan, &mut branch.record, &mut self.facts);
-        if moved {
+        let advanced = self
+            .cursor
+            .step(&branch.plan, &mut branch.trace, &mut self.facts);
+        if advanced {
             self.revision += 1;
-            if branch.take_snapshot(&self.here) {
-                self.keep_within(EVENTS_OF_ALL);
+            if branch.snapshot_if_due(&self.cursor) {
+                self.trim_history(MAX_TOTAL_EVENTS);
             }
         }
-        moved
+        advanced
     }
 
     /// Returns `true` if the cursor is past every recorded event of the branch.
-    pub(crate) fn at_the_tip(&self) -> bool {
-        self.here.moment().step >= self.branch().record.steps()
+    pub(crate) fn is_at_tip(&self) -> bool {
+        self.cursor.position().step >= self.branch().trace.steps()
     }
 
-    fn note_end(&mut self) {
-        if self.at_the_tip() && self.here.at >= self.branch().end.at {
-            self.branches[self.current].end = self.here.clone();
+    fn update_branch_end(&mut self) {
+        if self.is_at_tip() && self.cursor.at >= self.branch().end.at {
+            self.branches[self.current].end = self.cursor.clone();
         }
     }
 
     /// Executes everything due up to and including `at`. Never moves backwards.
     pub fn advance_to(&mut self, at: Micros) {
         while self
-            .here
+            .cursor
             .next_at(&self.branch().plan)
             .is_some_and(|next| next <= at)
         {
-            self.one_step();
+            self.execute_next();
         }
-        self.here.at = self.here.at.max(at);
-        self.note_end();
+        self.cursor.at = self.cursor.at.max(at);
+        self.update_branch_end();
     }
 
-    /// Like [`Run::advance_to`], but stops after `EVENTS_AT_ONCE` events to keep the UI responsive.
+    /// Like [`Run::advance_to`], but stops after `MAX_REPLAY_EVENTS` events to keep the UI responsive.
     /// Returns `true` if `until` was reached.
-    pub fn run_on(&mut self, until: Micros) -> bool {
+    pub fn advance_bounded(&mut self, until: Micros) -> bool {
         let due = |run: &Self| {
-            let next = run.here.next_at(&run.branch().plan);
+            let next = run.cursor.next_at(&run.branch().plan);
             next.is_some_and(|next| next <= until)
         };
-        for _ in 0..EVENTS_AT_ONCE {
+        for _ in 0..MAX_REPLAY_EVENTS {
             if !due(self) {
                 self.advance_to(until);
                 return true;
             }
-            self.one_step();
+            self.execute_next();
         }
-        self.note_end();
+        self.update_branch_end();
         false
     }
 
     /// Advances by one event, passing over plan entries that have no effect.
-    pub fn step_on(&mut self) {
-        let steps = self.here.world.steps();
-        while self.here.world.steps() == steps {
-            if !self.one_step() {
+    pub fn step_forward(&mut self) {
+        let steps = self.cursor.world.steps();
+        while self.cursor.world.steps() == steps {
+            if !self.execute_next() {
                 return;
             }
         }
-        self.note_end();
+        self.update_branch_end();
     }
 
     /// Restores the latest snapshot that satisfies `before`, unless the cursor also satisfies it
     /// and is closer. The caller replays from there.
-    fn seek(&mut self, before: &dyn Fn(&Cursor) -> bool) {
+    fn restore_snapshot(&mut self, before: &dyn Fn(&Cursor) -> bool) {
         let snapshots = &self.branch().snapshots;
-        let found = snapshots.partition_point(before).saturating_sub(1);
-        let nearer =
-            before(&self.here) && self.here.moment().step >= snapshots[found].moment().step;
-        if !nearer {
-            self.here = snapshots[found].clone();
+        let index = snapshots.partition_point(before).saturating_sub(1);
+        let cursor_is_closer =
+            before(&self.cursor) && self.cursor.position().step >= snapshots[index].position().step;
+        if !cursor_is_closer {
+            self.cursor = snapshots[index].clone();
         }
         self.revision += 1;
     }
 
     /// Seeks to the position after `step` events, clamped to the retained history.
-    pub fn go_to_step(&mut self, step: u64) {
-        let last = self.branch().record.steps();
+    pub fn seek_to_step(&mut self, step: u64) {
+        let last = self.branch().trace.steps();
         let step = step.clamp(self.branch().snapshots[0].world.steps(), last);
-        self.seek(&|cursor| cursor.world.steps() <= step && cursor.at == cursor.world.now());
-        while self.here.world.steps() < step && self.one_step() {}
-        self.here.at = self.here.world.now();
+        self.restore_snapshot(&|cursor| {
+            cursor.world.steps() <= step && cursor.at == cursor.world.now()
+        });
+        while self.cursor.world.steps() < step && self.execute_next() {}
+        self.cursor.at = self.cursor.world.now();
     }
 
     /// Seeks to a time, clamped to the retained history.
-    pub fn go_to_time(&mut self, at: Micros) {
+    pub fn seek_to_time(&mut self, at: Micros) {
         let at = at
             .min(self.branch().end.at)
             .max(self.branch().snapshots[0].at);
-        self.seek(&|cursor| cursor.at <= at);
+        self.restore_snapshot(&|cursor| cursor.at <= at);
         self.advance_to(at);
     }
 
     /// Seeks to an exact position, which may lie between events with the same timestamp.
-    fn seek_moment(&mut self, moment: Moment) {
-        self.here = self.branch().snapshots[0].clone();
-        self.go_to_step(moment.step);
-        let at = moment.at.min(self.branch().end.at);
-        let next = self.here.next_at(&self.branch().plan);
+    fn seek_to_position(&mut self, position: RunPosition) {
+        self.cursor = self.branch().snapshots[0].clone();
+        self.seek_to_step(position.step);
+        let at = position.at.min(self.branch().end.at);
+        let next = self.cursor.next_at(&self.branch().plan);
         if next.is_some_and(|next| next < at) {
             // The branch has not been simulated that far yet.
             self.advance_to(at);
         }
-        self.here.at = self.here.at.max(at);
+        self.cursor.at = self.cursor.at.max(at);
     }
 
     /// Seeks to just before plan entry `index`, which must have been executed and still be
     /// retained.
-    fn seek_before(&mut self, index: usize) {
+    fn seek_before_action(&mut self, index: usize) {
         let at = self.branch().plan[index].at;
-        self.seek(&|cursor| cursor.planned <= index);
-        let due_first = |here: &Cursor| here.world.next_at().is_some_and(|due| due <= at);
-        while (self.here.planned < index || due_first(&self.here)) && self.one_step() {}
-        self.here.at = at;
+        self.restore_snapshot(&|cursor| cursor.plan_index <= index);
+        let has_earlier_event =
+            |cursor: &Cursor| cursor.world.next_event_time().is_some_and(|due| due <= at);
+        while (self.cursor.plan_index < index || has_earlier_event(&self.cursor))
+            && self.execute_next()
+        {}
+        self.cursor.at = at;
     }
 
     /// Returns `true` if the branch has a user action, a child's fork point or its own fork point
     /// after the cursor.
-    fn goes_on(&self) -> bool {
-        let here = &self.here;
-        let begins = self.branch().parting.map(|parting| parting.moment.at);
-        let mut partings = self.branches.iter().filter_map(|branch| branch.parting);
-        let left_later = partings.any(|parting| {
-            let shared = parting.shared + usize::from(parting.made == Made::Without);
-            parting.parent == self.current && (shared > here.planned || parting.moment.at > here.at)
+    fn has_later_changes(&self) -> bool {
+        let cursor = &self.cursor;
+        let forked_at = self
+            .branch()
+            .fork_point
+            .map(|fork_point| fork_point.position.at);
+        let mut fork_points = self.branches.iter().filter_map(|branch| branch.fork_point);
+        let has_later_fork = fork_points.any(|fork_point| {
+            let shared =
+                fork_point.shared_len + usize::from(fork_point.cause == ForkCause::Omitted);
+            fork_point.parent == self.current
+                && (shared > cursor.plan_index || fork_point.position.at > cursor.at)
         });
-        let done_later = self.branch().by_hand.last() >= Some(&here.planned);
-        left_later || done_later || begins > Some(here.at)
+        let has_later_action = self.branch().user_actions.last() >= Some(&cursor.plan_index);
+        has_later_fork || has_later_action || forked_at > Some(cursor.at)
     }
 
     /// Performs a user action at the cursor, forking a new branch if the cursor is in the past.
     ///
     /// An inapplicable action, such as killing a node that is down, returns an error and changes
     /// nothing.
-    pub fn act(&mut self, action: Action) -> Result<(), Say> {
-        self.act_together(&[action])
+    pub fn act(&mut self, action: Action) -> Result<(), LocalizedMsg> {
+        self.act_as_group(&[action])
     }
 
-    fn do_now(&mut self, action: Action) -> Result<(), Say> {
+    fn perform_action(&mut self, action: Action) -> Result<(), LocalizedMsg> {
         // Simulator events due at this instant run first; later user actions stay on the old
         // branch. Validate on a clone so that a rejection leaves the run unchanged.
-        let mut then = self.here.clone();
-        then.settle(&mut self.facts);
-        then.world.may(&action)?;
-        then.world.finds_links(&action)?;
-        let in_the_past = then.world.steps() < self.branch().record.steps();
+        let mut scratch = self.cursor.clone();
+        scratch.run_due_events(&mut self.facts);
+        scratch.world.validate_action(&action)?;
+        scratch.world.check_changes_links(&action)?;
+        let in_the_past = scratch.world.steps() < self.branch().trace.steps();
         // A deserialized branch may have actions beyond the point simulated so far.
-        let forks = in_the_past || self.goes_on();
-        if forks {
-            self.room_for_a_branch(Redo::Dropped)?;
+        let must_fork = in_the_past || self.has_later_changes();
+        if must_fork {
+            self.ensure_branch_capacity(RedoPolicy::Discard)?;
         }
-        while self.here.settles() {
-            self.one_step();
+        while self.cursor.has_due_events() {
+            self.execute_next();
         }
-        if forks {
-            self.fork(Made::Did);
+        if must_fork {
+            self.fork(ForkCause::Added);
         }
-        let planned = self.here.planned;
-        let intervention = Intervention {
-            at: self.here.at,
+        let index = self.cursor.plan_index;
+        let timed_action = TimedAction {
+            at: self.cursor.at,
             action,
         };
         let branch = &mut self.branches[self.current];
-        branch.plan.insert(planned, intervention);
-        branch.by_hand.push(planned);
-        self.undone.clear();
-        self.one_step();
-        self.branches[self.current].end = self.here.clone();
+        branch.plan.insert(index, timed_action);
+        branch.user_actions.push(index);
+        self.redo_stack.clear();
+        self.execute_next();
+        self.branches[self.current].end = self.cursor.clone();
         Ok(())
     }
 
     /// Performs several actions as one undo step, stopping at the first that is rejected.
-    pub fn act_together(&mut self, actions: &[Action]) -> Result<(), Say> {
-        let begun = self.here.planned;
-        let done = actions.iter().try_for_each(|action| self.do_now(*action));
-        let together = begun..self.here.planned;
-        if together.len() > 1 {
-            self.branches[self.current].together.push(together);
+    pub fn act_as_group(&mut self, actions: &[Action]) -> Result<(), LocalizedMsg> {
+        let start = self.cursor.plan_index;
+        let result = actions
+            .iter()
+            .try_for_each(|action| self.perform_action(*action));
+        let group = start..self.cursor.plan_index;
+        if group.len() > 1 {
+            self.branches[self.current].undo_groups.push(group);
         }
-        done
+        result
     }
 
     /// Forks at the cursor and switches to the new branch. The caller must have made room for it.
-    pub(crate) fn fork(&mut self, made: Made) {
-        let parting = Parting {
+    pub(crate) fn fork(&mut self, kind: ForkCause) {
+        let fork_point = ForkPoint {
             parent: self.current,
-            moment: self.here.moment(),
-            shared: self.here.planned,
-            made,
+            position: self.cursor.position(),
+            shared_len: self.cursor.plan_index,
+            cause: kind,
         };
-        let branch = self.branch().part(parting, &self.here);
+        let branch = self.branch().fork(fork_point, &self.cursor);
         self.branches.push(branch);
         self.current = self.branches.len() - 1;
         self.revision += 1;
-        self.keep_within(EVENTS_OF_ALL);
+        self.trim_history(MAX_TOTAL_EVENTS);
     }
 
     /// Switches to the branch with this index, keeping the time where possible.
     pub fn switch_to(&mut self, branch: usize) {
         if branch < self.branches.len() && branch != self.current {
-            let at = self.here.at;
-            self.go_back_to(branch);
-            self.here = self.branch().snapshots[0].clone();
-            self.go_to_time(at);
+            let at = self.cursor.at;
+            self.activate_branch(branch);
+            self.cursor = self.branch().snapshots[0].clone();
+            self.seek_to_time(at);
         }
     }
 
     /// Makes a branch current and protects it from eviction. Does not move the cursor.
-    fn go_back_to(&mut self, branch: usize) {
+    fn activate_branch(&mut self, branch: usize) {
         self.current = branch;
-        self.branches[branch].left_behind = false;
+        self.branches[branch].evictable = false;
     }
 
     /// Returns `true` if the current branch has executed a user action, which [`Run::undo`] would revert.
@@ -309,60 +321,62 @@ impl Run {
 
     fn last_user_action(&self) -> Option<usize> {
         let branch = self.branch();
-        let mut actions = branch.by_hand.iter().copied();
-        actions.rfind(|index| *index < branch.end.planned)
+        let mut actions = branch.user_actions.iter().copied();
+        actions.rfind(|index| *index < branch.end.plan_index)
     }
 
     /// Switches to a branch without the last user action or action group, just before it happened.
     ///
     /// On error the cursor does not move.
-    pub fn undo(&mut self) -> Result<(), Say> {
-        let nothing = || say!("toast.nothing_to_undo");
+    pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
+        let nothing_to_undo = || say!("toast.nothing_to_undo");
         let branch = self.branch();
-        let last = self.last_user_action().ok_or_else(nothing)?;
+        let last = self.last_user_action().ok_or_else(nothing_to_undo)?;
         // A branch with user actions that have not yet executed must not be evicted.
-        let is_spent = branch.by_hand.last() == Some(&last);
-        let mut together = branch.together.iter();
-        let index = together
-            .find(|them| them.contains(&last))
-            .map_or(last, |them| them.start);
-        let from;
-        match branch.parting {
+        let all_executed = branch.user_actions.last() == Some(&last);
+        let mut groups = branch.undo_groups.iter();
+        let index = groups
+            .find(|group| group.contains(&last))
+            .map_or(last, |group| group.start);
+        let origin;
+        match branch.fork_point {
             // The action created this branch, so the parent already lacks it.
-            Some(parting) if (parting.made, parting.shared) == (Made::Did, index) => {
-                from = (self.current, self.here.moment());
-                self.go_back_to(parting.parent);
-                self.seek_moment(parting.moment);
+            Some(fork_point)
+                if (fork_point.cause, fork_point.shared_len) == (ForkCause::Added, index) =>
+            {
+                origin = (self.current, self.cursor.position());
+                self.activate_branch(fork_point.parent);
+                self.seek_to_position(fork_point.position);
             }
             _ => {
-                if branch.snapshots[0].planned > index {
+                if branch.snapshots[0].plan_index > index {
                     return Err(say!("refused.let_go"));
                 }
-                self.room_for_a_branch(Redo::Kept)?;
-                from = (self.current, self.here.moment());
-                self.seek_before(index);
-                self.fork(Made::Without);
+                self.ensure_branch_capacity(RedoPolicy::Keep)?;
+                origin = (self.current, self.cursor.position());
+                self.seek_before_action(index);
+                self.fork(ForkCause::Omitted);
             }
         }
-        self.branches[from.0].left_behind = is_spent;
-        self.undone.push(from);
+        self.branches[origin.0].evictable = all_executed;
+        self.redo_stack.push(origin);
         Ok(())
     }
 
     /// Returns to where the last undo started. Returns `false` if there is nothing to redo.
     pub fn redo(&mut self) -> bool {
-        let Some((branch, moment)) = self.undone.pop() else {
+        let Some((branch, position)) = self.redo_stack.pop() else {
             return false;
         };
-        let here = self.branch();
-        let is_without = |it: &Parting| it.made == Made::Without;
-        if let Some(parting) = here.parting.filter(is_without) {
+        let current = self.branch();
+        let is_undo_fork = |fork_point: &ForkPoint| fork_point.cause == ForkCause::Omitted;
+        if let Some(fork_point) = current.fork_point.filter(is_undo_fork) {
             // A branch created by undo is disposable until the user acts on it.
-            let untouched = here.by_hand.last() < Some(&parting.shared);
-            self.branches[self.current].left_behind = untouched;
+            let untouched = current.user_actions.last() < Some(&fork_point.shared_len);
+            self.branches[self.current].evictable = untouched;
         }
-        self.go_back_to(branch);
-        self.seek_moment(moment);
+        self.activate_branch(branch);
+        self.seek_to_position(position);
         true
     }
 }

@@ -4,23 +4,23 @@
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::search::counterexample::Finding;
+use crate::search::counterexample::Counterexample;
 use crate::search::coverage::Coverage;
-use crate::search::driver::Progress;
-use crate::search::job::Job;
-use crate::sweep::{Sent, Summary};
+use crate::search::driver::SearchProgress;
+use crate::search::job::SearchJob;
+use crate::sweep::{EncodedSweep, SweepSummary};
 
 /// A command from the page to the worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum ToWorker {
     /// Starts a search, abandoning any work in progress.
-    Begin(Job),
+    StartSearch(SearchJob),
     Pause,
-    GoOn,
+    Resume,
     /// Stops and reports the coverage so far.
     Stop,
     /// Runs each scenario with the given number of seeds. Can be paused and stopped like a search.
-    Sweep(Vec<Sent>, u32),
+    Sweep(Vec<EncodedSweep>, u32),
 }
 
 /// A report from the worker to the page.
@@ -29,12 +29,12 @@ pub enum FromWorker {
     /// The worker is listening. Commands sent earlier were lost.
     Ready,
     /// Search progress and the worker's total memory use in bytes.
-    Progress(Progress, u64),
+    Progress(SearchProgress, u64),
     /// A counterexample was found. The worker pauses until it is resumed.
-    Found(Finding),
+    Found(Counterexample),
     Done(Coverage),
     /// The summary of each sweep so far, and the number of completed runs.
-    Swept(Vec<Summary>, u32),
+    SweepProgress(Vec<SweepSummary>, u32),
     /// The worker cannot continue; holds the error message.
     Failed(String),
 }

@@ -5,60 +5,60 @@ use quorate_run::worker_protocol::ToWorker;
 
 /// A side effect, returned by the session and executed by the UI.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Effect {
+pub enum BrowserEffect {
     /// Copies `text`, which is `link` or HTML that embeds it, to the clipboard. The result is
     /// reported with [`ShareIntent::Copied`].
     ///
     /// [`ShareIntent::Copied`]: crate::share::ShareIntent::Copied
-    Copy {
+    CopyToClipboard {
         link: String,
         text: String,
     },
     /// Replaces the URL in the address bar.
-    ShowLink(String),
+    SetUrl(String),
     /// Saves `text` as a file. The result is reported with [`FilesIntent::Saved`].
     ///
     /// [`FilesIntent::Saved`]: crate::files::FilesIntent::Saved
-    Save {
+    SaveFile {
         name: String,
         text: String,
     },
-    ChooseFile,
+    OpenFilePicker,
     /// Fetches a file hosted alongside the page.
     Fetch(String),
     /// Makes a screen reader announcement.
-    Announce(News),
+    Announce(Announcement),
     /// Removes focus from the focused button, so that the following key presses reach the page's
     /// shortcuts.
-    LeaveButton,
+    BlurButton,
     /// Enters or leaves full-screen mode.
     FullScreen(bool),
     /// Applies a changed language or theme to the document.
-    Restyle,
+    ApplyPreferences,
     /// The active run was replaced.
-    NewRun,
+    RunReplaced,
     /// The view was switched.
-    Entered,
-    OpenSpeaker,
+    ViewChanged,
+    OpenSpeakerWindow,
     /// Reloads the page to activate a new version of the app.
-    TakeUpdate,
+    InstallUpdate,
     /// Starts the search worker with this number. Several workers can run in parallel.
     StartWorker(usize),
-    TellWorker(usize, ToWorker),
+    PostToWorker(usize, ToWorker),
     /// Terminates a worker, which frees its memory.
-    EndWorker(usize),
-    EndWorkers,
+    TerminateWorker(usize),
+    TerminateAllWorkers,
     /// Forwards an unbound key to the embedding page.
-    PassOn(String),
+    ForwardKey(String),
 }
 
 /// A screen reader announcement, made in addition to the status line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum News {
+pub enum Announcement {
     /// Describes the current selection.
-    Choice,
+    Selection,
     /// Describes the most recent event.
-    Event,
+    LastEvent,
     /// A fixed message.
-    Words(TextKey),
+    Text(TextKey),
 }

@@ -2,21 +2,21 @@
 
 use std::rc::Rc;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_course::Content;
-use quorate_course::exercise::coding::{self, ProgramTask};
+use quorate_course::exercise::coding::{self, CodingTask};
 use quorate_course::lecture::{self, Lecture};
-use quorate_course::lesson::verify::unproven_beats;
-use quorate_course::lesson::{self, Kind, Lesson};
-use quorate_render::export::options::{What, scenario_text};
+use quorate_course::lesson::verify::verify_steps;
+use quorate_course::lesson::{self, FileKind, Lesson};
+use quorate_render::export::options::{ExportKind, scenario_text};
 use quorate_run::Run;
-use quorate_run::expect::unmet;
+use quorate_run::expect::check_expectations;
 use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::quiz::Story;
+use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{parse, permalink};
 
-use crate::course::position::Learning;
-use crate::{ActiveRun, Effect};
+use crate::course::position::CoursePosition;
+use crate::{ActiveRun, BrowserEffect};
 
 /// Lessons and lectures with more steps are not checked against their runs: it would block the page.
 const MAX_CHECKED_STEPS: usize = 10;
@@ -25,15 +25,15 @@ const MAX_CHECKED_STEPS: usize = 10;
 pub enum FilesIntent {
     Close,
     /// Opens the dialog with this export format selected.
-    Make(What),
+    Export(ExportKind),
     /// Shows the browser's file picker.
-    Choose,
+    Browse,
     /// The contents of a file that was picked, dropped or fetched.
     Read(Rc<[u8]>),
     /// A file could not be read or written.
-    Refused(Say),
+    Failed(LocalizedMsg),
     /// A file is being dragged over the page, or no longer is.
-    HeldOver(bool),
+    Dragging(bool),
     /// Saves the scenario without opening the dialog.
     Save,
     /// Reports whether the file with this name was saved.
@@ -44,72 +44,77 @@ pub enum FilesIntent {
 
 /// The scenario file that a run was opened from.
 #[derive(Clone)]
-pub struct Opened {
+pub struct OpenedScenario {
     pub file: Rc<ScenarioFile>,
     /// The file's failed assertions, if it has assertions and they were checked.
-    pub unmet: Option<Vec<Say>>,
+    pub failed_assertions: Option<Vec<LocalizedMsg>>,
     /// Warnings about entries that have no effect.
-    pub idle: Vec<Say>,
+    pub warnings: Vec<LocalizedMsg>,
     /// The file's narration, encoded for links.
-    pub story: Option<String>,
+    pub narration: Option<String>,
 }
 
-impl Opened {
+impl OpenedScenario {
     /// Checks the file's assertions, unless its run takes too long, and lints it.
-    fn check(file: ScenarioFile, source: &[u8]) -> Opened {
-        let unmet = file.expect.as_ref().and_then(|expect| {
+    fn check(file: ScenarioFile, source: &[u8]) -> OpenedScenario {
+        let failed_assertions = file.expect.as_ref().and_then(|expect| {
             let mut run = quorate_run::open(&file.scenario()).ok()?;
-            run.run_on(expect.until).then(|| unmet(&mut run, expect))
+            run.advance_bounded(expect.until)
+                .then(|| check_expectations(&mut run, expect))
         });
-        let mut idle = quorate_run::idle(&file);
-        idle.extend(parse::slips(source));
-        Opened {
-            unmet,
-            idle,
-            ..Opened::unchecked(file)
+        let mut warnings = quorate_run::find_no_ops(&file);
+        warnings.extend(parse::lint(source));
+        OpenedScenario {
+            failed_assertions,
+            warnings,
+            ..OpenedScenario::unchecked(file)
         }
     }
 
-    pub(crate) fn unchecked(file: ScenarioFile) -> Opened {
-        Opened {
-            story: permalink::encode_story(&Story::of(&file)),
+    pub(crate) fn unchecked(file: ScenarioFile) -> OpenedScenario {
+        OpenedScenario {
+            narration: permalink::encode_narration(&Narration::from_file(&file)),
             file: Rc::new(file),
-            unmet: None,
-            idle: Vec::new(),
+            failed_assertions: None,
+            warnings: Vec::new(),
         }
     }
 
     pub(crate) fn has_warnings(&self) -> bool {
-        !self.idle.is_empty() || self.unmet.as_ref().is_some_and(|unmet| !unmet.is_empty())
+        !self.warnings.is_empty()
+            || self
+                .failed_assertions
+                .as_ref()
+                .is_some_and(|failures| !failures.is_empty())
     }
 }
 
 /// A file that was parsed and validated. Warnings are meant for its author, so fetched files have none.
 pub(crate) enum Document {
     Scenario {
-        opened: Opened,
+        opened: OpenedScenario,
         /// The file's question, as a lesson of one step.
-        question: Option<Learning>,
+        question: Option<CoursePosition>,
     },
     Lesson {
-        start: Learning,
-        warning: Option<Say>,
+        start: CoursePosition,
+        warning: Option<LocalizedMsg>,
     },
     /// A lecture to add to the lecture editor.
     Lecture {
         lecture: Lecture,
-        warning: Option<Say>,
+        warning: Option<LocalizedMsg>,
     },
     /// A lecture that the URL asks to present.
     FetchedLecture {
         lecture: Lecture,
         slide: usize,
     },
-    Exercise(Content<ProgramTask>),
+    Exercise(Content<CodingTask>),
 }
 
 /// A file that the URL asks for.
-struct Fetch {
+struct PendingFetch {
     /// The step or slide to start at, from 0.
     start: usize,
     /// The URL's directory, with a trailing slash. Links in the file are relative to it.
@@ -117,21 +122,21 @@ struct Fetch {
 }
 
 #[derive(Default)]
-pub struct Files {
+pub struct FileState {
     /// The export format last asked for, and the serial number of that request.
-    export_request: (What, u32),
-    error: Option<Say>,
+    export_request: (ExportKind, u32),
+    error: Option<LocalizedMsg>,
     is_dragging: bool,
-    fetch: Option<Fetch>,
+    fetch: Option<PendingFetch>,
 }
 
-impl Files {
-    pub fn export_request(&self) -> (What, u32) {
+impl FileState {
+    pub fn export_request(&self) -> (ExportKind, u32) {
         self.export_request
     }
 
     /// Why the last file operation failed.
-    pub fn error(&self) -> Option<&Say> {
+    pub fn error(&self) -> Option<&LocalizedMsg> {
         self.error.as_ref()
     }
 
@@ -140,11 +145,11 @@ impl Files {
         self.is_dragging
     }
 
-    pub(crate) fn request_export(&mut self, format: What) {
+    pub(crate) fn request_export(&mut self, format: ExportKind) {
         self.export_request = (format, self.export_request.1 + 1);
     }
 
-    pub(crate) fn set_error(&mut self, error: Option<Say>) {
+    pub(crate) fn set_error(&mut self, error: Option<LocalizedMsg>) {
         self.error = error;
     }
 
@@ -152,10 +157,10 @@ impl Files {
         self.is_dragging = is_dragging;
     }
 
-    pub(crate) fn fetch(&mut self, url: &str, start: usize) -> Effect {
+    pub(crate) fn fetch(&mut self, url: &str, start: usize) -> BrowserEffect {
         let folder = url[..url.rfind('/').map_or(0, |slash| slash + 1)].to_owned();
-        self.fetch = Some(Fetch { start, folder });
-        Effect::Fetch(url.to_owned())
+        self.fetch = Some(PendingFetch { start, folder });
+        BrowserEffect::Fetch(url.to_owned())
     }
 
     /// Forgets the file that the URL asked for. Returns `true` if there was one.
@@ -163,47 +168,48 @@ impl Files {
         self.fetch.take().is_some()
     }
 
-    pub(crate) fn read(&mut self, bytes: &[u8]) -> Result<Document, Say> {
+    pub(crate) fn read(&mut self, bytes: &[u8]) -> Result<Document, LocalizedMsg> {
         self.is_dragging = false;
-        match lesson::kind_of(bytes) {
-            Kind::Lesson => self.read_lesson(bytes),
-            Kind::Lecture => self.read_lecture(bytes),
-            Kind::Task => coding::open(bytes).map(Document::Exercise),
-            Kind::Scenario => {
+        match lesson::detect_kind(bytes) {
+            FileKind::Lesson => self.read_lesson(bytes),
+            FileKind::Lecture => self.read_lecture(bytes),
+            FileKind::Task => coding::open(bytes).map(Document::Exercise),
+            FileKind::Scenario => {
                 let file = parse::scenario_file(bytes)?;
                 quorate_run::open(&file.scenario())?;
                 self.error = None;
-                let question = lesson::of_question(&file).and_then(|it| lesson::open(it).ok());
+                let question =
+                    lesson::from_quiz(&file).and_then(|lesson| lesson::open(lesson).ok());
                 Ok(Document::Scenario {
                     question: question.map(check_lesson),
-                    opened: Opened::check(file, bytes),
+                    opened: OpenedScenario::check(file, bytes),
                 })
             }
         }
     }
 
-    fn read_lesson(&mut self, bytes: &[u8]) -> Result<Document, Say> {
+    fn read_lesson(&mut self, bytes: &[u8]) -> Result<Document, LocalizedMsg> {
         let lesson = lesson::parse(&String::from_utf8_lossy(bytes))?;
         let (lesson, warning) = match &self.fetch {
-            Some(fetch) => (lesson.in_folder(&fetch.folder), None),
+            Some(fetch) => (lesson.resolve_next(&fetch.folder), None),
             None => {
-                let warning = first_warning(lesson.idle(), bytes);
+                let warning = first_warning(lesson.find_no_ops(), bytes);
                 (lesson, warning)
             }
         };
-        let learning = check_lesson(lesson::open(lesson)?);
-        let start = learning.at_moment(self.fetch.take().map_or(0, |fetch| fetch.start));
+        let position = check_lesson(lesson::open(lesson)?);
+        let start = position.at_slide(self.fetch.take().map_or(0, |fetch| fetch.start));
         Ok(Document::Lesson { start, warning })
     }
 
-    fn read_lecture(&mut self, bytes: &[u8]) -> Result<Document, Say> {
+    fn read_lecture(&mut self, bytes: &[u8]) -> Result<Document, LocalizedMsg> {
         let lecture = lecture::parse(bytes)?;
-        if let Some(Fetch { start: slide, .. }) = self.fetch.take() {
+        if let Some(PendingFetch { start: slide, .. }) = self.fetch.take() {
             return Ok(Document::FetchedLecture { lecture, slide });
         }
-        let mut warnings = lecture.idle();
-        if lecture.moments.len() <= MAX_CHECKED_STEPS {
-            warnings.extend(lecture.unproven(Run::run_on));
+        let mut warnings = lecture.find_no_ops();
+        if lecture.slides.len() <= MAX_CHECKED_STEPS {
+            warnings.extend(lecture.verify(Run::advance_bounded));
         }
         let warning = first_warning(warnings, bytes);
         Ok(Document::Lecture { lecture, warning })
@@ -211,23 +217,23 @@ impl Files {
 }
 
 /// Checks a lesson's claims against its runs and returns its start.
-fn check_lesson(lesson: Content<Lesson>) -> Learning {
-    let mut learning = Learning::start(lesson);
-    if learning.lesson.beats.len() <= MAX_CHECKED_STEPS {
-        learning.unproven = unproven_beats(&learning.lesson, Run::run_on).into();
+fn check_lesson(lesson: Content<Lesson>) -> CoursePosition {
+    let mut position = CoursePosition::start(lesson);
+    if position.lesson.steps.len() <= MAX_CHECKED_STEPS {
+        position.failed_claims = verify_steps(&position.lesson, Run::advance_bounded).into();
     }
-    learning
+    position
 }
 
-fn first_warning(warnings: Vec<Say>, source: &[u8]) -> Option<Say> {
-    warnings.into_iter().chain(parse::slips(source)).next()
+fn first_warning(warnings: Vec<LocalizedMsg>, source: &[u8]) -> Option<LocalizedMsg> {
+    warnings.into_iter().chain(parse::lint(source)).next()
 }
 
 /// Returns the effect that saves the run as a scenario file.
-pub(crate) fn save_scenario(stage: &ActiveRun) -> Effect {
-    let run = stage.run();
-    Effect::Save {
+pub(crate) fn save_scenario(active: &ActiveRun) -> BrowserEffect {
+    let run = active.run();
+    BrowserEffect::SaveFile {
         name: format!("quorate-{}.json", run.spec().id),
-        text: scenario_text(run, stage.file().map(Rc::as_ref), stage.layout, true),
+        text: scenario_text(run, active.file().map(Rc::as_ref), active.layout, true),
     }
 }

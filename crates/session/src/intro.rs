@@ -7,101 +7,101 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_run::view_model::Stage;
+use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
 
-use crate::course::position::Learning;
+use crate::course::position::CoursePosition;
 use crate::input::commands;
-use crate::intersection::OverlapIntent;
+use crate::intersection::IntersectionIntent;
 use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
 
 /// Simulated time at which the intro starts, so that the counter is already well above zero.
-const BEGINS: Micros = Micros::from_millis(2_500);
+const START_TIME: Micros = Micros::from_millis(2_500);
 /// Real time before the first call to action, which lets the user read the description first.
-const INVITES_MS: f64 = 1_900.0;
+const HINT_DELAY_MS: f64 = 1_900.0;
 /// Schedule of the idle demonstration, in real time: a node crashes, it restarts, and the cycle
 /// repeats.
-const FAILS_MS: f64 = 8_200.0;
-const RETURNS_MS: f64 = 13_400.0;
-const ANEW_MS: f64 = 19_000.0;
+const DEMO_CRASH_MS: f64 = 8_200.0;
+const DEMO_RESTART_MS: f64 = 13_400.0;
+const DEMO_PERIOD_MS: f64 = 19_000.0;
 
 /// The user's progress through the intro.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Intro {
     /// The user has interacted with the cluster, which ends the idle demonstration.
-    touched: bool,
+    has_interacted: bool,
     /// Real time since the start of the current demonstration cycle.
     idle_ms: f64,
     /// The node that the idle demonstration has crashed.
-    failed: Option<NodeId>,
+    demo_crashed_node: Option<NodeId>,
     /// A majority of nodes has been down at some point.
-    has_waited: bool,
+    has_lost_quorum: bool,
     /// A majority has been up again since then.
-    came_back: bool,
-    was_cut: bool,
+    has_regained_quorum: bool,
+    was_partitioned: bool,
 }
 
 /// The tone in which a prompt is styled.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Mood {
-    Plain,
-    Good,
-    Waits,
+pub enum PromptTone {
+    Neutral,
+    Success,
+    Blocked,
 }
 
 /// The sentence shown under the intro, with the hints that accompany it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Told {
-    pub mood: Mood,
-    pub what: Say,
+pub struct IntroPrompt {
+    pub tone: PromptTone,
+    pub headline: LocalizedMsg,
     /// A follow-up sentence.
-    pub more: Option<Say>,
+    pub detail: Option<LocalizedMsg>,
     /// Offer a link to the explanation of quorum intersection.
-    pub why: bool,
+    pub offers_explanation: bool,
     /// Show where to click, because the user has not clicked a node yet.
-    pub touch: bool,
+    pub shows_click_hint: bool,
     /// Show how to draw a partition line through the network.
-    pub draw: bool,
+    pub shows_partition_hint: bool,
 }
 
-impl Told {
-    fn new(mood: Mood, what: Say) -> Told {
-        Told {
-            mood,
-            what,
-            more: None,
-            why: false,
-            touch: false,
-            draw: false,
+impl IntroPrompt {
+    fn new(tone: PromptTone, headline: LocalizedMsg) -> IntroPrompt {
+        IntroPrompt {
+            tone,
+            headline,
+            detail: None,
+            offers_explanation: false,
+            shows_click_hint: false,
+            shows_partition_hint: false,
         }
     }
 
-    fn and(mut self, more: Say) -> Told {
-        self.more = Some(more);
+    fn with_detail(mut self, detail: LocalizedMsg) -> IntroPrompt {
+        self.detail = Some(detail);
         self
     }
 
-    fn with_explanation(mut self) -> Told {
-        self.why = true;
+    fn with_explanation(mut self) -> IntroPrompt {
+        self.offers_explanation = true;
         self
     }
 }
 
 /// Opens the intro's run.
-pub fn open(learning: Learning) -> ActiveRun {
-    let scenario = catalog::named("one-number").expect("the intro scenario is built in");
+pub fn open(position: CoursePosition) -> ActiveRun {
+    let scenario = catalog::by_id("one-number").expect("the intro scenario is built in");
     let mut run = quorate_run::open(&scenario).expect("built-in scenarios are valid");
-    run.run_on(BEGINS);
-    let mut stage = ActiveRun::new(Rc::new(scenario), run, learning);
-    stage.mode = RunMode::Intro(Intro::default());
-    stage
+    run.advance_bounded(START_TIME);
+    let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+    active.mode = RunMode::Intro(Intro::default());
+    active
 }
 
 /// How the intro handles an intent.
-pub(crate) enum Response {
+pub(crate) enum IntroResponse {
     /// Handle this intent as usual.
     Forward(Intent),
     Ignore,
@@ -112,130 +112,150 @@ pub(crate) enum Response {
 
 impl Intro {
     /// Returns the sentence to show.
-    pub(crate) fn prompt(&self, stage: &Stage, playing: bool) -> Told {
-        let on = stage.up();
-        let need = stage.nodes.len() / 2 + 1;
-        let is_cut = stage.is_split();
+    pub(crate) fn prompt(&self, cluster: &ClusterView, playing: bool) -> IntroPrompt {
+        let up = cluster.running_nodes();
+        let quorum_size = cluster.nodes.len() / 2 + 1;
+        let is_partitioned = cluster.is_partitioned();
         if !playing {
-            return Told::new(Mood::Plain, say!("welcome.paused")).and(say!("welcome.space"));
+            return IntroPrompt::new(PromptTone::Neutral, say!("welcome.paused"))
+                .with_detail(say!("welcome.space"));
         }
-        if is_cut {
-            let sizes = stage.islands.iter().map(|side| side.intersection(on).len());
-            let most = sizes.max().unwrap_or_default();
-            let rest = on.len() - most;
-            return match usize::from(most) >= need {
+        if is_partitioned {
+            let sizes = cluster
+                .components
+                .iter()
+                .map(|side| side.intersection(up).len());
+            let largest_side = sizes.max().unwrap_or_default();
+            let rest = up.len() - largest_side;
+            return match usize::from(largest_side) >= quorum_size {
                 true => {
-                    let told = Told::new(
-                        Mood::Good,
-                        say!("welcome.side_goes_on", n = u32::from(most)),
+                    let prompt = IntroPrompt::new(
+                        PromptTone::Success,
+                        say!("welcome.side_goes_on", n = u32::from(largest_side)),
                     );
                     match rest {
-                        0 => told,
-                        rest => told.and(say!("welcome.side_waits", n = u32::from(rest))),
+                        0 => prompt,
+                        rest => prompt.with_detail(say!("welcome.side_waits", n = u32::from(rest))),
                     }
                 }
-                false => {
-                    Told::new(Mood::Waits, say!("welcome.both_wait")).and(say!("welcome.neither"))
-                }
+                false => IntroPrompt::new(PromptTone::Blocked, say!("welcome.both_wait"))
+                    .with_detail(say!("welcome.neither")),
             }
             .with_explanation();
         }
-        match usize::from(on.len()) {
-            0 => Told::new(Mood::Waits, say!("welcome.all_off")).and(say!("welcome.disks")),
-            on if on < need => {
-                let told = Told::new(Mood::Waits, say!("welcome.waits"));
-                let more = match self.came_back {
-                    false => say!("welcome.too_few_on", n = on as u32),
-                    true => say!("welcome.too_few", n = on as u32),
+        match usize::from(up.len()) {
+            0 => IntroPrompt::new(PromptTone::Blocked, say!("welcome.all_off"))
+                .with_detail(say!("welcome.disks")),
+            up if up < quorum_size => {
+                let prompt = IntroPrompt::new(PromptTone::Blocked, say!("welcome.waits"));
+                let detail = match self.has_regained_quorum {
+                    false => say!("welcome.too_few_on", n = up as u32),
+                    true => say!("welcome.too_few", n = up as u32),
                 };
-                told.and(more)
+                prompt.with_detail(detail)
             }
-            _ if self.failed.is_some() => Told::new(Mood::Plain, say!("welcome.failed"))
-                .and(say!("welcome.goes_on_by_itself")),
-            _ if self.was_cut => Told::new(Mood::Good, say!("welcome.whole")).with_explanation(),
-            5 if self.has_waited => Told {
-                draw: true,
-                ..Told::new(Mood::Plain, say!("welcome.all_on"))
-                    .and(say!("welcome.draw"))
+            _ if self.demo_crashed_node.is_some() => {
+                IntroPrompt::new(PromptTone::Neutral, say!("welcome.failed"))
+                    .with_detail(say!("welcome.goes_on_by_itself"))
+            }
+            _ if self.was_partitioned => {
+                IntroPrompt::new(PromptTone::Success, say!("welcome.whole")).with_explanation()
+            }
+            5 if self.has_lost_quorum => IntroPrompt {
+                shows_partition_hint: true,
+                ..IntroPrompt::new(PromptTone::Neutral, say!("welcome.all_on"))
+                    .with_detail(say!("welcome.draw"))
                     .with_explanation()
             },
-            _ if self.has_waited => Told::new(Mood::Good, say!("welcome.kept"))
-                .and(say!("welcome.others"))
-                .with_explanation(),
-            3 => Told::new(Mood::Plain, say!("welcome.still")).and(say!("welcome.one_more")),
-            4 => Told::new(Mood::Plain, say!("welcome.goes_on")).and(say!("welcome.another")),
-            _ if self.touched => Told::new(Mood::Plain, say!("welcome.how_many")),
+            _ if self.has_lost_quorum => {
+                IntroPrompt::new(PromptTone::Success, say!("welcome.kept"))
+                    .with_detail(say!("welcome.others"))
+                    .with_explanation()
+            }
+            3 => IntroPrompt::new(PromptTone::Neutral, say!("welcome.still"))
+                .with_detail(say!("welcome.one_more")),
+            4 => IntroPrompt::new(PromptTone::Neutral, say!("welcome.goes_on"))
+                .with_detail(say!("welcome.another")),
+            _ if self.has_interacted => {
+                IntroPrompt::new(PromptTone::Neutral, say!("welcome.how_many"))
+            }
             _ => {
-                let told = Told::new(Mood::Plain, say!("welcome.five"));
-                match self.idle_ms > INVITES_MS {
-                    true => Told {
-                        touch: true,
-                        ..told.and(say!("welcome.try"))
+                let prompt = IntroPrompt::new(PromptTone::Neutral, say!("welcome.five"));
+                match self.idle_ms > HINT_DELAY_MS {
+                    true => IntroPrompt {
+                        shows_click_hint: true,
+                        ..prompt.with_detail(say!("welcome.try"))
                     },
-                    false => told,
+                    false => prompt,
                 }
             }
         }
     }
 
     /// Reinterprets an intent: the intro has no tools, and a click switches a node off or on.
-    pub(crate) fn respond(&mut self, intent: Intent, stage: &Stage, has_overlay: bool) -> Response {
-        let is_split = stage.is_split();
+    pub(crate) fn respond(
+        &mut self,
+        intent: Intent,
+        cluster: &ClusterView,
+        has_overlay: bool,
+    ) -> IntroResponse {
+        let is_partitioned = cluster.is_partitioned();
         let action = match intent {
-            Intent::View(View::Learn) => return Response::StartCourse,
+            Intent::View(View::Learn) => return IntroResponse::StartCourse,
             Intent::View(View::Present) => {
-                return Response::Forward(Intent::Learn(LearnIntent::Lecture(None)));
+                return IntroResponse::Forward(Intent::Learn(LearnIntent::StartLecture(None)));
             }
-            intent if has_overlay => return Response::Forward(intent),
-            Intent::Select(Selection::Node(node)) if self.failed == Some(node) => None,
-            Intent::Select(Selection::Node(node)) => commands::kill(stage, node),
-            Intent::Act(Action::Split(nodes)) => Some(Action::Split(nodes)),
-            Intent::Select(Selection::Link(..)) | Intent::Splitting(_) if is_split => {
+            intent if has_overlay => return IntroResponse::Forward(intent),
+            Intent::Select(Selection::Node(node)) if self.demo_crashed_node == Some(node) => None,
+            Intent::Select(Selection::Node(node)) => commands::toggle_crash(cluster, node),
+            Intent::Act(Action::Partition(nodes)) => Some(Action::Partition(nodes)),
+            Intent::Select(Selection::Link(..)) | Intent::PartitionMode(_) if is_partitioned => {
                 Some(Action::HealAll)
             }
-            Intent::Splitting(true) => {
-                Some(Action::Split([3, 4].map(NodeId).into_iter().collect()))
+            Intent::PartitionMode(true) => {
+                Some(Action::Partition([3, 4].map(NodeId).into_iter().collect()))
             }
             // A line that separates no nodes, or a click on the background.
-            Intent::ActTogether(_) | Intent::Select(_) => return Response::Ignore,
-            intent => return Response::Forward(intent),
+            Intent::ActTogether(_) | Intent::Select(_) => return IntroResponse::Ignore,
+            intent => return IntroResponse::Forward(intent),
         };
         // The first interaction ends the demonstration and reverts its failure.
-        self.touched = true;
-        let restart = self.failed.take().map(Action::Restart);
-        let replaces_split = is_split && matches!(action, Some(Action::Split(_)));
-        let heal = replaces_split.then_some(Action::HealAll);
-        Response::Act([restart, heal, action].into_iter().flatten().collect())
+        self.has_interacted = true;
+        let restart = self.demo_crashed_node.take().map(Action::Restart);
+        let replaces_partition = is_partitioned && matches!(action, Some(Action::Partition(_)));
+        let heal = replaces_partition.then_some(Action::HealAll);
+        IntroResponse::Act([restart, heal, action].into_iter().flatten().collect())
     }
 
     /// Advances the demonstration that runs until the user interacts. Returns its next action when due.
     pub(crate) fn tick(
         &mut self,
         frame_ms: f64,
-        stage: &Stage,
+        cluster: &ClusterView,
         playing: bool,
         reduced_motion: bool,
     ) -> Option<Action> {
-        let has_quorum = usize::from(stage.up().len()) * 2 > stage.nodes.len();
-        self.came_back |= self.has_waited && has_quorum;
-        self.has_waited |= !has_quorum;
-        self.was_cut |= stage.is_split();
-        if self.touched || !playing {
+        let has_quorum = usize::from(cluster.running_nodes().len()) * 2 > cluster.nodes.len();
+        self.has_regained_quorum |= self.has_lost_quorum && has_quorum;
+        self.has_lost_quorum |= !has_quorum;
+        self.was_partitioned |= cluster.is_partitioned();
+        if self.has_interacted || !playing {
             return None;
         }
         let before = self.idle_ms;
         let now = before + frame_ms.min(100.0);
         self.idle_ms = now;
-        let passes = |at: f64| before < at && at <= now && !reduced_motion;
-        if passes(FAILS_MS) {
-            let is_follower = |node: &NodeId| stage.scene.coordinator != Some(*node);
-            self.failed = (0..5).rev().map(NodeId).find(is_follower);
-            return self.failed.map(Action::Kill);
+        let passes =
+            |threshold_ms: f64| before < threshold_ms && threshold_ms <= now && !reduced_motion;
+        if passes(DEMO_CRASH_MS) {
+            let is_follower = |node: &NodeId| cluster.summary.coordinator != Some(*node);
+            self.demo_crashed_node = (0..5).rev().map(NodeId).find(is_follower);
+            return self.demo_crashed_node.map(Action::Kill);
         }
-        if passes(RETURNS_MS) {
-            return self.failed.take().map(Action::Restart);
+        if passes(DEMO_RESTART_MS) {
+            return self.demo_crashed_node.take().map(Action::Restart);
         }
-        if passes(ANEW_MS) {
+        if passes(DEMO_PERIOD_MS) {
             self.idle_ms = 0.0;
         }
         None
@@ -246,9 +266,9 @@ impl Intro {
 pub(crate) fn key_binding(key: &str, has_panel: bool) -> Option<Intent> {
     Some(match key {
         " " => Intent::TogglePlay,
-        "s" => Intent::Splitting(true),
-        "o" => Intent::Overlap(OverlapIntent::Why),
-        "/" => Intent::Use(Tool::Library),
+        "s" => Intent::PartitionMode(true),
+        "o" => Intent::Intersection(IntersectionIntent::OpenTutorial),
+        "/" => Intent::OpenTool(Tool::Library),
         "f" => Intent::View(View::Present),
         "escape" if has_panel => Intent::Panel(None),
         _ => {

@@ -1,6 +1,6 @@
 //! Application state and logic, independent of the browser.
 //!
-//! [`Session::update`] applies an [`Intent`] and returns the [`Effect`]s that only a browser can perform.
+//! [`Session::update`] applies an [`Intent`] and returns the [`BrowserEffect`]s that only a browser can perform.
 //! [`Session::frame`] advances time. The UI renders from `&Session` and cannot change it in any other way.
 //!
 //! Each feature module owns its state and logic and does not depend on [`Session`], which routes intents
@@ -25,17 +25,17 @@ pub mod startup;
 pub mod storage;
 pub mod toast;
 
-pub use active_run::branches::BranchSheet;
+pub use active_run::branches::BranchDialogState;
 pub use active_run::mode::{PointerMode, RunMode};
-pub use active_run::{ActiveRun, Shown};
-pub use effect::{Effect, News};
+pub use active_run::{ActiveRun, PanelData};
+pub use effect::{Announcement, BrowserEffect};
 pub use input::intent::{
-    Arm, Intent, LaneIntent, LearnIntent, Panel, Selection, Side, Theme, Tool, View,
+    BranchIntent, Intent, LearnIntent, Panel, PendingTool, Selection, Side, Theme, Tool, View,
 };
 pub use modal::Modal;
 pub use session::Session;
-pub use startup::Arrival;
-pub use startup::saved_state::Left;
+pub use startup::StartupParams;
+pub use startup::saved_state::SavedState;
 pub use storage::Storage;
 use toast::ToastKind;
 

@@ -1,7 +1,7 @@
 //! The modal dialog that is open, if any.
 
-use crate::active_run::branches::BranchSheet;
-use crate::share::Sharing;
+use crate::active_run::branches::BranchDialogState;
+use crate::share::ShareState;
 
 /// At most one modal dialog is open: opening another replaces it.
 #[derive(Clone, PartialEq, Default)]
@@ -12,9 +12,9 @@ pub enum Modal {
     Library,
     /// The list of slides in the current lecture or lesson.
     SlideList,
-    Share(Box<Sharing>),
+    Share(Box<ShareState>),
     Files,
-    Branches(BranchSheet),
+    Branches(BranchDialogState),
     Search,
     LectureEditor,
 }
@@ -35,16 +35,16 @@ impl Modal {
         }
     }
 
-    pub fn sharing(&self) -> Option<&Sharing> {
+    pub fn share_state(&self) -> Option<&ShareState> {
         match self {
             Modal::Share(sharing) => Some(sharing),
             _ => None,
         }
     }
 
-    pub fn branches(&self) -> Option<BranchSheet> {
+    pub fn branches(&self) -> Option<BranchDialogState> {
         match self {
-            Modal::Branches(sheet) => Some(*sheet),
+            Modal::Branches(dialog) => Some(*dialog),
             _ => None,
         }
     }

@@ -40,7 +40,7 @@ impl Preferences {
     }
 
     pub fn set_lang(&mut self, lang: Lang, storage: &dyn Storage) {
-        storage.set(storage::LANGUAGE, lang.tag());
+        storage.set(storage::LANGUAGE_KEY, lang.tag());
         self.saved_lang = lang;
         self.lang = lang;
     }
@@ -51,7 +51,7 @@ impl Preferences {
     }
 
     pub fn set_theme(&mut self, theme: Theme, storage: &dyn Storage) {
-        storage.set(storage::THEME, theme.word());
+        storage.set(storage::THEME_KEY, theme.id());
         self.theme = theme;
     }
 
@@ -64,7 +64,7 @@ impl Preferences {
         match key {
             "l" => Some(Intent::Language(self.lang.other())),
             "t" => Some(Intent::Theme(self.theme.next())),
-            "?" => Some(Intent::Use(Tool::Help)),
+            "?" => Some(Intent::OpenTool(Tool::Help)),
             _ => None,
         }
     }

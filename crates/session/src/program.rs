@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::params::ParamValue;
-use quorate_python::bytecode::place;
+use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
 use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};
@@ -15,7 +15,7 @@ use crate::Storage;
 use crate::course::coding::Exercise;
 
 /// The name of the parameter that holds the source code.
-pub const PROGRAM: &str = "program";
+pub const PROGRAM_PARAM: &str = "program";
 
 /// Storage key of the last program written outside an exercise.
 const STORAGE_KEY: &str = "quorate-program";
@@ -27,24 +27,24 @@ const DEBOUNCE_MS: f64 = 400.0;
 pub struct Draft {
     pub text: Rc<str>,
     /// Why the draft cannot run, and on which line.
-    pub error: Option<(u32, Say)>,
+    pub error: Option<(u32, LocalizedMsg)>,
     remaining_ms: f64,
 }
 
 #[derive(Default)]
-pub struct Editor {
+pub struct ProgramEditor {
     draft: Option<Draft>,
 }
 
-impl Editor {
+impl ProgramEditor {
     pub fn draft(&self) -> Option<&Draft> {
         self.draft.as_ref()
     }
 
     pub(crate) fn edit(&mut self, text: Rc<str>) {
         let error = compile(&text).err().map(|error| {
-            let (line, _) = place(&text, error.at.0);
-            (line as u32, error.why)
+            let (line, _) = line_column(&text, error.offset.0);
+            (line as u32, error.message)
         });
         self.draft = Some(Draft {
             text,
@@ -82,12 +82,12 @@ impl Editor {
         let draft = self.draft.take()?;
         let key = exercise.map_or(STORAGE_KEY.to_owned(), Exercise::storage_key);
         storage.set(&key, &draft.text);
-        let text = ParamValue::Word(draft.text.to_string());
-        scenario.params.insert(PROGRAM.to_owned(), text);
+        let text = ParamValue::Text(draft.text.to_string());
+        scenario.params.insert(PROGRAM_PARAM.to_owned(), text);
         match quorate_run::open(&scenario) {
             Ok(run) => Some((scenario, run)),
-            Err(why) => {
-                let error = Some((1, why));
+            Err(error) => {
+                let error = Some((1, error));
                 self.draft = Some(Draft { error, ..draft });
                 None
             }
@@ -97,28 +97,30 @@ impl Editor {
 
 /// Returns a scenario with the user's last program, or with the default program.
 pub(crate) fn saved_scenario(storage: &dyn Storage) -> Scenario {
-    let mut scenario = catalog::plain("own");
+    let mut scenario = catalog::default_for_protocol("own");
     if let Some(text) = storage.get(STORAGE_KEY) {
-        let text = ParamValue::Word(text);
-        scenario.params.insert(PROGRAM.to_owned(), text);
+        let text = ParamValue::Text(text);
+        scenario.params.insert(PROGRAM_PARAM.to_owned(), text);
     }
     // A program saved by an older version may no longer compile.
     if quorate_run::open(&scenario).is_ok() {
         scenario
     } else {
-        catalog::plain("own")
+        catalog::default_for_protocol("own")
     }
 }
 
 /// Returns a warning if the program lacks something that clients need.
-pub fn lacks(text: &str) -> Option<TextKey> {
+pub fn missing_handler_warning(text: &str) -> Option<TextKey> {
     let program = compile(text).ok()?;
-    let has = |name| program.method_named(name).is_some();
+    let has_method = |name| program.method_named(name).is_some();
     match program.method_named("write") {
-        Some(write) if !program.may_say_yes(write) => Some(key!("own.unconfirmed")),
+        Some(write) if !program.may_return_true(write) => Some(key!("own.unconfirmed")),
         // Single-value consensus reports its result through `decide`.
-        Some(_) => (!has("read") && !text.contains("decide(")).then_some(key!("own.no_read")),
+        Some(_) => {
+            (!has_method("read") && !text.contains("decide(")).then_some(key!("own.no_read"))
+        }
         // Some programs only elect a leader or take a lock.
-        None => (!has("start") && !has("swap")).then_some(key!("own.no_write")),
+        None => (!has_method("start") && !has_method("swap")).then_some(key!("own.no_write")),
     }
 }

@@ -2,111 +2,113 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 
 use crate::Intent;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ToastKind {
     Info,
-    Refused,
+    Error,
     /// A property was violated.
-    Broke,
+    Violation,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Toast {
     pub id: u32,
     pub kind: ToastKind,
-    pub text: Say,
+    pub text: LocalizedMsg,
     /// The label and intent of the toast's button.
     pub action: Option<(TextKey, Intent)>,
     /// Remaining display time. Infinite for a toast that must be closed explicitly.
-    pub left_ms: f64,
+    pub remaining_ms: f64,
 }
 
 /// Adding a toast beyond this limit evicts the oldest.
-const TOASTS_MAX: usize = 3;
+const MAX_TOASTS: usize = 3;
 
 /// The active toasts, oldest first.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Toasts {
-    shown: Vec<Toast>,
+    active: Vec<Toast>,
     next_id: u32,
 }
 
 impl Toasts {
-    pub fn add(&mut self, kind: ToastKind, text: Say, action: Option<(TextKey, Intent)>) {
+    pub fn add(&mut self, kind: ToastKind, text: LocalizedMsg, action: Option<(TextKey, Intent)>) {
         // Replace a toast with the same text, so that key repeat does not create duplicates.
-        self.shown.retain(|toast| toast.text != text);
-        if self.shown.len() == TOASTS_MAX {
-            self.shown.remove(0);
+        self.active.retain(|toast| toast.text != text);
+        if self.active.len() == MAX_TOASTS {
+            self.active.remove(0);
         }
         self.next_id += 1;
-        self.shown.push(Toast {
+        self.active.push(Toast {
             id: self.next_id,
             kind,
             text,
-            left_ms: if action.is_some() { 12_000.0 } else { 6_000.0 },
+            remaining_ms: if action.is_some() { 12_000.0 } else { 6_000.0 },
             action,
         });
     }
 
-    pub(crate) fn error(&mut self, text: Say) {
-        self.add(ToastKind::Refused, text, None);
+    pub(crate) fn error(&mut self, text: LocalizedMsg) {
+        self.add(ToastKind::Error, text, None);
     }
 
     /// Reports a change of run, with a button that returns to the previous one.
-    pub(crate) fn offer_previous_run(&mut self, text: Say) {
-        let undo = Some((key!("toast.take_back"), Intent::TakeBackReopen));
+    pub(crate) fn offer_previous_run(&mut self, text: LocalizedMsg) {
+        let undo = Some((key!("toast.take_back"), Intent::RestorePreviousRun));
         self.add(ToastKind::Info, text, undo);
     }
 
     /// Adds an error that stays until the user closes it or opens another run.
-    pub fn add_to_read(&mut self, text: Say) {
-        self.add(ToastKind::Refused, text, None);
-        if let Some(toast) = self.shown.last_mut() {
-            toast.left_ms = f64::INFINITY;
+    pub fn add_persistent(&mut self, text: LocalizedMsg) {
+        self.add(ToastKind::Error, text, None);
+        if let Some(toast) = self.active.last_mut() {
+            toast.remaining_ms = f64::INFINITY;
         }
     }
 
     pub fn clear(&mut self) {
-        self.shown.clear();
+        self.active.clear();
     }
 
     /// Dismisses all toasts that would expire on their own.
-    pub fn read(&mut self) {
-        self.shown.retain(|toast| toast.left_ms.is_infinite());
+    pub fn dismiss_transient(&mut self) {
+        self.active.retain(|toast| toast.remaining_ms.is_infinite());
     }
 
     pub fn close(&mut self, id: u32) {
-        self.shown.retain(|toast| toast.id != id);
+        self.active.retain(|toast| toast.id != id);
     }
 
     /// Dismisses toasts with an undo button. After an undo, that button would undo an unrelated
     /// action.
-    pub fn undone(&mut self) {
-        let offers = |toast: &Toast| matches!(toast.action, Some((_, Intent::Undo)));
-        self.shown.retain(|toast| !offers(toast));
+    pub fn dismiss_undo_offers(&mut self) {
+        let offers_undo = |toast: &Toast| matches!(toast.action, Some((_, Intent::Undo)));
+        self.active.retain(|toast| !offers_undo(toast));
     }
 
     /// Advances the timers. Returns `true` if a toast expired.
-    pub fn pass(&mut self, ms: f64) -> bool {
-        let before = self.shown.len();
-        for toast in &mut self.shown {
-            toast.left_ms -= ms;
+    pub fn tick(&mut self, elapsed_ms: f64) -> bool {
+        let len_before = self.active.len();
+        for toast in &mut self.active {
+            toast.remaining_ms -= elapsed_ms;
         }
-        self.shown.retain(|toast| toast.left_ms > 0.0);
-        self.shown.len() != before
+        self.active.retain(|toast| toast.remaining_ms > 0.0);
+        self.active.len() != len_before
     }
 
     /// Returns the newest toast, which is the one displayed.
     pub fn latest(&self) -> Option<&Toast> {
-        self.shown.last()
+        self.active.last()
     }
 
     /// Returns `true` if any toast has a running timer.
-    pub fn is_passing(&self) -> bool {
-        self.shown.iter().any(|toast| toast.left_ms.is_finite())
+    pub fn has_transient(&self) -> bool {
+        self.active
+            .iter()
+            .any(|toast| toast.remaining_ms.is_finite())
     }
 }

@@ -2,14 +2,14 @@
 //!
 //! Permalinks and run hashes depend on the order of the variants and fields, so never reorder them.
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
-use quorate_core::op::{Command, Order};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
+use quorate_core::op::{AdminCommand, Command};
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]
 use crate::{
-    apply::{SKEW_MAX, SKEW_MIN},
-    delay::DELAY_MAX,
+    apply::{MAX_SKEW, MIN_SKEW},
+    delay::MAX_DELAY,
 };
 
 /// Identifies a message by its number on its link, from 0. Unlike a global number, this does not
@@ -18,8 +18,8 @@ use crate::{
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub struct MessageKey {
-    pub from: Peer,
-    pub to: Peer,
+    pub from: Endpoint,
+    pub to: Endpoint,
     #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
     pub number: u32,
     /// 0 for the original message. Duplicates are numbered from 1.
@@ -30,7 +30,7 @@ pub struct MessageKey {
 /// Overrides the network settings for one link.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct LinkTrouble {
+pub struct LinkOverride {
     /// Scales message delays: 100 is normal, and 200 takes twice as long.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 10_000)))]
     pub slow_percent: Option<u32>,
@@ -56,25 +56,37 @@ pub enum Action {
     /// Makes a node's clock and timers slower (positive) or faster (negative), in thousandths.
     Skew {
         node: NodeId,
-        #[cfg_attr(feature = "schema", schemars(range(min = SKEW_MIN, max = SKEW_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(range(min = MIN_SKEW, max = MAX_SKEW)))]
         permille: i16,
     },
     /// Cuts the link from one peer to another, or in both directions. Messages in flight on it are
     /// lost.
-    Cut { from: Peer, to: Peer, both: bool },
+    Cut {
+        from: Endpoint,
+        to: Endpoint,
+        both: bool,
+    },
     /// Restores a link that was cut, in one or both directions.
-    Mend { from: Peer, to: Peer, both: bool },
+    #[serde(rename = "mend")]
+    Heal {
+        from: Endpoint,
+        to: Endpoint,
+        both: bool,
+    },
     /// Partitions the network between these nodes and all other nodes.
-    Split(NodeSet),
+    #[serde(rename = "split")]
+    Partition(NodeSet),
     /// Cuts all links between this node and the other nodes.
     Isolate(NodeId),
     /// Restores every link and removes all per-link overrides.
     HealAll,
     /// Makes the link between two peers slow or lossy, in both directions.
-    Trouble {
-        a: Peer,
-        b: Peer,
-        trouble: LinkTrouble,
+    #[serde(rename = "trouble")]
+    Degrade {
+        a: Endpoint,
+        b: Endpoint,
+        #[serde(rename = "trouble")]
+        settings: LinkOverride,
     },
     /// Drops a message that is in flight.
     Drop(MessageKey),
@@ -83,7 +95,7 @@ pub enum Action {
     /// Postpones the arrival of a message that is in flight.
     Delay {
         message: MessageKey,
-        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         by: Micros,
     },
     /// Delivers an in-flight message immediately.
@@ -96,22 +108,29 @@ pub enum Action {
     },
     /// Fires one of a node's active timers immediately. `timer` is its index among them, in the
     /// protocol's timer order.
-    Ring { node: NodeId, timer: u8 },
+    #[serde(rename = "ring")]
+    FireTimer { node: NodeId, timer: u8 },
     /// Sends an administrative command to a node.
-    Order { node: NodeId, order: Order },
+    #[serde(rename = "order")]
+    Admin {
+        node: NodeId,
+        #[serde(rename = "order")]
+        command: AdminCommand,
+    },
     /// Crashes a node and erases its disk. It restarts with empty state.
     LoseDisk(NodeId),
     /// The node becomes Byzantine: from now on these peers talk to a separate copy of it.
-    Lie { node: NodeId, to: Peers },
+    #[serde(rename = "lie")]
+    Equivocate { node: NodeId, to: EndpointSet },
 }
 
 impl Action {
     /// Returns whether every node and client that the action refers to exists in a cluster of this
     /// size, and no link connects a peer to itself.
-    pub fn is_among(&self, nodes: u8, clients: usize) -> bool {
-        let is = |peer: Peer| match peer {
-            Peer::Node(node) => node.0 < nodes,
-            Peer::Client(client) => client.index() < clients,
+    pub fn has_valid_targets(&self, nodes: u8, clients: usize) -> bool {
+        let exists = |peer: Endpoint| match peer {
+            Endpoint::Node(node) => node.0 < nodes,
+            Endpoint::Client(client) => client.index() < clients,
         };
         match *self {
             Action::Kill(node)
@@ -121,33 +140,33 @@ impl Action {
             | Action::Resume(node)
             | Action::Isolate(node)
             | Action::Skew { node, .. }
-            | Action::Ring { node, .. } => is(node.into()),
-            Action::Order { node, order } => {
-                let named = match order {
-                    Order::HandOver(other)
-                    | Order::AddLearner(other)
-                    | Order::AddVoter(other)
-                    | Order::Remove(other) => is(other.into()),
-                    Order::Voters(set) => {
+            | Action::FireTimer { node, .. } => exists(node.into()),
+            Action::Admin { node, command } => {
+                let arguments_exist = match command {
+                    AdminCommand::TransferLeadership(target)
+                    | AdminCommand::AddLearner(target)
+                    | AdminCommand::AddVoter(target)
+                    | AdminCommand::Remove(target) => exists(target.into()),
+                    AdminCommand::SetVoters(set) => {
                         !set.is_empty() && set.difference(NodeSet::all(nodes)).is_empty()
                     }
                 };
-                is(node.into()) && named
+                exists(node.into()) && arguments_exist
             }
             Action::Cut { from, to, .. }
-            | Action::Mend { from, to, .. }
-            | Action::Trouble { a: from, b: to, .. } => is(from) && is(to) && from != to,
-            Action::Split(group) => group.difference(NodeSet::all(nodes)).is_empty(),
+            | Action::Heal { from, to, .. }
+            | Action::Degrade { a: from, b: to, .. } => exists(from) && exists(to) && from != to,
+            Action::Partition(group) => group.difference(NodeSet::all(nodes)).is_empty(),
             Action::Request { client, node, .. } => {
-                is(client.into()) && node.is_none_or(|node| is(node.into()))
+                exists(client.into()) && node.is_none_or(|node| exists(node.into()))
             }
             Action::Drop(key) | Action::Duplicate(key) | Action::DeliverNow(key) => {
-                is(key.from) && is(key.to)
+                exists(key.from) && exists(key.to)
             }
-            Action::Delay { message, .. } => is(message.from) && is(message.to),
+            Action::Delay { message, .. } => exists(message.from) && exists(message.to),
             Action::HealAll => true,
-            Action::Lie { node, to } => {
-                is(node.into()) && to.iter().all(|peer| is(peer) && peer != node.into())
+            Action::Equivocate { node, to } => {
+                exists(node.into()) && to.iter().all(|peer| exists(peer) && peer != node.into())
             }
         }
     }
@@ -157,7 +176,7 @@ impl Action {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
-pub struct Intervention {
+pub struct TimedAction {
     pub at: Micros,
     pub action: Action,
 }

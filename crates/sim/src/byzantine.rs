@@ -5,72 +5,72 @@
 //! yields equivocation, double voting, selective silence and amnesia for any protocol. Messages
 //! that no honest node could send come from [`Protocol::lying`].
 
-use quorate_core::ids::{NodeId, NodeSet, Peer, Peers};
+use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_protocols::{Input, Protocol};
 
-use crate::observer::Sink;
-use crate::queue::Due;
-use crate::world::{NodeSlot, World};
+use crate::observer::Observer;
+use crate::queue::PendingEvent;
+use crate::world::{SimNode, World};
 
 /// The maximum number of twins of a node, including the node itself.
-pub const PERSONAS_MAX: usize = 8;
+pub const MAX_TWINS: usize = 8;
 
 /// An additional copy of a Byzantine node.
 #[derive(Clone, Debug)]
 pub struct Twin<P: Protocol> {
     /// The peers that talk to this copy.
-    pub to: Peers,
+    pub peers: EndpointSet,
     /// The copy's state. Its status and clock are unused; those of the original node apply.
-    pub slot: NodeSlot<P>,
+    pub slot: SimNode<P>,
 }
 
 /// Returns the index of the twin that talks to a peer: the last one that lists it, counting from 1,
 /// or 0 for the node itself.
-pub fn persona_for(
-    twins: impl DoubleEndedIterator<Item = Peers> + ExactSizeIterator,
-    to: Peer,
+pub fn twin_for(
+    twins: impl DoubleEndedIterator<Item = EndpointSet> + ExactSizeIterator,
+    to: Endpoint,
 ) -> usize {
     let mut twins = twins;
     twins
         .rposition(|twin| twin.contains(to))
-        .map_or(0, |at| at + 1)
+        .map_or(0, |index| index + 1)
 }
 
 /// Returns the default peers of a new twin: every second other node and every second client.
-pub fn half(node: NodeId, nodes: u8, clients: u8) -> Peers {
+pub fn default_twin_peers(node: NodeId, nodes: u8, clients: u8) -> EndpointSet {
     let others = NodeSet::all(nodes).without(node).iter().skip(1).step_by(2);
     let clients = (1..clients).step_by(2).map(quorate_core::ids::ClientId);
     others
-        .map(Peer::Node)
-        .chain(clients.map(Peer::Client))
+        .map(Endpoint::Node)
+        .chain(clients.map(Endpoint::Client))
         .collect()
 }
 
-impl<P: Protocol> NodeSlot<P> {
-    pub fn lies(&self) -> bool {
+impl<P: Protocol> SimNode<P> {
+    pub fn is_byzantine(&self) -> bool {
         !self.twins.is_empty()
     }
 
     /// Returns the number of twins, including the node itself.
-    pub fn personas(&self) -> usize {
+    pub fn twin_count(&self) -> usize {
         self.twins.len() + 1
     }
 
     /// Returns the index of the twin that talks to a peer.
-    pub fn persona_for(&self, to: Peer) -> usize {
-        persona_for(self.twins.iter().map(|twin| twin.to), to)
+    pub fn twin_for(&self, to: Endpoint) -> usize {
+        twin_for(self.twins.iter().map(|twin| twin.peers), to)
     }
 
     /// Returns the twin with this index; 0 is the node itself.
-    pub fn persona(&self, persona: usize) -> &NodeSlot<P> {
-        match persona.checked_sub(1) {
+    pub fn twin(&self, twin_index: usize) -> &SimNode<P> {
+        match twin_index.checked_sub(1) {
             None => self,
             Some(twin) => &self.twins[twin].slot,
         }
     }
 
-    pub(crate) fn persona_mut(&mut self, persona: usize) -> &mut NodeSlot<P> {
-        match persona.checked_sub(1) {
+    pub(crate) fn twin_mut(&mut self, twin_index: usize) -> &mut SimNode<P> {
+        match twin_index.checked_sub(1) {
             None => self,
             Some(twin) => &mut self.twins[twin].slot,
         }
@@ -78,37 +78,41 @@ impl<P: Protocol> NodeSlot<P> {
 }
 
 impl<P: Protocol> World<P> {
-    pub fn liars(&self) -> NodeSet {
+    pub fn byzantine_nodes(&self) -> NodeSet {
         let nodes = (0u8..).map(NodeId).zip(&self.nodes);
         nodes
-            .filter(|(_, slot)| slot.lies())
+            .filter(|(_, slot)| slot.is_byzantine())
             .map(|(node, _)| node)
             .collect()
     }
 
     /// Adds a twin that starts from the node's current state and talks to the given peers.
-    pub(crate) fn lie(&mut self, node: NodeId, to: Peers) {
+    pub(crate) fn add_twin(&mut self, node: NodeId, peers: EndpointSet) {
         let slot = &self.nodes[node.index()];
-        let persona = slot.personas() as u8;
+        let twin_index = slot.twin_count() as u8;
         let mut twin = slot.clone();
         twin.twins.clear();
-        twin.door.clear();
+        twin.deferred.clear();
         for running in &mut twin.timers {
             running.due = running.due.max(self.now);
-            running.queued = running.due;
-            running.ticket = self.queue.put(running.due, Due::Timer { node, persona });
+            running.queued_at = running.due;
+            running.seq = self
+                .queue
+                .push(running.due, PendingEvent::Timer { node, twin_index });
         }
-        self.nodes[node.index()].twins.push(Twin { to, slot: twin });
+        self.nodes[node.index()]
+            .twins
+            .push(Twin { peers, slot: twin });
     }
 
-    pub(crate) fn step_all_personas(
+    pub(crate) fn step_all_twins(
         &mut self,
         node: NodeId,
         input: &Input<P>,
-        sink: &mut impl Sink<P>,
+        observer: &mut impl Observer<P>,
     ) {
-        for persona in 0..self.nodes[node.index()].personas() {
-            self.step_node(node, persona, input.clone(), sink);
+        for twin_index in 0..self.nodes[node.index()].twin_count() {
+            self.step_node(node, twin_index, input.clone(), observer);
         }
     }
 }

@@ -3,7 +3,7 @@
 use quorate_core::ids::Micros;
 use serde::{Deserialize, Serialize};
 
-use crate::rng::Draw;
+use crate::rng::KeyedRng;
 
 /// The distribution of message delays.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
@@ -12,25 +12,25 @@ use crate::rng::Draw;
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Delay {
     /// Every message takes the same time.
-    Fixed(#[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))] Micros),
+    Fixed(#[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))] Micros),
     /// Uniformly distributed between `min` and `max`.
     Uniform {
-        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         min: Micros,
-        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         max: Micros,
     },
     /// `min` plus an exponentially distributed delay with this mean.
     Exponential {
-        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         min: Micros,
-        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         mean: Micros,
     },
     /// Log-normally distributed. `spread_permille` is the standard deviation of the logarithm, in
     /// thousandths.
     LogNormal {
-        #[cfg_attr(feature = "schema", schemars(extend("maximum" = DELAY_MAX)))]
+        #[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))]
         median: Micros,
         #[cfg_attr(feature = "schema", schemars(range(max = 3_000)))]
         spread_permille: u32,
@@ -47,52 +47,60 @@ impl Default for Delay {
 }
 
 /// The cap on every delay, so that a long tail cannot stall a run.
-pub const DELAY_MAX: Micros = Micros::from_millis(60_000);
+pub const MAX_DELAY: Micros = Micros::from_millis(60_000);
 
 impl Delay {
     /// Samples a delay. It is at least one microsecond, so a message never arrives at its send
     /// time.
-    pub fn draw(self, draw: &mut Draw) -> Micros {
+    pub fn sample(self, rng: &mut KeyedRng) -> Micros {
         let micros = match self {
             Delay::Fixed(micros) => micros.0,
-            Delay::Uniform { min, max } => draw.between(min.0, max.0.max(min.0)),
-            Delay::Exponential { min, mean } => min.0.saturating_add(draw.exponential(mean.0)),
+            Delay::Uniform { min, max } => rng.between(min.0, max.0.max(min.0)),
+            Delay::Exponential { min, mean } => min.0.saturating_add(rng.exponential(mean.0)),
             Delay::LogNormal {
                 median,
                 spread_permille,
             } => {
-                let exponent = draw.normal() * f64::from(spread_permille) / 1_000.0;
+                let exponent = rng.normal() * f64::from(spread_permille) / 1_000.0;
                 (median.0 as f64 * libm::exp(exponent)) as u64
             }
         };
-        Micros(micros.clamp(1, DELAY_MAX.0))
+        Micros(micros.clamp(1, MAX_DELAY.0))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rng::For;
+    use crate::rng::RngPurpose;
 
-    fn many(delay: Delay) -> Vec<u64> {
-        let mut all: Vec<u64> = (0..20_001)
-            .map(|i| delay.draw(&mut Draw::new(3, For::Delay, 0, i)).0)
+    fn sorted_samples(delay: Delay) -> Vec<u64> {
+        let mut samples: Vec<u64> = (0..20_001)
+            .map(|i| {
+                delay
+                    .sample(&mut KeyedRng::new(3, RngPurpose::Delay, 0, i))
+                    .0
+            })
             .collect();
-        all.sort_unstable();
-        all
+        samples.sort_unstable();
+        samples
     }
 
     #[test]
-    fn each_shape_has_its_mean_and_median() {
+    fn samples_match_distribution_parameters() {
         let ms = Micros::from_millis;
-        assert!(many(Delay::Fixed(ms(5))).iter().all(|&d| d == 5_000));
-        let uniform = many(Delay::Uniform {
+        assert!(
+            sorted_samples(Delay::Fixed(ms(5)))
+                .iter()
+                .all(|&d| d == 5_000)
+        );
+        let uniform = sorted_samples(Delay::Uniform {
             min: ms(20),
             max: ms(80),
         });
         assert!(uniform[0] >= 20_000 && uniform[20_000] <= 80_000);
         assert!((49_000..51_000).contains(&uniform[10_000]));
-        let exponential = many(Delay::Exponential {
+        let exponential = sorted_samples(Delay::Exponential {
             min: ms(10),
             mean: ms(30),
         });
@@ -101,7 +109,7 @@ mod tests {
             exponential[0] >= 10_000 && (39_000..41_000).contains(&mean),
             "{mean}"
         );
-        let normal = many(Delay::LogNormal {
+        let normal = sorted_samples(Delay::LogNormal {
             median: ms(40),
             spread_permille: 500,
         });

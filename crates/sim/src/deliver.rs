@@ -1,57 +1,74 @@
 //! Delivers messages, steps nodes and clients, and applies their outputs.
 
-use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocols::host::Host;
-use quorate_protocols::view_model::Condition;
-use quorate_protocols::{Body, Input, Note, Protocol, State, Wait};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_protocols::{Input, MessageBody, Protocol, ProtocolEvent, State, TimerDuration};
 
 use crate::action::MessageKey;
-use crate::client::Wish;
-use crate::observer::{Fate, Happening, Loss, Sent, Sink};
-use crate::queue::{Due, Entry};
-use crate::rng::{Draw, For, length_of};
-use crate::scenario::ASKS_ALL_FIRST;
-use crate::world::{InFlight, Running, World};
+use crate::client::ClientAction;
+use crate::observer::{DeliveryStatus, LossReason, Observer, SentMessage, SimEvent};
+use crate::queue::{PendingEvent, QueuedEvent};
+use crate::rng::{KeyedRng, RngPurpose, sample_duration};
+use crate::scenario::BACKOFF_PER_ROUND_SINCE;
+use crate::world::{ActiveTimer, InFlight, World};
 
 impl<P: Protocol> World<P> {
     /// Delivers a message, or defers it if the receiver is paused.
-    pub(crate) fn arrive(&mut self, entry: Entry, place: u32, sink: &mut impl Sink<P>) {
-        let seat = &mut self.flights[place as usize];
-        let flight = seat.as_mut().expect("stale queue entries were discarded");
-        if let Peer::Node(node) = flight.key.to
-            && self.nodes[node.index()].condition == Condition::Paused
+    pub(crate) fn on_arrival(
+        &mut self,
+        entry: QueuedEvent,
+        index: u32,
+        observer: &mut impl Observer<P>,
+    ) {
+        let table_slot = &mut self.in_flight[index as usize];
+        let flight = table_slot
+            .as_mut()
+            .expect("stale queue entries were discarded");
+        if let Endpoint::Node(node) = flight.key.to
+            && self.nodes[node.index()].status == NodeStatus::Paused
         {
-            flight.at_the_door = true;
-            sink.fate(flight.no, Fate::AtTheDoor);
-            self.nodes[node.index()].door.push(entry);
+            flight.deferred = true;
+            observer.on_delivery_status(flight.id, DeliveryStatus::Deferred);
+            self.nodes[node.index()].deferred.push(entry);
             return;
         }
-        let flight = seat.take().expect("the message is in flight");
-        self.free.push(place);
-        self.begin_event(Happening::Arrived(flight.no), flight.sent_by, sink);
+        let flight = table_slot.take().expect("the message is in flight");
+        self.free_indices.push(index);
+        self.begin_event(SimEvent::Arrived(flight.id), flight.sent_by, observer);
         match (flight.key.to, flight.key.from) {
-            (Peer::Node(node), _) if self.nodes[node.index()].condition == Condition::Down => {
-                sink.fate(flight.no, Fate::Lost(self.now, Loss::ReceiverDown));
+            (Endpoint::Node(node), _) if self.nodes[node.index()].status == NodeStatus::Down => {
+                observer.on_delivery_status(
+                    flight.id,
+                    DeliveryStatus::Lost(self.now, LossReason::ReceiverDown),
+                );
             }
-            (Peer::Node(node), from) => {
-                sink.fate(flight.no, Fate::Delivered(self.now));
-                let persona = self.nodes[node.index()].persona_for(from);
-                self.step_node(node, persona, Input::heard(from, flight.body), sink);
+            (Endpoint::Node(node), from) => {
+                observer.on_delivery_status(flight.id, DeliveryStatus::Delivered(self.now));
+                let twin_index = self.nodes[node.index()].twin_for(from);
+                self.step_node(
+                    node,
+                    twin_index,
+                    Input::from_delivery(from, flight.body),
+                    observer,
+                );
             }
-            (Peer::Client(client), Peer::Node(from)) => {
-                sink.fate(flight.no, Fate::Delivered(self.now));
-                let Body::Response { id, response } = flight.body else {
+            (Endpoint::Client(client), Endpoint::Node(from)) => {
+                observer.on_delivery_status(flight.id, DeliveryStatus::Delivered(self.now));
+                let MessageBody::Response { id, response } = flight.body else {
                     unreachable!("nodes only send responses to clients")
                 };
-                let asker = &mut self.clients[client.index()].client;
+                let receiver = &mut self.clients[client.index()].client;
                 let response = match self.protocol.capabilities().rejection_is_final {
                     true => response,
-                    false => asker.doubt(response),
+                    false => receiver.qualify_rejection(response),
                 };
-                let wish = asker.hear(from, id, response);
-                self.grant(client, wish, sink);
+                let output = receiver.on_response(from, id, response);
+                self.apply_client_output(client, output, observer);
             }
-            (Peer::Client(_), Peer::Client(_)) => unreachable!("clients do not message each other"),
+            (Endpoint::Client(_), Endpoint::Client(_)) => {
+                unreachable!("clients do not message each other")
+            }
         }
     }
 
@@ -59,53 +76,63 @@ impl<P: Protocol> World<P> {
     pub(crate) fn step_node(
         &mut self,
         node: NodeId,
-        persona: usize,
+        twin_index: usize,
         input: Input<P>,
-        sink: &mut impl Sink<P>,
+        observer: &mut impl Observer<P>,
     ) {
         let slot = &mut self.nodes[node.index()];
         let clock = slot.clock(self.now);
-        let protocol = match slot.lies() {
-            true => &self.lying,
+        let protocol = match slot.is_byzantine() {
+            true => &self.byzantine_protocol,
             false => &self.protocol,
         };
-        let slot = slot.persona_mut(persona);
-        sink.hears(protocol, node, (&slot.durable, &slot.volatile), &input);
+        let slot = slot.twin_mut(twin_index);
+        observer.on_input(protocol, node, (&slot.durable, &slot.volatile), &input);
         let state = State {
             durable: &mut slot.durable,
             volatile: &mut slot.volatile,
             clock,
         };
         protocol.step(node, state, input, &mut self.outbox);
-        self.apply_outputs(node, persona, sink);
+        self.apply_outputs(node, twin_index, observer);
     }
 
     /// Applies and clears the outputs in `self.outbox`.
-    pub(crate) fn apply_outputs(&mut self, node: NodeId, persona: usize, sink: &mut impl Sink<P>) {
+    pub(crate) fn apply_outputs(
+        &mut self,
+        node: NodeId,
+        twin_index: usize,
+        observer: &mut impl Observer<P>,
+    ) {
         let mut outbox = std::mem::take(&mut self.outbox);
-        outbox.apply(&mut Stepped {
+        outbox.apply(&mut WorldHost {
             world: self,
             node,
-            persona,
-            sink,
+            twin_index,
+            observer,
         });
         self.outbox = outbox;
     }
 
-    fn set_timer(&mut self, node: NodeId, persona: usize, timer: P::Timer, wait: Wait) {
+    fn set_timer(&mut self, node: NodeId, twin_index: usize, timer: P::Timer, wait: TimerDuration) {
         let slot = &mut self.nodes[node.index()];
         let skew_permille = slot.skew_permille;
-        let slot = slot.persona_mut(persona);
+        let slot = slot.twin_mut(twin_index);
         let seed = self.seed;
-        let wait = length_of(wait, || {
-            slot.draws += 1;
-            Draw::new(seed, For::Timer, node.0.into(), slot.draws.into())
+        let wait = sample_duration(wait, || {
+            slot.rng_counter += 1;
+            KeyedRng::new(
+                seed,
+                RngPurpose::Timer,
+                node.0.into(),
+                slot.rng_counter.into(),
+            )
         });
         let wait = match skew_permille {
             0 => wait.0,
             skew => (wait.0 as i128 * (1_000 + i128::from(skew)) / 1_000) as u64,
         };
-        let due = self.now.plus(Micros(wait.max(1)));
+        let due = self.now.saturating_add(Micros(wait.max(1)));
         let set_by = self.steps - 1;
         if let Some(running) = slot
             .timers
@@ -116,65 +143,77 @@ impl<P: Protocol> World<P> {
             // Timers are reset far more often than they fire. When one is postponed, keep its queue
             // entry and let `drop_stale` requeue it, which is cheaper than adding an entry per
             // reset.
-            if running.queued > due {
-                running.queued = due;
-                running.ticket = self.queue.put(due, timer_of(node, persona));
+            if running.queued_at > due {
+                running.queued_at = due;
+                running.seq = self.queue.push(due, timer_event(node, twin_index));
             }
             return;
         }
-        let ticket = self.queue.put(due, timer_of(node, persona));
-        slot.timers.push(Running {
+        let seq = self.queue.push(due, timer_event(node, twin_index));
+        slot.timers.push(ActiveTimer {
             timer,
             due,
-            queued: due,
-            ticket,
+            queued_at: due,
+            seq,
             set_by,
         });
     }
 
     /// Sends a message through the network, which may delay, drop or duplicate it.
-    pub(crate) fn send(&mut self, from: Peer, to: Peer, body: Body<P>, sink: &mut impl Sink<P>) {
-        let passage = self.network.pass(from, to, self.now);
+    pub(crate) fn send(
+        &mut self,
+        from: Endpoint,
+        to: Endpoint,
+        body: MessageBody<P>,
+        observer: &mut impl Observer<P>,
+    ) {
+        let transmission = self.network.transmit(from, to, self.now);
         let key = MessageKey {
             from,
             to,
-            number: passage.number,
+            number: transmission.number,
             copy: 0,
         };
         match &body {
-            Body::Between(_) => self.digest.add(&(5u8, from, to)),
-            Body::Request { id, command } => self.digest.add(&(6u8, to, id, command)),
-            Body::Response { id, response } => self.digest.add(&(7u8, from, id, response)),
+            MessageBody::Protocol(_) => self.digest.add(&(5u8, from, to)),
+            MessageBody::Request { id, command } => self.digest.add(&(6u8, to, id, command)),
+            MessageBody::Response { id, response } => self.digest.add(&(7u8, from, id, response)),
         }
         // A lost message travels halfway, so that the animation shows where it was going.
-        let half = Micros(self.now.0 + (passage.due.0 - self.now.0) / 2);
-        let lost = match (self.network.is_cut(from, to), passage.lost) {
-            (true, _) => Some((half, Loss::Cut)),
-            (false, true) => Some((half, Loss::Chance)),
+        let halfway = Micros(self.now.0 + (transmission.due.0 - self.now.0) / 2);
+        let lost = match (self.network.is_cut(from, to), transmission.lost) {
+            (true, _) => Some((halfway, LossReason::Cut)),
+            (false, true) => Some((halfway, LossReason::Random)),
             (false, false) => None,
         };
-        if let (Some(due), None) = (passage.copy_due, lost) {
-            self.launch(MessageKey { copy: 1, ..key }, body.clone(), due, None, sink);
+        if let (Some(due), None) = (transmission.duplicate_due, lost) {
+            self.put_in_flight(
+                MessageKey { copy: 1, ..key },
+                body.clone(),
+                due,
+                None,
+                observer,
+            );
         }
-        self.launch(key, body, passage.due, lost, sink);
+        self.put_in_flight(key, body, transmission.due, lost, observer);
     }
 
     /// Reports a message to the observer and schedules its arrival, unless it is lost.
-    pub(crate) fn launch(
+    pub(crate) fn put_in_flight(
         &mut self,
         key: MessageKey,
-        body: Body<P>,
+        body: MessageBody<P>,
         due: Micros,
-        lost: Option<(Micros, Loss)>,
-        sink: &mut impl Sink<P>,
+        lost: Option<(Micros, LossReason)>,
+        observer: &mut impl Observer<P>,
     ) {
-        if let (Body::Request { id, .. }, 1..) = (&body, key.copy) {
-            self.clients[id.client.index()].client.doubled(*id);
+        if let (MessageBody::Request { id, .. }, 1..) = (&body, key.copy) {
+            self.clients[id.client.index()].client.mark_duplicated(*id);
         }
-        let no = self.messages;
-        self.messages += 1;
-        sink.sent(Sent {
-            no,
+        let id = self.message_count;
+        self.message_count += 1;
+        observer.on_send(SentMessage {
+            id,
             key,
             body: &body,
             at: self.now,
@@ -185,123 +224,137 @@ impl<P: Protocol> World<P> {
             return;
         }
         let flight = InFlight {
-            no,
+            id,
             key,
             body,
             due,
-            at_the_door: false,
+            deferred: false,
             sent_by: self.steps - 1,
         };
-        let place = match self.free.pop() {
-            Some(place) => {
-                self.flights[place as usize] = Some(flight);
-                place
+        let index = match self.free_indices.pop() {
+            Some(index) => {
+                self.in_flight[index as usize] = Some(flight);
+                index
             }
             None => {
-                self.flights.push(Some(flight));
-                (self.flights.len() - 1) as u32
+                self.in_flight.push(Some(flight));
+                (self.in_flight.len() - 1) as u32
             }
         };
-        self.queue.put(due, Due::Arrival { place });
+        self.queue.push(due, PendingEvent::Arrival { index });
     }
 
     /// Starts the client's next queued request if it is idle.
-    pub(crate) fn ask_next(&mut self, client: ClientId, sink: &mut impl Sink<P>) {
-        let wish = self.clients[client.index()].client.begin();
-        if let (Wish::Ask, Some(asking)) = (wish, self.clients[client.index()].client.asking) {
-            sink.asked(asking.id, asking.command);
+    pub(crate) fn start_next_request(&mut self, client: ClientId, observer: &mut impl Observer<P>) {
+        let output = self.clients[client.index()].client.start_next();
+        if let (ClientAction::Send, Some(pending)) =
+            (output, self.clients[client.index()].client.pending)
+        {
+            observer.on_request(pending.id, pending.command);
         }
-        self.grant(client, wish, sink);
+        self.apply_client_output(client, output, observer);
     }
 
-    pub(crate) fn grant(&mut self, client: ClientId, wish: Wish, sink: &mut impl Sink<P>) {
+    pub(crate) fn apply_client_output(
+        &mut self,
+        client: ClientId,
+        output: ClientAction,
+        observer: &mut impl Observer<P>,
+    ) {
         let slot = &mut self.clients[client.index()];
-        match wish {
-            Wish::Wait => {}
-            Wish::Ask => {
-                let asking = slot
+        match output {
+            ClientAction::Wait => {}
+            ClientAction::Send => {
+                let pending = slot
                     .client
-                    .asking
+                    .pending
                     .expect("a sending client has a pending request");
-                slot.draws += 1;
+                slot.rng_counter += 1;
                 // Exponential backoff: the timeout doubles, up to a factor of four, after each full
                 // round over the nodes. This avoids retry storms while still moving past crashed
                 // nodes quickly. Jitter keeps clients from synchronizing.
-                let tries = asking.tries - 1;
-                let rounds = match self.version < ASKS_ALL_FIRST {
-                    true => tries,
-                    false => tries / u32::from(slot.asks.len()).max(1),
+                let retries = pending.attempts - 1;
+                let rounds = match self.version < BACKOFF_PER_ROUND_SINCE {
+                    true => retries,
+                    false => retries / u32::from(slot.retry_nodes.len()).max(1),
                 };
-                let base = self.habits.patience.0 << rounds.min(2);
-                let mut draw = Draw::new(
+                let base = self.client_settings.timeout.0 << rounds.min(2);
+                let mut rng = KeyedRng::new(
                     self.seed,
-                    For::ClientTimeout,
+                    RngPurpose::ClientTimeout,
                     client.0.into(),
-                    slot.draws.into(),
+                    slot.rng_counter.into(),
                 );
-                let due = self.now.plus(Micros(draw.between(base, base + base / 4)));
-                slot.timeout = self.queue.put(due, Due::ClientTimeout { client });
-                let body = Body::Request {
-                    id: asking.id,
-                    command: asking.command,
+                let due = self
+                    .now
+                    .saturating_add(Micros(rng.between(base, base + base / 4)));
+                slot.timeout_seq = self.queue.push(due, PendingEvent::ClientTimeout { client });
+                let body = MessageBody::Request {
+                    id: pending.id,
+                    command: pending.command,
                 };
-                self.send(client.into(), asking.node.into(), body, sink);
+                self.send(client.into(), pending.node.into(), body, observer);
             }
-            Wish::Soon => {
-                let due = self.now.plus(Micros(self.habits.patience.0 / 4));
-                slot.timeout = self.queue.put(due, Due::ClientTimeout { client });
+            ClientAction::RetrySoon => {
+                let due = self
+                    .now
+                    .saturating_add(Micros(self.client_settings.timeout.0 / 4));
+                slot.timeout_seq = self.queue.push(due, PendingEvent::ClientTimeout { client });
             }
-            Wish::Settled(id, response) => {
-                slot.timeout = 0;
-                sink.settled(id, response);
-                if let Some(every) = self.habits.busy_every {
-                    self.queue
-                        .put(self.now.plus(every), Due::NextRequest { client });
+            ClientAction::Complete(id, response) => {
+                slot.timeout_seq = 0;
+                observer.on_response(id, response);
+                if let Some(interval) = self.client_settings.request_interval {
+                    self.queue.push(
+                        self.now.saturating_add(interval),
+                        PendingEvent::NextRequest { client },
+                    );
                 }
-                self.ask_next(client, sink);
+                self.start_next_request(client, observer);
             }
         }
     }
 }
 
 /// Applies the outputs of one step of a node or twin to the world.
-struct Stepped<'a, P: Protocol, S> {
+struct WorldHost<'a, P: Protocol, S> {
     world: &'a mut World<P>,
     node: NodeId,
-    persona: usize,
-    sink: &'a mut S,
+    twin_index: usize,
+    observer: &'a mut S,
 }
 
-impl<P: Protocol, S: Sink<P>> Host<P> for Stepped<'_, P, S> {
-    fn send(&mut self, to: Peer, body: Body<P>) {
-        self.world.send(self.node.into(), to, body, self.sink);
+impl<P: Protocol, S: Observer<P>> Host<P> for WorldHost<'_, P, S> {
+    fn send(&mut self, to: Endpoint, body: MessageBody<P>) {
+        self.world.send(self.node.into(), to, body, self.observer);
     }
 
-    fn set_timer(&mut self, timer: P::Timer, wait: Wait) {
-        self.world.set_timer(self.node, self.persona, timer, wait);
+    fn set_timer(&mut self, timer: P::Timer, wait: TimerDuration) {
+        self.world
+            .set_timer(self.node, self.twin_index, timer, wait);
     }
 
     fn cancel_timer(&mut self, timer: P::Timer) {
-        let slot = self.world.nodes[self.node.index()].persona_mut(self.persona);
+        let slot = self.world.nodes[self.node.index()].twin_mut(self.twin_index);
         slot.timers.retain(|running| running.timer != timer);
     }
 
-    fn note(&mut self, note: Note) {
-        self.sink.note(self.node, note);
+    fn on_event(&mut self, note: ProtocolEvent) {
+        self.observer.on_protocol_event(self.node, note);
     }
 
-    fn lies(&self) -> bool {
-        self.world.nodes[self.node.index()].lies()
+    fn is_byzantine(&self) -> bool {
+        self.world.nodes[self.node.index()].is_byzantine()
     }
 
-    fn speaks_with(&self, to: Peer) -> bool {
-        self.world.nodes[self.node.index()].persona_for(to) == self.persona
+    fn can_send_to(&self, to: Endpoint) -> bool {
+        self.world.nodes[self.node.index()].twin_for(to) == self.twin_index
     }
 }
 
-fn timer_of(node: NodeId, persona: usize) -> Due {
-    Due::Timer {
+fn timer_event(node: NodeId, twin_index: usize) -> PendingEvent {
+    PendingEvent::Timer {
         node,
-        persona: persona as u8,
+        twin_index: twin_index as u8,
     }
 }

@@ -16,8 +16,8 @@ impl Default for Digest {
 }
 
 impl Digest {
-    pub fn add(&mut self, thing: &impl Hash) {
-        thing.hash(self);
+    pub fn add(&mut self, value: &impl Hash) {
+        value.hash(self);
     }
 
     pub fn value(&self) -> u64 {
@@ -26,7 +26,7 @@ impl Digest {
         z ^ (z >> 32)
     }
 
-    fn word(&mut self, word: u64) {
+    fn mix_word(&mut self, word: u64) {
         self.0 = (self.0.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         self.0 ^= self.0 >> 29;
     }
@@ -41,42 +41,42 @@ impl Hasher for Digest {
         for chunk in bytes.chunks(8) {
             let mut word = [0; 8];
             word[..chunk.len()].copy_from_slice(chunk);
-            self.word(u64::from_le_bytes(word));
+            self.mix_word(u64::from_le_bytes(word));
         }
-        self.word(bytes.len() as u64);
+        self.mix_word(bytes.len() as u64);
     }
 
     fn write_u8(&mut self, n: u8) {
-        self.word(n.into());
+        self.mix_word(n.into());
     }
 
     fn write_u16(&mut self, n: u16) {
-        self.word(n.into());
+        self.mix_word(n.into());
     }
 
     fn write_u32(&mut self, n: u32) {
-        self.word(n.into());
+        self.mix_word(n.into());
     }
 
     fn write_u64(&mut self, n: u64) {
-        self.word(n);
+        self.mix_word(n);
     }
 
     fn write_u128(&mut self, n: u128) {
-        self.word(n as u64);
-        self.word((n >> 64) as u64);
+        self.mix_word(n as u64);
+        self.mix_word((n >> 64) as u64);
     }
 
     fn write_usize(&mut self, n: usize) {
-        self.word(n as u64);
+        self.mix_word(n as u64);
     }
 
     fn write_isize(&mut self, n: isize) {
-        self.word(n as i64 as u64);
+        self.mix_word(n as i64 as u64);
     }
 
     fn write_i16(&mut self, n: i16) {
-        self.word(n as i64 as u64);
+        self.mix_word(n as i64 as u64);
     }
 }
 
@@ -85,14 +85,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_digest_of_known_things_never_changes() {
+    fn digest_matches_golden_value() {
         let mut digest = Digest::default();
         digest.add(&(1u8, Some(2u32), "three", [4u64; 2]));
         assert_eq!(digest.value(), 6_512_423_299_550_858_064);
     }
 
     #[test]
-    fn order_matters() {
+    fn digest_depends_on_order() {
         let (mut a, mut b) = (Digest::default(), Digest::default());
         a.add(&(1u8, 2u8));
         b.add(&(2u8, 1u8));

@@ -1,15 +1,15 @@
 //! The network model: link cuts and partitions, per-link overrides, and the sampling of delay, loss
 //! and duplication.
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 
-use crate::action::LinkTrouble;
-use crate::delay::DELAY_MAX;
-use crate::rng::{Draw, For};
+use crate::action::LinkOverride;
+use crate::delay::MAX_DELAY;
+use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::NetworkSettings;
 
 /// The loss rate at which every message is lost.
-const ALL_PERMILLE: u16 = 1_000;
+const TOTAL_LOSS_PERMILLE: u16 = 1_000;
 
 /// The state of all directed links between nodes and clients.
 #[derive(Clone, PartialEq, Debug)]
@@ -21,22 +21,22 @@ pub struct Network {
     /// A bit matrix: bit `to` of row `from` is set if that link is cut.
     cut: Vec<u128>,
     /// Per-link overrides as `(from, to, override)`, sorted by link.
-    trouble: Vec<(u8, u8, LinkTrouble)>,
+    overrides: Vec<(u8, u8, LinkOverride)>,
     /// The number of messages sent on each link, which keys their random samples.
     sent: Vec<u32>,
     /// The latest arrival time on each link if links are FIFO; otherwise empty.
-    latest: Vec<Micros>,
+    last_arrival: Vec<Micros>,
 }
 
 /// The sampled outcome of sending one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Passage {
+pub struct Transmission {
     /// The message's sequence number on its link.
     pub number: u32,
     pub due: Micros,
     pub lost: bool,
     /// The arrival time of the duplicate, if the network creates one.
-    pub copy_due: Option<Micros>,
+    pub duplicate_due: Option<Micros>,
 }
 
 impl Network {
@@ -50,9 +50,9 @@ impl Network {
             nodes,
             peers,
             cut: vec![0; usize::from(peers)],
-            trouble: Vec::new(),
+            overrides: Vec::new(),
             sent: vec![0; links],
-            latest: if settings.reorder {
+            last_arrival: if settings.reorder {
                 Vec::new()
             } else {
                 vec![Micros::ZERO; links]
@@ -63,78 +63,89 @@ impl Network {
     /// Adds a client whose links have the default settings.
     pub fn add_client(&mut self) {
         let peers = usize::from(self.peers);
-        self.sent = with_one_more(&self.sent, peers);
-        self.latest = with_one_more(&self.latest, peers);
+        self.sent = grow_matrix(&self.sent, peers);
+        self.last_arrival = grow_matrix(&self.last_arrival, peers);
         self.cut.push(0);
         self.peers += 1;
         assert!(self.peers < 128, "peers must fit in a 128-bit mask");
     }
 
     /// Returns the index of a peer: nodes first, then clients.
-    fn flat(&self, peer: Peer) -> u8 {
+    fn peer_index(&self, peer: Endpoint) -> u8 {
         match peer {
-            Peer::Node(node) => node.0,
-            Peer::Client(client) => self.nodes + client.0,
+            Endpoint::Node(node) => node.0,
+            Endpoint::Client(client) => self.nodes + client.0,
         }
     }
 
-    fn peer(&self, flat: u8) -> Peer {
-        if flat < self.nodes {
-            Peer::Node(NodeId(flat))
+    fn peer(&self, index: u8) -> Endpoint {
+        if index < self.nodes {
+            Endpoint::Node(NodeId(index))
         } else {
-            Peer::Client(ClientId(flat - self.nodes))
+            Endpoint::Client(ClientId(index - self.nodes))
         }
     }
 
-    fn link(&self, from: Peer, to: Peer) -> usize {
-        usize::from(self.flat(from)) * usize::from(self.peers) + usize::from(self.flat(to))
+    fn link_index(&self, from: Endpoint, to: Endpoint) -> usize {
+        usize::from(self.peer_index(from)) * usize::from(self.peers)
+            + usize::from(self.peer_index(to))
     }
 
     /// Numbers a message and samples its delay, loss and duplication. Messages on a cut link are
     /// numbered too, so that a cut does not change the delays of later messages.
-    pub fn pass(&mut self, from: Peer, to: Peer, now: Micros) -> Passage {
-        let link = self.link(from, to);
+    pub fn transmit(&mut self, from: Endpoint, to: Endpoint, now: Micros) -> Transmission {
+        let link = self.link_index(from, to);
         let number = self.sent[link];
         self.sent[link] += 1;
-        let trouble = self.trouble_of(from, to);
-        let key = |what| Draw::new(self.seed, what, link_key(from, to), number.into());
-        let mut delays = key(For::Delay);
-        let due = now.plus(self.stretch(self.settings.delay.draw(&mut delays), trouble));
-        let loss = trouble.loss_permille.unwrap_or(self.settings.loss_permille);
-        let lost = loss > 0 && key(For::Loss).permille(loss);
-        let twice = self.settings.duplicate_permille;
-        let copy_due = (twice > 0 && key(For::Duplicate).permille(twice))
-            .then(|| now.plus(self.stretch(self.settings.delay.draw(&mut delays), trouble)));
-        let due = match self.latest.get_mut(link) {
+        let link_override = self.link_override(from, to);
+        let rng_for =
+            |purpose| KeyedRng::new(self.seed, purpose, link_key(from, to), number.into());
+        let mut delays = rng_for(RngPurpose::Delay);
+        let due = now.saturating_add(
+            self.scale_delay(self.settings.delay.sample(&mut delays), link_override),
+        );
+        let loss = link_override
+            .loss_permille
+            .unwrap_or(self.settings.loss_permille);
+        let lost = loss > 0 && rng_for(RngPurpose::Loss).bernoulli_permille(loss);
+        let duplicates = self.settings.duplicate_permille;
+        let duplicate_due = (duplicates > 0
+            && rng_for(RngPurpose::Duplicate).bernoulli_permille(duplicates))
+        .then(|| {
+            now.saturating_add(
+                self.scale_delay(self.settings.delay.sample(&mut delays), link_override),
+            )
+        });
+        let due = match self.last_arrival.get_mut(link) {
             None => due,
-            Some(latest) => {
+            Some(last_arrival) => {
                 // FIFO link: arrive after the previous message.
-                *latest = due.max(latest.plus(Micros(1)));
-                *latest
+                *last_arrival = due.max(last_arrival.saturating_add(Micros(1)));
+                *last_arrival
             }
         };
-        Passage {
+        Transmission {
             number,
             due,
             lost,
-            copy_due,
+            duplicate_due,
         }
     }
 
-    fn stretch(&self, delay: Micros, trouble: LinkTrouble) -> Micros {
-        match trouble.slow_percent {
+    fn scale_delay(&self, delay: Micros, link_override: LinkOverride) -> Micros {
+        match link_override.slow_percent {
             None => delay,
-            Some(percent) => Micros((delay.0 * u64::from(percent) / 100).clamp(1, DELAY_MAX.0)),
+            Some(percent) => Micros((delay.0 * u64::from(percent) / 100).clamp(1, MAX_DELAY.0)),
         }
     }
 
-    pub fn is_cut(&self, from: Peer, to: Peer) -> bool {
-        self.cut[usize::from(self.flat(from))] >> self.flat(to) & 1 == 1
+    pub fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
+        self.cut[usize::from(self.peer_index(from))] >> self.peer_index(to) & 1 == 1
     }
 
-    pub fn set_cut(&mut self, from: Peer, to: Peer, cut: bool) {
-        let bit = 1u128 << self.flat(to);
-        let from = usize::from(self.flat(from));
+    pub fn set_cut(&mut self, from: Endpoint, to: Endpoint, cut: bool) {
+        let bit = 1u128 << self.peer_index(to);
+        let from = usize::from(self.peer_index(from));
         if cut {
             self.cut[from] |= bit;
         } else {
@@ -142,45 +153,45 @@ impl Network {
         }
     }
 
-    pub fn trouble_of(&self, from: Peer, to: Peer) -> LinkTrouble {
-        let (from, to) = (self.flat(from), self.flat(to));
+    pub fn link_override(&self, from: Endpoint, to: Endpoint) -> LinkOverride {
+        let (from, to) = (self.peer_index(from), self.peer_index(to));
         match self
-            .trouble
-            .binary_search_by_key(&(from, to), |t| (t.0, t.1))
+            .overrides
+            .binary_search_by_key(&(from, to), |entry| (entry.0, entry.1))
         {
-            Ok(found) => self.trouble[found].2,
-            Err(_) => LinkTrouble::default(),
+            Ok(found) => self.overrides[found].2,
+            Err(_) => LinkOverride::default(),
         }
     }
 
-    pub fn set_trouble(&mut self, from: Peer, to: Peer, trouble: LinkTrouble) {
-        let (from, to) = (self.flat(from), self.flat(to));
+    pub fn set_link_override(&mut self, from: Endpoint, to: Endpoint, link_override: LinkOverride) {
+        let (from, to) = (self.peer_index(from), self.peer_index(to));
         let found = self
-            .trouble
-            .binary_search_by_key(&(from, to), |t| (t.0, t.1));
-        match (found, trouble == LinkTrouble::default()) {
-            (Ok(at), true) => {
-                self.trouble.remove(at);
+            .overrides
+            .binary_search_by_key(&(from, to), |entry| (entry.0, entry.1));
+        match (found, link_override == LinkOverride::default()) {
+            (Ok(index), true) => {
+                self.overrides.remove(index);
             }
-            (Ok(at), false) => self.trouble[at].2 = trouble,
+            (Ok(index), false) => self.overrides[index].2 = link_override,
             (Err(_), true) => {}
-            (Err(at), false) => self.trouble.insert(at, (from, to, trouble)),
+            (Err(index), false) => self.overrides.insert(index, (from, to, link_override)),
         }
     }
 
     /// Restores all links and removes all overrides.
     pub fn heal(&mut self) {
         self.cut.fill(0);
-        self.trouble.clear();
+        self.overrides.clear();
     }
 
     pub fn is_healthy(&self) -> bool {
-        self.trouble.is_empty() && self.cut.iter().all(|&row| row == 0)
+        self.overrides.is_empty() && self.cut.iter().all(|&row| row == 0)
     }
 
     /// Returns `(from, to, is_cut, override)` for every link that is cut or has an override, in
     /// link order.
-    pub fn faults(&self) -> Vec<(Peer, Peer, bool, LinkTrouble)> {
+    pub fn faults(&self) -> Vec<(Endpoint, Endpoint, bool, LinkOverride)> {
         let mut faults = Vec::new();
         if self.is_healthy() {
             return faults;
@@ -188,9 +199,9 @@ impl Network {
         for from in 0..self.peers {
             for to in (0..self.peers).filter(|&to| to != from) {
                 let (from, to) = (self.peer(from), self.peer(to));
-                let (cut, trouble) = (self.is_cut(from, to), self.trouble_of(from, to));
-                if cut || trouble != LinkTrouble::default() {
-                    faults.push((from, to, cut, trouble));
+                let (cut, link_override) = (self.is_cut(from, to), self.link_override(from, to));
+                if cut || link_override != LinkOverride::default() {
+                    faults.push((from, to, cut, link_override));
                 }
             }
         }
@@ -198,61 +209,62 @@ impl Network {
     }
 
     /// Returns whether the link is neither cut nor losing every message.
-    pub fn carries(&self, from: Peer, to: Peer) -> bool {
-        let loss = self.trouble_of(from, to).loss_permille;
+    pub fn can_deliver(&self, from: Endpoint, to: Endpoint) -> bool {
+        let loss = self.link_override(from, to).loss_permille;
         let loss = loss.unwrap_or(self.settings.loss_permille);
-        !self.is_cut(from, to) && loss < ALL_PERMILLE
+        !self.is_cut(from, to) && loss < TOTAL_LOSS_PERMILLE
     }
 
     /// Returns `true` if no link has a fault and the loss rate is below 100%. Faster than testing
     /// each link.
-    pub fn carries_all(&self) -> bool {
-        self.is_healthy() && self.settings.loss_permille < ALL_PERMILLE
+    pub fn can_deliver_everywhere(&self) -> bool {
+        self.is_healthy() && self.settings.loss_permille < TOTAL_LOSS_PERMILLE
     }
 
     /// Returns whether messages can pass in both directions.
-    pub fn links(&self, a: Peer, b: Peer) -> bool {
-        self.carries(a, b) && self.carries(b, a)
+    pub fn is_connected(&self, a: Endpoint, b: Endpoint) -> bool {
+        self.can_deliver(a, b) && self.can_deliver(b, a)
     }
 
     /// Returns, for each node, the nodes it can send to directly, including itself.
-    pub fn reach(&self) -> Vec<NodeSet> {
+    pub fn reachable_sets(&self) -> Vec<NodeSet> {
         let all = NodeSet::all(self.nodes);
-        if self.carries_all() {
+        if self.can_deliver_everywhere() {
             return vec![all; self.nodes.into()];
         }
-        let carries = |from: NodeId, to: NodeId| to == from || self.carries(from.into(), to.into());
-        let of = |from| all.iter().filter(|to| carries(from, *to)).collect();
-        all.iter().map(of).collect()
+        let carries =
+            |from: NodeId, to: NodeId| to == from || self.can_deliver(from.into(), to.into());
+        let reachable_from = |from| all.iter().filter(|to| carries(from, *to)).collect();
+        all.iter().map(reachable_from).collect()
     }
 
     /// Returns the connected components over links that are uncut in both directions, ordered by
     /// decreasing size and then by members.
-    pub fn islands(&self) -> Vec<NodeSet> {
+    pub fn components(&self) -> Vec<NodeSet> {
         let mut rest = NodeSet::all(self.nodes);
         let mut islands = Vec::new();
         while let Some(first) = rest.iter().next() {
-            let mut island = NodeSet::EMPTY.with(first);
-            let mut edge = vec![first];
-            while let Some(node) = edge.pop() {
-                for other in rest.difference(island).iter() {
-                    let apart = self.is_cut(node.into(), other.into())
+            let mut component = NodeSet::EMPTY.with(first);
+            let mut stack = vec![first];
+            while let Some(node) = stack.pop() {
+                for other in rest.difference(component).iter() {
+                    let is_separated = self.is_cut(node.into(), other.into())
                         || self.is_cut(other.into(), node.into());
-                    if !apart && island.insert(other) {
-                        edge.push(other);
+                    if !is_separated && component.insert(other) {
+                        stack.push(other);
                     }
                 }
             }
-            rest = rest.difference(island);
-            islands.push(island);
+            rest = rest.difference(component);
+            islands.push(component);
         }
-        islands.sort_by_key(|island| (std::cmp::Reverse(island.len()), *island));
+        islands.sort_by_key(|component| (std::cmp::Reverse(component.len()), *component));
         islands
     }
 }
 
 /// Extends a square matrix by one row and one column. An empty matrix stays empty.
-fn with_one_more<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
+fn grow_matrix<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
     let mut wider = Vec::new();
     for row in links.chunks(peers) {
         wider.extend_from_slice(row);
@@ -266,20 +278,20 @@ fn with_one_more<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
 
 /// Returns an RNG key that is independent of the cluster size, so that adding a node changes no
 /// other delay.
-fn link_key(from: Peer, to: Peer) -> u64 {
-    let one = |peer| match peer {
-        Peer::Node(node) => u64::from(node.0),
-        Peer::Client(client) => 1_000 + u64::from(client.0),
+fn link_key(from: Endpoint, to: Endpoint) -> u64 {
+    let peer_key = |peer| match peer {
+        Endpoint::Node(node) => u64::from(node.0),
+        Endpoint::Client(client) => 1_000 + u64::from(client.0),
     };
-    one(from) << 32 | one(to)
+    peer_key(from) << 32 | peer_key(to)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn node(n: u8) -> Peer {
-        Peer::Node(NodeId(n))
+    fn node(n: u8) -> Endpoint {
+        Endpoint::Node(NodeId(n))
     }
 
     fn network(settings: NetworkSettings) -> Network {
@@ -287,125 +299,125 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_can_be_one_way() {
+    fn cut_affects_one_direction() {
         let mut net = network(NetworkSettings::default());
         net.set_cut(node(0), node(1), true);
         assert!(net.is_cut(node(0), node(1)) && !net.is_cut(node(1), node(0)));
         assert_eq!(net.faults().len(), 1);
-        assert_eq!(net.reach()[0].len(), 4);
+        assert_eq!(net.reachable_sets()[0].len(), 4);
         net.heal();
         assert!(net.is_healthy());
     }
 
     #[test]
-    fn islands_are_what_can_still_talk() {
+    fn partition_yields_two_components() {
         let mut net = network(NetworkSettings::default());
-        assert_eq!(net.islands().len(), 1);
+        assert_eq!(net.components().len(), 1);
         for a in [3, 4] {
             for b in [0, 1, 2] {
                 net.set_cut(node(a), node(b), true);
                 net.set_cut(node(b), node(a), true);
             }
         }
-        let sizes: Vec<u8> = net.islands().iter().map(|i| i.len()).collect();
+        let sizes: Vec<u8> = net.components().iter().map(|i| i.len()).collect();
         assert_eq!(sizes, [3, 2]);
     }
 
     #[test]
-    fn a_network_that_keeps_order_delivers_in_the_order_of_sending() {
+    fn fifo_network_preserves_send_order() {
         let mut net = network(NetworkSettings {
             reorder: false,
             ..Default::default()
         });
-        let dues: Vec<Micros> = (0..50)
-            .map(|i| net.pass(node(0), node(1), Micros(i * 100)).due)
+        let arrivals: Vec<Micros> = (0..50)
+            .map(|i| net.transmit(node(0), node(1), Micros(i * 100)).due)
             .collect();
-        assert!(dues.is_sorted_by(|a, b| a < b));
-        let mut free = network(NetworkSettings::default());
-        let dues: Vec<Micros> = (0..50)
-            .map(|i| free.pass(node(0), node(1), Micros(i * 100)).due)
+        assert!(arrivals.is_sorted_by(|a, b| a < b));
+        let mut reordering = network(NetworkSettings::default());
+        let arrivals: Vec<Micros> = (0..50)
+            .map(|i| reordering.transmit(node(0), node(1), Micros(i * 100)).due)
             .collect();
         assert!(
-            !dues.is_sorted(),
+            !arrivals.is_sorted(),
             "a reordering network lets messages overtake"
         );
     }
 
     #[test]
-    fn a_delay_depends_on_its_link_and_number_only() {
-        let mut one = network(NetworkSettings::default());
+    fn delay_depends_only_on_link_and_sequence_number() {
+        let mut baseline = network(NetworkSettings::default());
         let mut other = network(NetworkSettings::default());
         for _ in 0..7 {
-            other.pass(node(2), node(3), Micros::ZERO);
+            other.transmit(node(2), node(3), Micros::ZERO);
         }
         other.set_cut(node(4), node(1), true);
         for _ in 0..20 {
             let now = Micros(5);
             assert_eq!(
-                one.pass(node(0), node(1), now),
-                other.pass(node(0), node(1), now)
+                baseline.transmit(node(0), node(1), now),
+                other.transmit(node(0), node(1), now)
             );
         }
     }
 
     #[test]
-    fn one_more_client_changes_nothing_for_the_others() {
+    fn adding_client_does_not_affect_other_links() {
         for reorder in [true, false] {
             let settings = NetworkSettings {
                 reorder,
                 ..Default::default()
             };
-            let mut one = network(settings);
+            let mut baseline = network(settings);
             for i in 0..7 {
-                one.pass(node(2), node(3), Micros(i));
+                baseline.transmit(node(2), node(3), Micros(i));
             }
-            one.set_cut(node(4), node(1), true);
-            let mut other = one.clone();
+            baseline.set_cut(node(4), node(1), true);
+            let mut other = baseline.clone();
             other.add_client();
             for (from, to) in [(2, 3), (3, 2), (0, 4)] {
                 let (from, to) = (node(from), node(to));
                 assert_eq!(
-                    one.pass(from, to, Micros(9)),
-                    other.pass(from, to, Micros(9))
+                    baseline.transmit(from, to, Micros(9)),
+                    other.transmit(from, to, Micros(9))
                 );
             }
             assert_eq!(other.faults().len(), 1);
-            let new = Peer::Client(ClientId(1));
-            assert_eq!(other.pass(node(0), new, Micros(9)).number, 0);
+            let new = Endpoint::Client(ClientId(1));
+            assert_eq!(other.transmit(node(0), new, Micros(9)).number, 0);
         }
     }
 
     #[test]
-    fn loss_and_copies_follow_the_settings() {
+    fn loss_and_duplication_match_configured_rates() {
         let mut net = network(NetworkSettings {
             loss_permille: 500,
             duplicate_permille: 100,
             ..Default::default()
         });
-        let all: Vec<Passage> = (0..10_000)
-            .map(|_| net.pass(node(0), node(1), Micros::ZERO))
+        let all: Vec<Transmission> = (0..10_000)
+            .map(|_| net.transmit(node(0), node(1), Micros::ZERO))
             .collect();
         let lost = all.iter().filter(|p| p.lost).count();
-        let twice = all.iter().filter(|p| p.copy_due.is_some()).count();
-        assert!((4_800..5_200).contains(&lost) && (900..1_100).contains(&twice));
-        net.set_trouble(
+        let duplicates = all.iter().filter(|p| p.duplicate_due.is_some()).count();
+        assert!((4_800..5_200).contains(&lost) && (900..1_100).contains(&duplicates));
+        net.set_link_override(
             node(0),
             node(1),
-            LinkTrouble {
+            LinkOverride {
                 loss_permille: Some(0),
                 slow_percent: None,
             },
         );
-        assert!((0..1_000).all(|_| !net.pass(node(0), node(1), Micros::ZERO).lost));
-        net.set_trouble(
+        assert!((0..1_000).all(|_| !net.transmit(node(0), node(1), Micros::ZERO).lost));
+        net.set_link_override(
             node(0),
             node(1),
-            LinkTrouble {
+            LinkOverride {
                 loss_permille: Some(900),
                 slow_percent: None,
             },
         );
-        let lossy = |net: &mut Network| net.pass(node(0), node(1), Micros::ZERO).lost;
+        let lossy = |net: &mut Network| net.transmit(node(0), node(1), Micros::ZERO).lost;
         let lost = (0..1_000).filter(|_| lossy(&mut net)).count();
         assert!((860..940).contains(&lost), "lost {lost} of 1,000 messages");
     }

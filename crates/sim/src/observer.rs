@@ -2,15 +2,15 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::{Body, Input, Note, Protocol};
+use quorate_protocols::{Input, MessageBody, Protocol, ProtocolEvent};
 
 use crate::action::{Action, MessageKey};
 
 /// The reason a message was lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum Loss {
+pub enum LossReason {
     /// Random loss, according to the link's loss rate.
-    Chance,
+    Random,
     Cut,
     ReceiverDown,
     /// An action dropped the message.
@@ -19,79 +19,79 @@ pub enum Loss {
 
 /// The delivery status of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Fate {
-    UnderWay,
+pub enum DeliveryStatus {
+    InFlight,
     /// The message has reached a paused node and waits for it to resume.
-    AtTheDoor,
+    Deferred,
     Delivered(Micros),
-    Lost(Micros, Loss),
+    Lost(Micros, LossReason),
 }
 
 /// One step of a run.
 #[derive(PartialEq, Debug)]
-pub enum Happening<P: Protocol> {
+pub enum SimEvent<P: Protocol> {
     /// All nodes started. This is always the first event.
     Started,
     /// The message with this id reached its receiver. Its delivery status tells whether it was
     /// processed.
     Arrived(u32),
-    Rang(NodeId, P::Timer),
+    TimerFired(NodeId, P::Timer),
     /// A client timed out or generated a new request.
-    Asked(ClientId),
-    Acted(Action),
+    ClientRequest(ClientId),
+    Action(Action),
 }
 
 // Implemented by hand because deriving would require `P: Copy`.
-impl<P: Protocol> Clone for Happening<P> {
+impl<P: Protocol> Clone for SimEvent<P> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<P: Protocol> Copy for Happening<P> {}
+impl<P: Protocol> Copy for SimEvent<P> {}
 
 /// A message at the moment it is sent.
 #[derive(Debug)]
-pub struct Sent<'a, P: Protocol> {
+pub struct SentMessage<'a, P: Protocol> {
     /// The message's sequence number within the run.
-    pub no: u32,
+    pub id: u32,
     pub key: MessageKey,
-    pub body: &'a Body<P>,
+    pub body: &'a MessageBody<P>,
     pub at: Micros,
     pub due: Micros,
     /// The time and reason of the loss, if it is already determined.
-    pub lost: Option<(Micros, Loss)>,
+    pub lost: Option<(Micros, LossReason)>,
 }
 
 /// Receives each event of a run, followed by its effects. All methods default to doing nothing.
-pub trait Sink<P: Protocol> {
+pub trait Observer<P: Protocol> {
     /// Begins an event. The last argument is the step number of the event that caused it.
-    fn event(&mut self, _at: Micros, _what: Happening<P>, _cause: u64) {}
-    fn sent(&mut self, _message: Sent<'_, P>) {}
-    fn fate(&mut self, _no: u32, _fate: Fate) {}
+    fn on_event(&mut self, _at: Micros, _event: SimEvent<P>, _cause: u64) {}
+    fn on_send(&mut self, _message: SentMessage<'_, P>) {}
+    fn on_delivery_status(&mut self, _message_id: u32, _status: DeliveryStatus) {}
     /// Reports that the arrival time of a message has changed.
-    fn moved(&mut self, _no: u32, _now: Micros, _due: Micros) {}
+    fn on_reschedule(&mut self, _message_id: u32, _now: Micros, _due: Micros) {}
     /// Reports an input to a node, with the node's state before it handles the input.
-    fn hears(
+    fn on_input(
         &mut self,
         _protocol: &P,
         _node: NodeId,
-        _now: (&P::Durable, &P::Volatile),
+        _state: (&P::Durable, &P::Volatile),
         _input: &Input<P>,
     ) {
     }
-    fn note(&mut self, _node: NodeId, _note: Note) {}
+    fn on_protocol_event(&mut self, _node: NodeId, _event: ProtocolEvent) {}
     /// Reports that a node restarted, which may have changed its durable state.
-    fn started(&mut self, _node: NodeId) {}
+    fn on_restart(&mut self, _node: NodeId) {}
     /// Reports that a node's durable state was erased.
-    fn disk_lost(&mut self, _node: NodeId) {}
+    fn on_disk_lost(&mut self, _node: NodeId) {}
     /// Reports the first transmission of a client request.
-    fn asked(&mut self, _id: RequestId, _command: Command) {}
+    fn on_request(&mut self, _id: RequestId, _command: Command) {}
     /// Reports the outcome of a client request.
-    fn settled(&mut self, _id: RequestId, _response: Response) {}
+    fn on_response(&mut self, _id: RequestId, _response: Response) {}
 }
 
 /// An observer that ignores everything.
-pub struct Deaf;
+pub struct NoopObserver;
 
-impl<P: Protocol> Sink<P> for Deaf {}
+impl<P: Protocol> Observer<P> for NoopObserver {}

@@ -6,26 +6,26 @@ use quorate_core::op::{Command, Key};
 use quorate_protocols::Protocol;
 
 use crate::client::Client;
-use crate::observer::Sink;
-use crate::world::{ClientSlot, World};
+use crate::observer::Observer;
+use crate::world::{SimClient, World};
 
 /// The longest client timeout in a probe, if writes can be retried.
-const SOON: Micros = Micros::from_millis(500);
+const MAX_RETRY_TIMEOUT: Micros = Micros::from_millis(500);
 /// The shortest client timeout in a probe, if writes cannot be retried.
-const LONG: Micros = Micros::from_millis(5_000);
+const MIN_GIVE_UP_TIMEOUT: Micros = Micros::from_millis(5_000);
 
 impl<P: Protocol> World<P> {
     /// Stops the generated workload and adjusts the client timeout, so that a probe measures the
     /// cluster and not the clients' settings.
-    pub fn hurry_clients(&mut self) {
-        self.habits.busy_every = None;
+    pub fn prepare_clients_for_probe(&mut self) {
+        self.client_settings.request_interval = None;
         let write = Command::Write {
             key: Key(0),
             value: 0,
         };
-        self.habits.patience = match self.protocol.may_repeat(write) {
-            true => self.habits.patience.min(SOON),
-            false => self.habits.patience.max(LONG),
+        self.client_settings.timeout = match self.protocol.is_retryable(write) {
+            true => self.client_settings.timeout.min(MAX_RETRY_TIMEOUT),
+            false => self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT),
         };
         self.drop_stale();
     }
@@ -34,12 +34,12 @@ impl<P: Protocol> World<P> {
     pub fn add_client(&mut self) -> ClientId {
         let id = ClientId(self.clients.len() as u8);
         self.network.add_client();
-        self.clients.push(ClientSlot {
-            client: Client::new(id, self.protocol.first_contact(id))
-                .needing(self.protocol.capabilities().replies_needed),
-            asks: NodeSet::all(self.protocol.size()),
-            timeout: 0,
-            draws: 0,
+        self.clients.push(SimClient {
+            client: Client::new(id, self.protocol.default_node(id))
+                .with_replies_needed(self.protocol.capabilities().replies_needed),
+            retry_nodes: NodeSet::all(self.protocol.size()),
+            timeout_seq: 0,
+            rng_counter: 0,
             requests: 0,
         });
         id
@@ -47,16 +47,21 @@ impl<P: Protocol> World<P> {
 
     /// Restricts a client's retries to `nodes`. A pending request is retried at once if that is
     /// safe.
-    pub fn let_client_ask(&mut self, id: ClientId, nodes: NodeSet, sink: &mut impl Sink<P>) {
+    pub fn restrict_client(
+        &mut self,
+        id: ClientId,
+        nodes: NodeSet,
+        observer: &mut impl Observer<P>,
+    ) {
         let slot = &mut self.clients[id.index()];
-        slot.asks = nodes;
-        let Some(asking) = &mut slot.client.asking else {
+        slot.retry_nodes = nodes;
+        let Some(pending) = &mut slot.client.pending else {
             return;
         };
-        if self.protocol.may_repeat(asking.command) {
-            asking.tries = 0;
-            let wish = slot.client.retry(nodes);
-            self.grant(id, wish, sink);
+        if self.protocol.is_retryable(pending.command) {
+            pending.attempts = 0;
+            let output = slot.client.retry(nodes);
+            self.apply_client_output(id, output, observer);
             self.drop_stale();
         }
     }

@@ -8,15 +8,15 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 /// A scheduled event. Cancellation is lazy: an entry that no longer matches the state it refers to
 /// is skipped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Due {
+pub enum PendingEvent {
     /// The message at this index of the in-flight table arrives.
     Arrival {
-        place: u32,
+        index: u32,
     },
     Timer {
         node: NodeId,
         /// 0 unless the node is Byzantine.
-        persona: u8,
+        twin_index: u8,
     },
     ClientTimeout {
         client: ClientId,
@@ -28,48 +28,48 @@ pub enum Due {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Entry {
+pub struct QueuedEvent {
     pub at: Micros,
     /// The insertion sequence number. It breaks ties and lets a timer identify its entry.
-    pub ticket: u64,
-    pub due: Due,
+    pub seq: u64,
+    pub event: PendingEvent,
 }
 
-impl Ord for Entry {
+impl Ord for QueuedEvent {
     fn cmp(&self, other: &Self) -> Ordering {
-        (self.at, self.ticket).cmp(&(other.at, other.ticket))
+        (self.at, self.seq).cmp(&(other.at, other.seq))
     }
 }
 
-impl PartialOrd for Entry {
+impl PartialOrd for QueuedEvent {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Queue {
-    heap: BinaryHeap<Reverse<Entry>>,
-    tickets: u64,
+pub struct EventQueue {
+    heap: BinaryHeap<Reverse<QueuedEvent>>,
+    last_seq: u64,
 }
 
-impl Queue {
+impl EventQueue {
     /// Schedules an event and returns its unique sequence number.
-    pub fn put(&mut self, at: Micros, due: Due) -> u64 {
-        self.tickets += 1;
-        self.heap.push(Reverse(Entry {
+    pub fn push(&mut self, at: Micros, event: PendingEvent) -> u64 {
+        self.last_seq += 1;
+        self.heap.push(Reverse(QueuedEvent {
             at,
-            ticket: self.tickets,
-            due,
+            seq: self.last_seq,
+            event,
         }));
-        self.tickets
+        self.last_seq
     }
 
-    pub fn peek(&self) -> Option<&Entry> {
+    pub fn peek(&self) -> Option<&QueuedEvent> {
         self.heap.peek().map(|Reverse(entry)| entry)
     }
 
-    pub fn pop(&mut self) -> Option<Entry> {
+    pub fn pop(&mut self) -> Option<QueuedEvent> {
         self.heap.pop().map(|Reverse(entry)| entry)
     }
 
@@ -87,12 +87,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_due_at_the_same_time_comes_in_the_order_of_putting() {
-        let mut queue = Queue::default();
-        for (at, place) in [(5, 0), (3, 1), (5, 2), (3, 3)] {
-            queue.put(Micros(at), Due::Arrival { place });
+    fn simultaneous_events_pop_in_insertion_order() {
+        let mut queue = EventQueue::default();
+        for (at, index) in [(5, 0), (3, 1), (5, 2), (3, 3)] {
+            queue.push(Micros(at), PendingEvent::Arrival { index });
         }
-        let order: Vec<Due> = std::iter::from_fn(|| queue.pop()).map(|e| e.due).collect();
-        assert_eq!(order, [1, 3, 0, 2].map(|place| Due::Arrival { place }));
+        let order: Vec<PendingEvent> = std::iter::from_fn(|| queue.pop())
+            .map(|e| e.event)
+            .collect();
+        assert_eq!(
+            order,
+            [1, 3, 0, 2].map(|index| PendingEvent::Arrival { index })
+        );
     }
 }

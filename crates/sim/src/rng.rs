@@ -5,7 +5,7 @@
 //! branches of a run stay comparable.
 
 use quorate_core::ids::Micros;
-use quorate_protocols::Wait;
+use quorate_protocols::TimerDuration;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
@@ -13,7 +13,7 @@ use rand::{RngExt, SeedableRng};
 /// them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]
-pub enum For {
+pub enum RngPurpose {
     Delay = 1,
     Loss = 2,
     Duplicate = 3,
@@ -24,17 +24,17 @@ pub enum For {
 }
 
 /// A generator for one random decision.
-pub struct Draw(Xoshiro256PlusPlus);
+pub struct KeyedRng(Xoshiro256PlusPlus);
 
-impl Draw {
-    /// Creates the generator for one decision. `who` identifies the link, node or client, and
-    /// `which` counts its decisions.
-    pub fn new(seed: u64, what: For, who: u64, which: u64) -> Draw {
+impl KeyedRng {
+    /// Creates the generator for one decision. `subject` identifies the link, node or client, and
+    /// `counter` counts its decisions.
+    pub fn new(seed: u64, purpose: RngPurpose, subject: u64, counter: u64) -> KeyedRng {
         let mut key = mix(seed ^ 0x51ab_3c55_9e37_79b9);
-        key = mix(key ^ what as u64);
-        key = mix(key ^ who);
-        key = mix(key ^ which);
-        Draw(Xoshiro256PlusPlus::seed_from_u64(key))
+        key = mix(key ^ purpose as u64);
+        key = mix(key ^ subject);
+        key = mix(key ^ counter);
+        KeyedRng(Xoshiro256PlusPlus::seed_from_u64(key))
     }
 
     /// Samples an integer uniformly from `min..=max`.
@@ -44,35 +44,35 @@ impl Draw {
     }
 
     /// Returns `true` with probability `permille / 1000`.
-    pub fn permille(&mut self, permille: u16) -> bool {
+    pub fn bernoulli_permille(&mut self, permille: u16) -> bool {
         permille > 0 && self.between(0, 999) < u64::from(permille)
     }
 
     /// Samples uniformly from (0, 1]. The value is derived from an integer, so it is the same on
     /// all platforms.
-    pub fn unit(&mut self) -> f64 {
+    pub fn unit_interval(&mut self) -> f64 {
         (self.between(1, 1 << 53)) as f64 / (1u64 << 53) as f64
     }
 
     /// Samples an exponential distribution.
     pub fn exponential(&mut self, mean: u64) -> u64 {
-        (-libm::log(self.unit()) * mean as f64) as u64
+        (-libm::log(self.unit_interval()) * mean as f64) as u64
     }
 
     /// Samples the standard normal distribution with the Box-Muller transform, using `libm` for
     /// portability.
     pub fn normal(&mut self) -> f64 {
-        let radius = libm::sqrt(-2.0 * libm::log(self.unit()));
-        radius * libm::cos(std::f64::consts::TAU * self.unit())
+        let radius = libm::sqrt(-2.0 * libm::log(self.unit_interval()));
+        radius * libm::cos(std::f64::consts::TAU * self.unit_interval())
     }
 }
 
 /// Returns the duration of a timer. The generator is only created if the duration is random.
-pub fn length_of(wait: Wait, draw: impl FnOnce() -> Draw) -> Micros {
+pub fn sample_duration(wait: TimerDuration, rng: impl FnOnce() -> KeyedRng) -> Micros {
     match wait {
-        Wait::Exactly(wait) => wait,
-        Wait::Between(min, max) => Micros(draw().between(min.0, max.0)),
-        Wait::Exponential(mean) => Micros(draw().exponential(mean.0)),
+        TimerDuration::Exactly(wait) => wait,
+        TimerDuration::Uniform(min, max) => Micros(rng().between(min.0, max.0)),
+        TimerDuration::Exponential(mean) => Micros(rng().exponential(mean.0)),
     }
 }
 
@@ -90,25 +90,27 @@ mod tests {
 
     /// Existing permalinks only replay correctly while these values stay the same.
     #[test]
-    fn draws_never_change() {
-        let mut draw = Draw::new(7, For::Delay, 3, 11);
-        let drawn: Vec<u64> = (0..4).map(|_| draw.between(0, 1_000_000)).collect();
-        assert_eq!(drawn, GOLDEN);
+    fn samples_match_golden_values() {
+        let mut rng = KeyedRng::new(7, RngPurpose::Delay, 3, 11);
+        let samples: Vec<u64> = (0..4).map(|_| rng.between(0, 1_000_000)).collect();
+        assert_eq!(samples, GOLDEN);
     }
 
     const GOLDEN: [u64; 4] = [177_116, 803_673, 102_446, 25_523];
 
     #[test]
     fn keys_are_independent() {
-        let one = |who, which| Draw::new(1, For::Timer, who, which).between(0, u64::MAX - 1);
-        assert_ne!(one(1, 2), one(2, 1));
-        assert_eq!(one(5, 5), one(5, 5));
+        let sample = |subject, counter| {
+            KeyedRng::new(1, RngPurpose::Timer, subject, counter).between(0, u64::MAX - 1)
+        };
+        assert_ne!(sample(1, 2), sample(2, 1));
+        assert_eq!(sample(5, 5), sample(5, 5));
     }
 
     #[test]
-    fn permille_is_about_right() {
+    fn bernoulli_frequency_matches_probability() {
         let hits = (0..100_000)
-            .filter(|&i| Draw::new(9, For::Loss, 0, i).permille(250))
+            .filter(|&i| KeyedRng::new(9, RngPurpose::Loss, 0, i).bernoulli_permille(250))
             .count();
         assert!(
             (24_000..26_000).contains(&hits),
@@ -117,14 +119,14 @@ mod tests {
     }
 
     #[test]
-    fn normals_have_mean_0_and_deviation_1() {
+    fn normal_samples_have_mean_0_and_deviation_1() {
         let n = 50_000;
-        let all: Vec<f64> = (0..n)
-            .map(|i| Draw::new(9, For::Delay, 0, i).normal())
+        let samples: Vec<f64> = (0..n)
+            .map(|i| KeyedRng::new(9, RngPurpose::Delay, 0, i).normal())
             .collect();
-        let mean = all.iter().sum::<f64>() / n as f64;
+        let mean = samples.iter().sum::<f64>() / n as f64;
         let deviation =
-            (all.iter().map(|x| (x - mean) * (x - mean)).sum::<f64>() / n as f64).sqrt();
+            (samples.iter().map(|x| (x - mean) * (x - mean)).sum::<f64>() / n as f64).sqrt();
         assert!(
             mean.abs() < 0.02 && (deviation - 1.0).abs() < 0.02,
             "{mean} {deviation}"

@@ -6,11 +6,11 @@ use quorate_core::op::{Command, Key};
 use quorate_sim::action::Action;
 
 /// Returns the action that cuts or heals a link in both directions.
-fn link(from: NodeId, to: NodeId, cuts: bool) -> Action {
+fn link_action(from: NodeId, to: NodeId, cut: bool) -> Action {
     let (from, to, both) = (from.into(), to.into(), true);
-    match cuts {
+    match cut {
         true => Action::Cut { from, to, both },
-        false => Action::Mend { from, to, both },
+        false => Action::Heal { from, to, both },
     }
 }
 
@@ -24,8 +24,8 @@ pub fn any_action() -> impl Strategy<Value = Action> {
         node().prop_map(Action::Resume),
         node().prop_map(Action::LoseDisk),
         node().prop_map(Action::Isolate),
-        (node(), node()).prop_map(|(from, to)| link(from, to, true)),
-        (node(), node()).prop_map(|(from, to)| link(from, to, false)),
+        (node(), node()).prop_map(|(from, to)| link_action(from, to, true)),
+        (node(), node()).prop_map(|(from, to)| link_action(from, to, false)),
         Just(Action::HealAll),
         (1u32..100).prop_map(|value| Action::Request {
             client: ClientId(0),

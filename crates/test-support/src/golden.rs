@@ -4,25 +4,25 @@
 //! changes that would break existing permalinks.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_sim::action::{Action, Intervention, LinkTrouble, MessageKey};
+use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, catalog};
 
 /// Returns the name, scenario, end time and expected hash of each golden run.
 pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
     let ms = Micros::from_millis;
-    let opening = catalog::opening();
-    let mut rough = catalog::vote("peer", 6);
-    rough.seed = 42;
-    rough.network.delay = Delay::LogNormal {
+    let default_scenario = catalog::default_scenario();
+    let mut lossy = catalog::vote("peer", 6);
+    lossy.seed = 42;
+    lossy.network.delay = Delay::LogNormal {
         median: ms(30),
         spread_permille: 800,
     };
-    rough.network.loss_permille = 50;
-    rough.network.duplicate_permille = 20;
-    rough.clients.count = 3;
-    rough.clients.busy_every = Some(ms(200));
-    let mut exponential = rough.clone();
+    lossy.network.loss_permille = 50;
+    lossy.network.duplicate_permille = 20;
+    lossy.clients.count = 3;
+    lossy.clients.request_interval = Some(ms(200));
+    let mut exponential = lossy.clone();
     exponential
         .params
         .extend(catalog::vote("leaderless", 31).params);
@@ -30,31 +30,31 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         min: ms(2),
         mean: ms(25),
     };
-    let mut broken = catalog::vote("coordinator", 5);
-    broken.clients.busy_every = Some(ms(100));
+    let mut partitioned = catalog::vote("coordinator", 5);
+    partitioned.clients.request_interval = Some(ms(100));
     let group = NodeSet::EMPTY.with(NodeId(0)).with(NodeId(1));
-    broken.plan = vec![
-        Intervention {
+    partitioned.plan = vec![
+        TimedAction {
             at: ms(400),
-            action: Action::Split(group),
+            action: Action::Partition(group),
         },
-        Intervention {
+        TimedAction {
             at: ms(1_500),
             action: Action::Kill(NodeId(3)),
         },
-        Intervention {
+        TimedAction {
             at: ms(2_500),
             action: Action::HealAll,
         },
-        Intervention {
+        TimedAction {
             at: ms(3_000),
             action: Action::Restart(NodeId(3)),
         },
     ];
     // Covers the actions on links, clocks and individual messages.
-    let mut meddled = catalog::opening();
-    meddled.network.reorder = false;
-    meddled.clients.busy_every = Some(ms(150));
+    let mut mixed_faults = catalog::default_scenario();
+    mixed_faults.network.reorder = false;
+    mixed_faults.clients.request_interval = Some(ms(150));
     let key = |from: u8, to: u8| MessageKey {
         from: NodeId(from).into(),
         to: NodeId(to).into(),
@@ -63,11 +63,11 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
     };
     let (from, to) = (NodeId(1).into(), NodeId(0).into());
     let both = false;
-    let trouble = LinkTrouble {
+    let degradation = LinkOverride {
         loss_permille: Some(300),
         slow_percent: Some(250),
     };
-    let acts = [
+    let actions = [
         (
             90,
             Action::Delay {
@@ -88,29 +88,29 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         (600, Action::Cut { from, to, both }),
         (
             900,
-            Action::Trouble {
+            Action::Degrade {
                 a: NodeId(0).into(),
                 b: NodeId(3).into(),
-                trouble,
+                settings: degradation,
             },
         ),
         (1_500, Action::Pause(NodeId(4))),
         (2_500, Action::Resume(NodeId(4))),
         (3_000, Action::Isolate(NodeId(0))),
     ];
-    let acts = acts.map(|(at, action)| Intervention { at: ms(at), action });
-    meddled.plan.extend(acts);
+    let actions = actions.map(|(at, action)| TimedAction { at: ms(at), action });
+    mixed_faults.plan.extend(actions);
     let pinned = vec![
-        ("meddled", meddled, ms(6_000), 0x2fd37d38604c646f),
-        ("opening", opening, ms(3_000), 0x218b7007ccf8dc2),
-        ("rough", rough, ms(10_000), 0xd9175109b6f37c90),
+        ("meddled", mixed_faults, ms(6_000), 0x2fd37d38604c646f),
+        ("opening", default_scenario, ms(3_000), 0x218b7007ccf8dc2),
+        ("rough", lossy, ms(10_000), 0xd9175109b6f37c90),
         ("exponential", exponential, ms(5_000), 0x74f6a81cd3e2dfe9),
-        ("broken", broken, ms(6_000), 0xefb3f48b60a3b121),
+        ("broken", partitioned, ms(6_000), 0xefb3f48b60a3b121),
     ];
     // The hashes were recorded with scenario version 1.
-    let first = |(name, mut scenario, until, hash): (_, Scenario, _, _)| {
+    let as_version_1 = |(name, mut scenario, until, hash): (_, Scenario, _, _)| {
         scenario.version = 1;
         (name, scenario, until, hash)
     };
-    pinned.into_iter().map(first).collect()
+    pinned.into_iter().map(as_version_1).collect()
 }

@@ -9,23 +9,23 @@ pub fn files() -> impl Iterator<Item = (String, String)> {
         .map(|line| {
             let case: Value = serde_json::from_str(line).expect("each line is JSON");
             let file = match &case["file"] {
-                Value::Array(pieces) => pieces.iter().map(piece).collect(),
-                whole => piece(whole),
+                Value::Array(fragments) => fragments.iter().map(expand_fragment).collect(),
+                content => expand_fragment(content),
             };
-            let names = case["names"].as_str().expect("`names` is a string");
-            (file, names.to_owned())
+            let expected_error = case["names"].as_str().expect("`names` is a string");
+            (file, expected_error.to_owned())
         })
 }
 
 /// Expands a fragment of a file, which is either a string or `[string, repetitions]`.
-fn piece(piece: &Value) -> String {
+fn expand_fragment(fragment: &Value) -> String {
     let text = |value: &Value| value.as_str().expect("a fragment is a string").to_owned();
-    match piece {
-        Value::Array(times) => text(&times[0]).repeat(
-            times[1]
+    match fragment {
+        Value::Array(repeated) => text(&repeated[0]).repeat(
+            repeated[1]
                 .as_u64()
                 .expect("the repetition count is an integer") as usize,
         ),
-        once => text(once),
+        literal => text(literal),
     }
 }

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_protocols::params::ParamValue;
-use quorate_run::{EVENTS_AT_ONCE, Run, open, open_tree};
+use quorate_run::{MAX_REPLAY_EVENTS, Run, open, restore_run};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 
 pub const fn millis(ms: u64) -> Micros {
@@ -11,9 +11,9 @@ pub const fn millis(ms: u64) -> Micros {
 
 /// Returns the default scenario of `protocol` with some parameters overridden.
 pub fn scenario_with(protocol: &str, params: &[(&str, &str)]) -> Scenario {
-    let mut scenario = catalog::plain(protocol);
+    let mut scenario = catalog::default_for_protocol(protocol);
     for &(name, value) in params {
-        let value = ParamValue::typed(value);
+        let value = ParamValue::from_input(value);
         scenario.params.insert(name.to_owned(), value);
     }
     scenario
@@ -27,7 +27,7 @@ pub fn open_scenario(scenario: &Scenario) -> Run {
 /// Opens a permalink that must be valid, with all its branches.
 pub fn open_link(link: &str) -> Run {
     let tree = permalink::decode_tree(link).expect("the link decodes");
-    let opened = open_tree(&tree, EVENTS_AT_ONCE).expect("the link is valid");
+    let opened = restore_run(&tree, MAX_REPLAY_EVENTS).expect("the link is valid");
     opened.run
 }
 
@@ -35,14 +35,14 @@ pub fn open_link(link: &str) -> Run {
 pub fn busy_cluster(nodes: u32) -> Run {
     let mut scenario = catalog::vote("coordinator", nodes);
     scenario.clients.count = 4;
-    scenario.clients.busy_every = Some(millis(1));
+    scenario.clients.request_interval = Some(millis(1));
     open_scenario(&scenario)
 }
 
 /// Advances a busy run by whole seconds until it has at least `events` events. Returns their number.
 pub fn run_events(run: &mut Run, events: u64) -> u64 {
-    while run.moment().step < events {
-        run.advance_to(run.moment().at.plus(millis(1_000)));
+    while run.position().step < events {
+        run.advance_to(run.position().at.saturating_add(millis(1_000)));
     }
-    run.moment().step
+    run.position().step
 }

@@ -3,12 +3,12 @@
 
 use std::fmt;
 
-use quorate_core::ids::{NodeId, Peer};
+use quorate_core::ids::{Endpoint, NodeId};
 use serde::{Deserialize, Serialize};
 
 /// A kind of transition that draws on a budget.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum Cost {
+pub enum BudgetKind {
     /// A message is lost. This only matters for liveness, since for safety a lost message equals
     /// one that is never delivered.
     Drop,
@@ -25,7 +25,8 @@ pub enum Cost {
     /// like `Drop`.
     Cut,
     /// One of the scenario's admin commands is issued.
-    Order,
+    #[serde(rename = "Order")]
+    Admin,
     /// Time advances by one unit, for protocols that rely on clocks.
     Tick,
     /// One clock stalls for a unit while the others advance.
@@ -33,80 +34,81 @@ pub enum Cost {
     /// A node crashes and loses its durable state.
     LoseDisk,
     /// A node becomes Byzantine: half of the other nodes talk to a twin of it.
-    Lie,
+    #[serde(rename = "Lie")]
+    Byzantine,
 }
 
-impl Cost {
-    pub const ALL: [Cost; 13] = [
-        Cost::Drop,
-        Cost::Duplicate,
-        Cost::Timeout,
-        Cost::Kill,
-        Cost::Restart,
-        Cost::Pause,
-        Cost::Retry,
-        Cost::Cut,
-        Cost::Order,
-        Cost::Tick,
-        Cost::Skew,
-        Cost::LoseDisk,
-        Cost::Lie,
+impl BudgetKind {
+    pub const ALL: [BudgetKind; 13] = [
+        BudgetKind::Drop,
+        BudgetKind::Duplicate,
+        BudgetKind::Timeout,
+        BudgetKind::Kill,
+        BudgetKind::Restart,
+        BudgetKind::Pause,
+        BudgetKind::Retry,
+        BudgetKind::Cut,
+        BudgetKind::Admin,
+        BudgetKind::Tick,
+        BudgetKind::Skew,
+        BudgetKind::LoseDisk,
+        BudgetKind::Byzantine,
     ];
 
     /// Returns the budget's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
-            Cost::Drop => "drops",
-            Cost::Duplicate => "duplicates",
-            Cost::Timeout => "timeouts",
-            Cost::Kill => "kills",
-            Cost::Restart => "restarts",
-            Cost::Pause => "pauses",
-            Cost::Retry => "retries",
-            Cost::Cut => "cuts",
-            Cost::Order => "orders",
-            Cost::Tick => "ticks",
-            Cost::Skew => "skews",
-            Cost::LoseDisk => "disks",
-            Cost::Lie => "liars",
+            BudgetKind::Drop => "drops",
+            BudgetKind::Duplicate => "duplicates",
+            BudgetKind::Timeout => "timeouts",
+            BudgetKind::Kill => "kills",
+            BudgetKind::Restart => "restarts",
+            BudgetKind::Pause => "pauses",
+            BudgetKind::Retry => "retries",
+            BudgetKind::Cut => "cuts",
+            BudgetKind::Admin => "orders",
+            BudgetKind::Tick => "ticks",
+            BudgetKind::Skew => "skews",
+            BudgetKind::LoseDisk => "disks",
+            BudgetKind::Byzantine => "liars",
         }
     }
 
-    pub fn named(name: &str) -> Option<Cost> {
-        Cost::ALL.into_iter().find(|cost| cost.name() == name)
+    pub fn from_name(name: &str) -> Option<BudgetKind> {
+        BudgetKind::ALL.into_iter().find(|kind| kind.name() == name)
     }
 }
 
 /// A count for each kind of budget: either the limits for a trace or the amounts spent.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
-pub struct Budgets([u8; Cost::ALL.len()]);
+pub struct Budgets([u8; BudgetKind::ALL.len()]);
 
 impl Budgets {
     /// Allows only message deliveries, in any order.
-    pub const NONE: Budgets = Budgets([0; Cost::ALL.len()]);
+    pub const NONE: Budgets = Budgets([0; BudgetKind::ALL.len()]);
 
-    pub fn with(mut self, cost: Cost, most: u8) -> Budgets {
-        self.0[cost as usize] = most;
+    pub fn with(mut self, kind: BudgetKind, max: u8) -> Budgets {
+        self.0[kind as usize] = max;
         self
     }
 
-    pub fn of(&self, cost: Cost) -> u8 {
-        self.0[cost as usize]
+    pub fn get(&self, kind: BudgetKind) -> u8 {
+        self.0[kind as usize]
     }
 
     /// Returns these amounts with one more of the given kind spent, or `None` if that exceeds the
     /// limit.
-    pub fn spend(&self, cost: Cost, budget: &Budgets) -> Option<Budgets> {
-        let more = self.of(cost).checked_add(1)?;
-        (more <= budget.of(cost)).then(|| self.with(cost, more))
+    pub fn spend(&self, kind: BudgetKind, limits: &Budgets) -> Option<Budgets> {
+        let spent = self.get(kind).checked_add(1)?;
+        (spent <= limits.get(kind)).then(|| self.with(kind, spent))
     }
 }
 
 impl fmt::Display for Budgets {
-    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, cost) in Cost::ALL.into_iter().enumerate() {
-            let gap = if place == 0 { "" } else { " " };
-            write!(to, "{gap}{}={}", cost.name(), self.of(cost))?;
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (index, kind) in BudgetKind::ALL.into_iter().enumerate() {
+            let separator = if index == 0 { "" } else { " " };
+            write!(f, "{separator}{}={}", kind.name(), self.get(kind))?;
         }
         Ok(())
     }
@@ -114,25 +116,25 @@ impl fmt::Display for Budgets {
 
 /// The faults injected on the way to a state, as far as they constrain later transitions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub(super) struct Done {
+pub(super) struct FaultState {
     pub spent: Budgets,
     /// The failed links as `(from, to)`, sorted.
     pub cuts: Vec<(NodeId, NodeId)>,
     /// A bit for each admin command that has been issued.
-    pub orders: u32,
+    pub issued_commands: u32,
 }
 
-impl Done {
-    pub fn is_cut(&self, from: Peer, to: Peer) -> bool {
-        let (Peer::Node(from), Peer::Node(to)) = (from, to) else {
+impl FaultState {
+    pub fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
+        let (Endpoint::Node(from), Endpoint::Node(to)) = (from, to) else {
             return false;
         };
         self.cuts.binary_search(&(from, to)).is_ok()
     }
 
-    pub fn cutting(mut self, from: NodeId, to: NodeId) -> Done {
-        if let Err(at) = self.cuts.binary_search(&(from, to)) {
-            self.cuts.insert(at, (from, to));
+    pub fn with_cut(mut self, from: NodeId, to: NodeId) -> FaultState {
+        if let Err(index) = self.cuts.binary_search(&(from, to)) {
+            self.cuts.insert(index, (from, to));
         }
         self
     }
@@ -143,14 +145,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_spent_never_exceeds_what_is_there() {
-        let budget = Budgets::NONE.with(Cost::Kill, 2);
+    fn spending_beyond_limit_fails() {
+        let limits = Budgets::NONE.with(BudgetKind::Kill, 2);
         let once = Budgets::NONE
-            .spend(Cost::Kill, &budget)
+            .spend(BudgetKind::Kill, &limits)
             .expect("the limit is 2");
-        let twice = once.spend(Cost::Kill, &budget).expect("the limit is 2");
-        assert_eq!(twice.spend(Cost::Kill, &budget), None);
-        assert_eq!(once.spend(Cost::Drop, &budget), None);
-        assert_eq!(Cost::named("kills"), Some(Cost::Kill));
+        let twice = once
+            .spend(BudgetKind::Kill, &limits)
+            .expect("the limit is 2");
+        assert_eq!(twice.spend(BudgetKind::Kill, &limits), None);
+        assert_eq!(once.spend(BudgetKind::Drop, &limits), None);
+        assert_eq!(BudgetKind::from_name("kills"), Some(BudgetKind::Kill));
     }
 }

@@ -1,82 +1,85 @@
 //! Two models of a Byzantine node: twins of an honest node, which works for any protocol, and a
 //! node that has sent every message from a given set.
 
-use quorate_core::ids::{NodeId, NodeSet, Peer, Peers};
-use quorate_protocols::{Body, Protocol};
+use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
+use quorate_protocols::{MessageBody, Protocol};
 use quorate_sim::byzantine;
 
-use super::clients::Clientele;
-use super::local::{Local, NodeLocal};
-use super::{Cluster, add};
+use super::clients::ClientModel;
+use super::local::{LocalState, NodeLocalState};
+use super::{Cluster, insert_message};
 
 /// In larger clusters, only the first this many other nodes are considered for a twin's peers.
-const LIED_TO_MAX: usize = 9;
+const MAX_SPLIT_NODES: usize = 9;
 
 /// Determines which peers one twin of a node talks to.
 #[derive(Clone, Copy)]
-pub(super) struct Voice<'a> {
+pub(super) struct TwinRouting<'a> {
     /// The peers of each additional twin; empty for an honest node.
-    pub twins: &'a [Peers],
-    pub persona: usize,
+    pub twins: &'a [EndpointSet],
+    pub twin_index: usize,
 }
 
-impl Voice<'_> {
-    pub fn speaks_with(self, to: Peer) -> bool {
-        byzantine::persona_for(self.twins.iter().copied(), to) == self.persona
+impl TwinRouting<'_> {
+    pub fn talks_to(self, to: Endpoint) -> bool {
+        byzantine::twin_for(self.twins.iter().copied(), to) == self.twin_index
     }
 }
 
 /// Returns the peer sets that a new twin of `node` may talk to: each half of the other nodes,
 /// together with every second client.
-pub(super) fn halves(node: NodeId, nodes: u8, clients: u8) -> Vec<Peers> {
+pub(super) fn twin_peer_sets(node: NodeId, nodes: u8, clients: u8) -> Vec<EndpointSet> {
     let others: Vec<NodeId> = NodeSet::all(nodes).without(node).iter().collect();
-    let clients = byzantine::half(node, 0, clients);
-    let of_them = |bits: u32| {
+    let clients = byzantine::default_twin_peers(node, 0, clients);
+    let members = |bits: u32| {
         others
             .iter()
             .enumerate()
-            .filter(move |(at, _)| bits >> at & 1 == 1)
+            .filter(move |(index, _)| bits >> index & 1 == 1)
     };
-    let half = |bits: &u32| {
+    let is_half = |bits: &u32| {
         [others.len() / 2, others.len().div_ceil(2)].contains(&(bits.count_ones() as usize))
     };
-    let all = (1..1u32 << others.len().min(LIED_TO_MAX)).filter(half);
-    all.map(|bits| of_them(bits).fold(clients, |to, (_, node)| to.with((*node).into())))
+    let masks = (1..1u32 << others.len().min(MAX_SPLIT_NODES)).filter(is_half);
+    masks
+        .map(|bits| members(bits).fold(clients, |to, (_, node)| to.with((*node).into())))
         .collect()
 }
 
-impl<P: Protocol, C: Clientele> Cluster<P, C> {
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Starts with a Byzantine node that has sent each of the messages to every other node and then
     /// stays silent.
     ///
     /// The search chooses which of them are delivered and when, so this covers every Byzantine
     /// behavior that uses only these messages.
-    pub fn with_liar(mut self, node: NodeId, says: &[P::Message]) -> Cluster<P, C> {
-        let mut start = self.first();
-        let envelopes = &self.effects.envelopes;
+    pub fn with_byzantine_node(mut self, node: NodeId, messages: &[P::Message]) -> Cluster<P, C> {
+        let mut start = self.default_initial_state();
+        let envelopes = &self.cache.envelopes;
         start
-            .flights
-            .retain(|(number, _)| envelopes.thing(*number).from != node.into());
-        let silent = NodeLocal {
-            durable: self.protocol().blank(),
+            .in_flight
+            .retain(|(id, _)| envelopes.resolve(*id).from != node.into());
+        let silent = NodeLocalState {
+            durable: self.protocol().initial_durable(),
             running: None,
             twins: Vec::new(),
         };
-        let liar = NodeLocal {
-            twins: vec![(Peers::default(), silent.clone())],
+        let byzantine_node = NodeLocalState {
+            twins: vec![(EndpointSet::default(), silent.clone())],
             ..silent
         };
-        start.seats[node.index()] = self.effects.seat(node.0, Local::Node(liar));
+        start.actors[node.index()] = self
+            .cache
+            .intern_actor(node.0, LocalState::Node(byzantine_node));
         let others = NodeSet::all(self.protocol().size()).without(node);
         for to in others.iter() {
-            for message in says {
-                let body = Body::Between(message.clone());
-                let number = self.effects.envelope(node.into(), to.into(), body);
-                add(&mut start.flights, number);
+            for message in messages {
+                let body = MessageBody::Protocol(message.clone());
+                let id = self.cache.intern_message(node.into(), to.into(), body);
+                insert_message(&mut start.in_flight, id);
             }
         }
-        start.print = self.print_of(&start);
-        self.beginning = Some(start);
+        start.fingerprint = self.fingerprint_of(&start);
+        self.initial_state = Some(start);
         self
     }
 }

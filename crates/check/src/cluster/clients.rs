@@ -10,63 +10,69 @@ use quorate_core::op::{Command, RequestId, Response};
 use super::history_vars::HistoryEvent;
 
 /// The workload and behavior of all clients in a model.
-pub trait Clientele: Clone + Eq + Hash + Debug + 'static {
+pub trait ClientModel: Clone + Eq + Hash + Debug + 'static {
     /// The state of one client.
     type Client: Clone + Eq + Hash + Debug;
 
     fn count(&self) -> u8;
 
-    fn start(&self, me: ClientId, said: &mut Said) -> Self::Client;
+    fn start(&self, me: ClientId, output: &mut ClientOutput) -> Self::Client;
 
     /// Handles a response from a node.
-    fn hear(&self, client: &mut Self::Client, from: NodeId, answer: Answer, said: &mut Said);
+    fn on_response(
+        &self,
+        client: &mut Self::Client,
+        from: NodeId,
+        reply: Reply,
+        output: &mut ClientOutput,
+    );
 
     /// Returns whether the client is idle and has a request to issue.
-    fn may_begin(&self, client: &Self::Client) -> bool;
+    fn can_invoke(&self, client: &Self::Client) -> bool;
 
     /// Issues the client's next request.
-    fn begin(&self, client: &mut Self::Client, said: &mut Said);
+    fn invoke(&self, client: &mut Self::Client, output: &mut ClientOutput);
 
     /// Returns whether the client has an outstanding request.
-    fn waits(&self, client: &Self::Client) -> bool;
+    fn is_waiting(&self, client: &Self::Client) -> bool;
 
     /// Handles a timeout of the outstanding request. The predicate tells whether a command is safe
     /// to resend.
     fn retry(
         &self,
         client: &mut Self::Client,
-        may_repeat: impl Fn(Command) -> bool,
-        said: &mut Said,
+        is_retryable: impl Fn(Command) -> bool,
+        output: &mut ClientOutput,
     );
 }
 
 /// A node's response to a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Answer {
+pub struct Reply {
     pub id: RequestId,
     pub response: Response,
 }
 
 /// The requests and history events produced by one client step.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Said {
-    pub asks: Vec<(NodeId, RequestId, Command)>,
-    pub facts: Vec<HistoryEvent>,
+pub struct ClientOutput {
+    pub requests: Vec<(NodeId, RequestId, Command)>,
+    pub events: Vec<HistoryEvent>,
 }
 
-impl Said {
+impl ClientOutput {
     /// Sends a request for the first time and records its invocation.
-    pub fn ask(&mut self, node: NodeId, id: RequestId, command: Command) {
-        self.facts.push(HistoryEvent::Asked { id, command });
-        self.ask_again(node, id, command);
+    pub fn send(&mut self, node: NodeId, id: RequestId, command: Command) {
+        self.events.push(HistoryEvent::Invoked { id, command });
+        self.resend(node, id, command);
     }
 
-    pub fn ask_again(&mut self, node: NodeId, id: RequestId, command: Command) {
-        self.asks.push((node, id, command));
+    pub fn resend(&mut self, node: NodeId, id: RequestId, command: Command) {
+        self.requests.push((node, id, command));
     }
 
     /// Records the outcome of a request.
-    pub fn settle(&mut self, id: RequestId, response: Response) {
-        self.facts.push(HistoryEvent::Settled { id, response });
+    pub fn complete(&mut self, id: RequestId, response: Response) {
+        self.events.push(HistoryEvent::Completed { id, response });
     }
 }

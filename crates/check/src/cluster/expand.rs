@@ -4,362 +4,414 @@ use quorate_core::ids::NodeId;
 use quorate_protocols::Protocol;
 use smallvec::SmallVec;
 
-use super::budgets::{Cost, Done};
-use super::clients::Clientele;
-use super::local::Local;
+use super::budgets::{BudgetKind, FaultState};
+use super::clients::ClientModel;
+use super::local::LocalState;
 use super::transition_cache::{
-    BEGIN, Effect, KILL, LIE, LOSE_DISK, ORDER, PAUSE, RESTART, RESUME, RETRY, TICK, ring,
+    ADMIN, CachedTransition, EQUIVOCATE, INVOKE, KILL, LOSE_DISK, PAUSE, RESTART, RESUME, RETRY,
+    TICK, timer_event,
 };
-use super::{Choice, Cluster, Here};
-use crate::model_checker::Take;
+use super::{Cluster, GlobalState, Transition};
+use crate::model_checker::SuccessorSink;
 use crate::model_checker::fingerprint::Fingerprint;
-use crate::model_checker::frontier::write_number;
+use crate::model_checker::frontier::write_varint;
 
-impl Here {
+impl GlobalState {
     pub(super) fn write(&self, bytes: &mut Vec<u8>) {
-        write_head(&self.seats, self.record, self.done, bytes);
-        write_flights(&self.flights, bytes);
+        write_header(&self.actors, self.history, self.faults, bytes);
+        write_messages(&self.in_flight, bytes);
     }
 }
 
 /// A successor, represented as a delta from its parent so that it is only encoded if it is new.
-struct Next<'a> {
-    here: &'a Here,
+struct Successor<'a> {
+    parent: &'a GlobalState,
     /// The changed actors, as `(actor index, state id)`.
-    seats: &'a [(u8, u32)],
-    record: u32,
-    done: u32,
+    actors: &'a [(u8, u32)],
+    history: u32,
+    faults: u32,
     /// The message that was delivered or dropped.
-    heard: Option<u32>,
+    consumed: Option<u32>,
     sent: &'a [u32],
 }
 
-impl Next<'_> {
+impl Successor<'_> {
     fn write(&self, bytes: &mut Vec<u8>) {
-        let mut seats: SmallVec<[u32; 16]> = SmallVec::from_slice(&self.here.seats);
-        for &(actor, seat) in self.seats {
-            seats[usize::from(actor)] = seat;
+        let mut actors: SmallVec<[u32; 16]> = SmallVec::from_slice(&self.parent.actors);
+        for &(actor, state_id) in self.actors {
+            actors[usize::from(actor)] = state_id;
         }
-        write_head(&seats, self.record, self.done, bytes);
-        let mut flights: SmallVec<[(u32, u32); 48]> = SmallVec::from_slice(&self.here.flights);
-        let find = |flights: &[(u32, u32)], number| {
-            flights.binary_search_by_key(&number, |flight: &(u32, u32)| flight.0)
+        write_header(&actors, self.history, self.faults, bytes);
+        let mut in_flight: SmallVec<[(u32, u32); 48]> =
+            SmallVec::from_slice(&self.parent.in_flight);
+        let find = |in_flight: &[(u32, u32)], id| {
+            in_flight.binary_search_by_key(&id, |entry: &(u32, u32)| entry.0)
         };
-        if let Some(heard) = self.heard {
-            let at = find(&flights, heard).expect("the consumed message is in flight");
-            flights[at].1 -= 1;
-            if flights[at].1 == 0 {
-                flights.remove(at);
+        if let Some(consumed) = self.consumed {
+            let index = find(&in_flight, consumed).expect("the consumed message is in flight");
+            in_flight[index].1 -= 1;
+            if in_flight[index].1 == 0 {
+                in_flight.remove(index);
             }
         }
         for &sent in self.sent {
-            match find(&flights, sent) {
-                Ok(at) => flights[at].1 += 1,
-                Err(at) => flights.insert(at, (sent, 1)),
+            match find(&in_flight, sent) {
+                Ok(index) => in_flight[index].1 += 1,
+                Err(index) => in_flight.insert(index, (sent, 1)),
             }
         }
-        write_flights(&flights, bytes);
+        write_messages(&in_flight, bytes);
     }
 }
 
-fn write_head(seats: &[u32], record: u32, done: u32, bytes: &mut Vec<u8>) {
-    for &seat in seats {
-        write_number(seat, bytes);
+fn write_header(actors: &[u32], history: u32, faults: u32, bytes: &mut Vec<u8>) {
+    for &state_id in actors {
+        write_varint(state_id, bytes);
     }
-    write_number(record, bytes);
-    write_number(done, bytes);
+    write_varint(history, bytes);
+    write_varint(faults, bytes);
 }
 
 /// Encodes each message id as the delta from the previous one. The lowest bit is set if a count
 /// follows.
-fn write_flights(flights: &[(u32, u32)], bytes: &mut Vec<u8>) {
-    let mut before = 0;
-    for &(number, count) in flights {
-        write_number((number - before) << 1 | u32::from(count > 1), bytes);
+fn write_messages(in_flight: &[(u32, u32)], bytes: &mut Vec<u8>) {
+    let mut previous = 0;
+    for &(id, count) in in_flight {
+        write_varint((id - previous) << 1 | u32::from(count > 1), bytes);
         if count > 1 {
-            write_number(count, bytes);
+            write_varint(count, bytes);
         }
-        before = number;
+        previous = id;
     }
 }
 
-impl<P: Protocol, C: Clientele> Cluster<P, C> {
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Emits every successor of the loaded state.
-    pub(super) fn offer_all(&mut self, take: &mut impl Take<Choice>) {
-        let anything_cut = !self.done.thing(self.here.done).cuts.is_empty();
-        for at in 0..self.here.flights.len() {
-            let (number, _) = self.here.flights[at];
-            if anything_cut && self.is_cut_off(number) {
+    pub(super) fn emit_successors(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        let has_cuts = !self
+            .fault_states
+            .resolve(self.current.faults)
+            .cuts
+            .is_empty();
+        for index in 0..self.current.in_flight.len() {
+            let (id, _) = self.current.in_flight[index];
+            if has_cuts && self.is_cut_off(id) {
                 continue;
             }
-            let actor = self.effects.receivers[number as usize];
-            let effect = self.effects.of(self.here.seats[usize::from(actor)], number);
-            if !effect.idle {
-                self.offer(Choice::Deliver(number), actor, effect, None, take);
+            let actor = self.cache.receivers[id as usize];
+            let effect = self.cache.get(self.current.actors[usize::from(actor)], id);
+            if !effect.is_no_op {
+                self.emit_actor_step(Transition::Deliver(id), actor, effect, None, sink);
             }
         }
-        for actor in 0..self.effects.actors() {
-            self.offer_events(actor, take);
+        for actor in 0..self.cache.actor_count() {
+            self.emit_local_events(actor, sink);
         }
-        for at in 0..self.here.flights.len() {
-            let (number, _) = self.here.flights[at];
-            if let Some(done) = self.spend(Cost::Drop) {
-                self.offer_around(Choice::Drop(number), done, take);
+        for index in 0..self.current.in_flight.len() {
+            let (id, _) = self.current.in_flight[index];
+            if let Some(faults) = self.spend(BudgetKind::Drop) {
+                self.emit_network_fault(Transition::Drop(id), faults, sink);
             }
-            if let Some(done) = self.spend(Cost::Duplicate) {
-                self.offer_around(Choice::Duplicate(number), done, take);
+            if let Some(faults) = self.spend(BudgetKind::Duplicate) {
+                self.emit_network_fault(Transition::Duplicate(id), faults, sink);
             }
         }
-        self.offer_orders(take);
-        self.offer_cuts(take);
-        self.offer_ticks(take);
+        self.emit_admin_commands(sink);
+        self.emit_cuts(sink);
+        self.emit_ticks(sink);
     }
 
-    fn is_cut_off(&self, number: u32) -> bool {
-        let envelope = self.effects.envelopes.thing(number);
-        let done = self.done.thing(self.here.done);
-        done.is_cut(envelope.from, envelope.to)
+    fn is_cut_off(&self, id: u32) -> bool {
+        let envelope = self.cache.envelopes.resolve(id);
+        let faults = self.fault_states.resolve(self.current.faults);
+        faults.is_cut(envelope.from, envelope.to)
     }
 
     /// Emits the successors for an actor's local events: timers, faults and client requests.
-    fn offer_events(&mut self, actor: u8, take: &mut impl Take<Choice>) {
-        let seat = self.here.seats[usize::from(actor)];
-        let mut events: SmallVec<[(u32, Option<Cost>); 8]> = SmallVec::new();
-        match &self.effects.seats.thing(seat).local {
-            Local::Client(client) => {
-                if self.effects.clients.may_begin(client) {
-                    events.push((BEGIN, None));
+    fn emit_local_events(&mut self, actor: u8, sink: &mut impl SuccessorSink<Transition>) {
+        let state_id = self.current.actors[usize::from(actor)];
+        let mut local_events: SmallVec<[(u32, Option<BudgetKind>); 8]> = SmallVec::new();
+        match &self.cache.actor_states.resolve(state_id).local {
+            LocalState::Client(client) => {
+                if self.cache.clients.can_invoke(client) {
+                    local_events.push((INVOKE, None));
                 }
-                if self.effects.clients.waits(client) {
-                    events.push((RETRY, Some(Cost::Retry)));
+                if self.cache.clients.is_waiting(client) {
+                    local_events.push((RETRY, Some(BudgetKind::Retry)));
                 }
             }
-            Local::Node(node) => match &node.running {
+            LocalState::Node(node) => match &node.running {
                 None => {
-                    events.push((RESTART, Some(Cost::Restart)));
-                    events.push((LOSE_DISK, Some(Cost::LoseDisk)));
+                    local_events.push((RESTART, Some(BudgetKind::Restart)));
+                    local_events.push((LOSE_DISK, Some(BudgetKind::LoseDisk)));
                 }
                 Some(running) => {
-                    let fails = !self.effects.protocol.never_fails(NodeId(actor));
+                    let can_fail = !self.cache.protocol.is_external_service(NodeId(actor));
                     if running.paused {
-                        events.push((RESUME, None));
+                        local_events.push((RESUME, None));
                     } else {
-                        for persona in 0..node.personas() {
+                        for twin_index in 0..node.twin_count() {
                             let timers = node
-                                .persona(persona)
+                                .twin(twin_index)
                                 .running
                                 .iter()
-                                .flat_map(|one| &one.timers);
-                            let ripe = timers.filter(|armed| armed.units == 0);
-                            events.extend(ripe.map(|armed| {
-                                let printer = &self.effects.printer;
-                                let number = self.effects.timers.number(armed.timer, printer);
-                                (ring(number, persona), Some(Cost::Timeout))
+                                .flat_map(|running| &running.timers);
+                            let expired = timers.filter(|armed| armed.ticks_left == 0);
+                            local_events.extend(expired.map(|armed| {
+                                let fingerprinter = &self.cache.fingerprinter;
+                                let id = self.cache.timers.intern(armed.timer, fingerprinter);
+                                (timer_event(id, twin_index), Some(BudgetKind::Timeout))
                             }));
                         }
-                        events.extend(fails.then_some((PAUSE, Some(Cost::Pause))));
+                        local_events.extend(can_fail.then_some((PAUSE, Some(BudgetKind::Pause))));
                     }
-                    events.extend(fails.then_some((KILL, Some(Cost::Kill))));
-                    events.extend(fails.then_some((LOSE_DISK, Some(Cost::LoseDisk))));
-                    if fails && node.personas() == 1 && self.budgets.of(Cost::Lie) > 0 {
-                        let halves = self.effects.halves[usize::from(actor)].len() as u32;
-                        events.extend((0..halves).map(|half| (LIE + half, Some(Cost::Lie))));
+                    local_events.extend(can_fail.then_some((KILL, Some(BudgetKind::Kill))));
+                    local_events
+                        .extend(can_fail.then_some((LOSE_DISK, Some(BudgetKind::LoseDisk))));
+                    if can_fail
+                        && node.twin_count() == 1
+                        && self.budgets.get(BudgetKind::Byzantine) > 0
+                    {
+                        let peer_sets = self.cache.twin_peer_sets[usize::from(actor)].len() as u32;
+                        local_events.extend(
+                            (0..peer_sets).map(|peer_set| {
+                                (EQUIVOCATE + peer_set, Some(BudgetKind::Byzantine))
+                            }),
+                        );
                     }
                 }
             },
         }
-        for (event, cost) in events {
-            let done = match cost {
+        for (event, kind) in local_events {
+            let faults = match kind {
                 None => None,
-                Some(cost) => match self.spend(cost) {
-                    Some(done) => Some(done),
+                Some(kind) => match self.spend(kind) {
+                    Some(faults) => Some(faults),
                     None => continue,
                 },
             };
-            let effect = self.effects.of(seat, event);
-            if !effect.idle {
-                self.offer(Choice::Event(actor, event), actor, effect, done, take);
+            let effect = self.cache.get(state_id, event);
+            if !effect.is_no_op {
+                self.emit_actor_step(Transition::Event(actor, event), actor, effect, faults, sink);
             }
         }
     }
 
     /// Emits a successor for each admin command that has not been issued and would have an effect.
-    fn offer_orders(&mut self, take: &mut impl Take<Choice>) {
-        for order in 0..self.effects.orders.len() {
-            let mut done = self.done.thing(self.here.done).clone();
-            if done.orders >> order & 1 == 1 {
+    fn emit_admin_commands(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        for command_index in 0..self.cache.admin_commands.len() {
+            let mut faults = self.fault_states.resolve(self.current.faults).clone();
+            if faults.issued_commands >> command_index & 1 == 1 {
                 continue;
             }
-            done.orders |= 1 << order;
-            let (node, _) = self.effects.orders[order];
-            let seat = self.here.seats[node.index()];
-            let event = ORDER + order as u32;
-            let effect = self.effects.of(seat, event);
-            if effect.idle {
+            faults.issued_commands |= 1 << command_index;
+            let (node, _) = self.cache.admin_commands[command_index];
+            let state_id = self.current.actors[node.index()];
+            let event = ADMIN + command_index as u32;
+            let effect = self.cache.get(state_id, event);
+            if effect.is_no_op {
                 continue; // has no effect now, but may have one later
             }
-            if let Some(done) = self.spend_on(Cost::Order, done) {
-                let choice = Choice::Event(node.0, event);
-                self.offer(choice, node.0, effect, Some(done), take);
+            if let Some(faults) = self.spend_on(BudgetKind::Admin, faults) {
+                let transition = Transition::Event(node.0, event);
+                self.emit_actor_step(transition, node.0, effect, Some(faults), sink);
             }
         }
     }
 
-    fn offer_cuts(&mut self, take: &mut impl Take<Choice>) {
-        if self.budgets.of(Cost::Cut) == 0 {
+    fn emit_cuts(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        if self.budgets.get(BudgetKind::Cut) == 0 {
             return;
         }
-        let nodes = || (0..self.effects.protocol.size()).map(NodeId);
+        let nodes = || (0..self.cache.protocol.size()).map(NodeId);
         let links: Vec<_> = nodes()
             .flat_map(|from| nodes().map(move |to| (from, to)))
             .filter(|(from, to)| from != to)
             .collect();
         for (from, to) in links {
-            let done = self.done.thing(self.here.done).clone();
-            if done.is_cut(from.into(), to.into()) {
+            let faults = self.fault_states.resolve(self.current.faults).clone();
+            if faults.is_cut(from.into(), to.into()) {
                 continue;
             }
-            if let Some(done) = self.spend_on(Cost::Cut, done.cutting(from, to)) {
-                self.offer_around(Choice::Cut(from.0, to.0), done, take);
+            if let Some(faults) = self.spend_on(BudgetKind::Cut, faults.with_cut(from, to)) {
+                self.emit_network_fault(Transition::Cut(from.0, to.0), faults, sink);
             }
         }
     }
 
     /// Emits the successors in which time advances on all clocks, or on all but one.
-    fn offer_ticks(&mut self, take: &mut impl Take<Choice>) {
-        if self.effects.unit.is_none() || self.budgets.of(Cost::Tick) == 0 {
+    fn emit_ticks(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        if self.cache.tick.is_none() || self.budgets.get(BudgetKind::Tick) == 0 {
             return;
         }
-        let n = self.effects.protocol.size();
-        for late in std::iter::once(None).chain((0..n).map(Some)) {
-            let done = self.done.thing(self.here.done).clone();
-            let Some(spent) = done.spent.spend(Cost::Tick, &self.budgets) else {
-                self.ran_out |= 1 << Cost::Tick as u32;
+        let n = self.cache.protocol.size();
+        for lagging in std::iter::once(None).chain((0..n).map(Some)) {
+            let faults = self.fault_states.resolve(self.current.faults).clone();
+            let Some(spent) = faults.spent.spend(BudgetKind::Tick, &self.budgets) else {
+                self.exhausted_budgets |= 1 << BudgetKind::Tick as u32;
                 return;
             };
-            let done = Done { spent, ..done };
-            let done = match late {
-                None => Some(self.done.number(done, &self.effects.printer)),
-                Some(_) => self.spend_on(Cost::Skew, done),
+            let faults = FaultState { spent, ..faults };
+            let faults = match lagging {
+                None => Some(self.fault_states.intern(faults, &self.cache.fingerprinter)),
+                Some(_) => self.spend_on(BudgetKind::Skew, faults),
             };
-            let Some(done) = done else { continue };
-            let mut print = self.here.print.plus(self.price(done));
-            let mut seats: SmallVec<[(u8, u32); 16]> = SmallVec::new();
-            for actor in (0..n).filter(|actor| Some(*actor) != late) {
-                let effect = self.effects.of(self.here.seats[usize::from(actor)], TICK);
-                print = print.plus(effect.change);
-                seats.push((actor, effect.seat));
+            let Some(faults) = faults else { continue };
+            let mut fingerprint = self
+                .current
+                .fingerprint
+                .wrapping_add(self.fault_delta(faults));
+            let mut actors: SmallVec<[(u8, u32); 16]> = SmallVec::new();
+            for actor in (0..n).filter(|actor| Some(*actor) != lagging) {
+                let effect = self
+                    .cache
+                    .get(self.current.actors[usize::from(actor)], TICK);
+                fingerprint = fingerprint.wrapping_add(effect.fingerprint_delta);
+                actors.push((actor, effect.next_state));
             }
-            let next = Next {
-                here: &self.here,
-                seats: &seats,
-                record: self.here.record,
-                done,
-                heard: None,
+            let next = Successor {
+                parent: &self.current,
+                actors: &actors,
+                history: self.current.history,
+                faults,
+                consumed: None,
                 sent: &[],
             };
-            take.take(Choice::Tick(late), print, |bytes| next.write(bytes));
+            sink.add(Transition::Tick(lagging), fingerprint, |bytes| {
+                next.write(bytes)
+            });
         }
     }
 
     /// Returns the id of the fault state after spending one unit, or `None` if the budget is
     /// exhausted.
-    fn spend(&mut self, cost: Cost) -> Option<u32> {
+    fn spend(&mut self, kind: BudgetKind) -> Option<u32> {
         // Hot path: the budget is usually exhausted, so check before cloning.
-        if self.done.thing(self.here.done).spent.of(cost) >= self.budgets.of(cost) {
-            self.ran_out |= 1 << cost as u32;
+        if self
+            .fault_states
+            .resolve(self.current.faults)
+            .spent
+            .get(kind)
+            >= self.budgets.get(kind)
+        {
+            self.exhausted_budgets |= 1 << kind as u32;
             return None;
         }
-        self.spend_on(cost, self.done.thing(self.here.done).clone())
+        self.spend_on(kind, self.fault_states.resolve(self.current.faults).clone())
     }
 
     /// Like [`Self::spend`], but starts from the given fault state.
-    fn spend_on(&mut self, cost: Cost, done: Done) -> Option<u32> {
-        match done.spent.spend(cost, &self.budgets) {
+    fn spend_on(&mut self, kind: BudgetKind, faults: FaultState) -> Option<u32> {
+        match faults.spent.spend(kind, &self.budgets) {
             Some(spent) => {
-                let done = Done { spent, ..done };
-                Some(self.done.number(done, &self.effects.printer))
+                let faults = FaultState { spent, ..faults };
+                Some(self.fault_states.intern(faults, &self.cache.fingerprinter))
             }
             None => {
-                self.ran_out |= 1 << cost as u32;
+                self.exhausted_budgets |= 1 << kind as u32;
                 None
             }
         }
     }
 
     /// Emits the successor in which `actor` takes a cached transition.
-    fn offer(
+    fn emit_actor_step(
         &mut self,
-        choice: Choice,
+        transition: Transition,
         actor: u8,
-        effect: Effect,
-        done: Option<u32>,
-        take: &mut impl Take<Choice>,
+        effect: CachedTransition,
+        faults: Option<u32>,
+        sink: &mut impl SuccessorSink<Transition>,
     ) {
-        let mut print = self.here.print.plus(effect.change);
-        let mut record = self.here.record;
-        if let Some(facts) = effect.facts {
-            record = self.record_after(record, facts);
-            let before = self.records.print(self.here.record);
-            print = print.plus(self.records.print(record)).minus(before);
+        let mut fingerprint = self
+            .current
+            .fingerprint
+            .wrapping_add(effect.fingerprint_delta);
+        let mut history = self.current.history;
+        if let Some(events) = effect.events {
+            history = self.update_history(history, events);
+            let previous = self.histories.fingerprint(self.current.history);
+            fingerprint = fingerprint
+                .wrapping_add(self.histories.fingerprint(history))
+                .wrapping_sub(previous);
         }
-        let done = done.unwrap_or(self.here.done);
-        print = print.plus(self.price(done));
-        let next = Next {
-            here: &self.here,
-            seats: &[(actor, effect.seat)],
-            record,
-            done,
-            heard: match choice {
-                Choice::Deliver(number) => Some(number),
+        let faults = faults.unwrap_or(self.current.faults);
+        fingerprint = fingerprint.wrapping_add(self.fault_delta(faults));
+        let next = Successor {
+            parent: &self.current,
+            actors: &[(actor, effect.next_state)],
+            history,
+            faults,
+            consumed: match transition {
+                Transition::Deliver(id) => Some(id),
                 _ => None,
             },
-            sent: self.effects.sends(&effect),
+            sent: self.cache.sends(&effect),
         };
-        take.take(choice, print, |bytes| next.write(bytes));
+        sink.add(transition, fingerprint, |bytes| next.write(bytes));
     }
 
     /// Emits a successor in which no actor steps: a message is dropped or duplicated, or a link is
     /// cut.
-    fn offer_around(&mut self, choice: Choice, done: u32, take: &mut impl Take<Choice>) {
-        let print = |number| self.effects.envelopes.print(number);
-        let (heard, sent, print) = match choice {
-            Choice::Drop(number) => (Some(number), None, self.here.print.minus(print(number))),
-            Choice::Duplicate(number) => (None, Some(number), self.here.print.plus(print(number))),
-            _ => (None, None, self.here.print),
+    fn emit_network_fault(
+        &mut self,
+        transition: Transition,
+        faults: u32,
+        sink: &mut impl SuccessorSink<Transition>,
+    ) {
+        let fingerprint = |id| self.cache.envelopes.fingerprint(id);
+        let (consumed, sent, fingerprint) = match transition {
+            Transition::Drop(id) => (
+                Some(id),
+                None,
+                self.current.fingerprint.wrapping_sub(fingerprint(id)),
+            ),
+            Transition::Duplicate(id) => (
+                None,
+                Some(id),
+                self.current.fingerprint.wrapping_add(fingerprint(id)),
+            ),
+            _ => (None, None, self.current.fingerprint),
         };
-        let next = Next {
-            here: &self.here,
-            seats: &[],
-            record: self.here.record,
-            done,
-            heard,
+        let next = Successor {
+            parent: &self.current,
+            actors: &[],
+            history: self.current.history,
+            faults,
+            consumed,
             sent: sent.as_slice(),
         };
-        take.take(choice, print.plus(self.price(done)), |bytes| {
-            next.write(bytes);
-        });
+        sink.add(
+            transition,
+            fingerprint.wrapping_add(self.fault_delta(faults)),
+            |bytes| {
+                next.write(bytes);
+            },
+        );
     }
 
     /// Returns the change to the fingerprint from switching to the given fault state.
-    fn price(&self, done: u32) -> Fingerprint {
-        match done == self.here.done {
+    fn fault_delta(&self, faults: u32) -> Fingerprint {
+        match faults == self.current.faults {
             true => Fingerprint::default(),
-            false => self.done.print(done).minus(self.done.print(self.here.done)),
+            false => self
+                .fault_states
+                .fingerprint(faults)
+                .wrapping_sub(self.fault_states.fingerprint(self.current.faults)),
         }
     }
 
     /// Applies an interned event list to interned history variables, with caching.
-    pub(super) fn record_after(&mut self, record: u32, facts: u32) -> u32 {
-        if let Some(known) = self.record_after.get(record, facts) {
-            return known;
+    pub(super) fn update_history(&mut self, history: u32, events: u32) -> u32 {
+        if let Some(cached) = self.history_updates.get(history, events) {
+            return cached;
         }
-        let mut after = self.records.thing(record).clone();
-        for fact in self.effects.facts.thing(facts) {
-            after.take_in(*fact);
+        let mut after = self.histories.resolve(history).clone();
+        for event in self.cache.event_lists.resolve(events) {
+            after.apply(*event);
         }
-        let after = self.records.number(after, &self.effects.printer);
-        self.record_after.put(record, facts, after);
+        let after = self.histories.intern(after, &self.cache.fingerprinter);
+        self.history_updates.insert(history, events, after);
         after
     }
 }

@@ -4,35 +4,35 @@
 //! different histories.
 
 use quorate_core::ids::NodeId;
-use quorate_core::op::{Command, Decree, RequestId, Response};
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation};
-use quorate_protocols::{Note, Slot};
+use quorate_protocols::{ProtocolEvent, Slot};
 
-use super::Tracked;
+use super::TrackedHistory;
 use crate::predicates::Membership;
 
 /// An update to the history variables.
 ///
-/// Unlike the monitor's [`Fact`](crate::monitor::Fact), it omits everything that properties do not
+/// Unlike the monitor's [`MonitorEvent`](crate::monitor::MonitorEvent), it omits everything that properties do not
 /// depend on, such as which node decided, so that equivalent transitions share a cache entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum HistoryEvent {
     Decided {
         slot: Slot,
-        decree: Decree,
+        value: LogCommand,
     },
     /// A write completed, in a protocol without log slots.
-    Wrote,
-    Leads {
+    WriteCompleted,
+    LeaderElected {
         node: NodeId,
         term: u32,
     },
     Reconfigured(Membership),
-    Asked {
+    Invoked {
         id: RequestId,
         command: Command,
     },
-    Settled {
+    Completed {
         id: RequestId,
         response: Response,
     },
@@ -40,113 +40,123 @@ pub enum HistoryEvent {
 
 impl HistoryEvent {
     /// Converts a protocol event, or returns `None` if no property depends on it.
-    pub(super) fn noted(node: NodeId, note: Note) -> Option<HistoryEvent> {
-        match note {
-            Note::Decided { slot, decree } => Some(HistoryEvent::Decided { slot, decree }),
-            Note::Wrote { .. } => Some(HistoryEvent::Wrote),
-            Note::Leads { term } => Some(HistoryEvent::Leads { node, term }),
+    pub(super) fn from_protocol_event(node: NodeId, event: ProtocolEvent) -> Option<HistoryEvent> {
+        match event {
+            ProtocolEvent::Decided {
+                slot,
+                decree: value,
+            } => Some(HistoryEvent::Decided { slot, value }),
+            ProtocolEvent::WriteCommitted { .. } => Some(HistoryEvent::WriteCompleted),
+            ProtocolEvent::BecameLeader { term } => {
+                Some(HistoryEvent::LeaderElected { node, term })
+            }
             // The initial configuration is implied by the protocol's settings.
-            Note::Voters {
+            ProtocolEvent::VotersCommitted {
                 below,
                 voters,
-                joining,
+                new_voters,
             } if below > 0 => Some(HistoryEvent::Reconfigured(Membership {
                 below,
                 voters,
-                joining,
+                joining: new_voters,
             })),
             _ => None,
         }
     }
 
-    pub(super) fn is_tracked(&self, tracked: Tracked) -> bool {
+    pub(super) fn is_tracked(&self, tracked: TrackedHistory) -> bool {
         match self {
-            HistoryEvent::Decided { .. } | HistoryEvent::Wrote | HistoryEvent::Reconfigured(_) => {
-                tracked.decisions
-            }
-            HistoryEvent::Leads { .. } => tracked.leaders,
-            HistoryEvent::Asked { .. } | HistoryEvent::Settled { .. } => tracked.history,
+            HistoryEvent::Decided { .. }
+            | HistoryEvent::WriteCompleted
+            | HistoryEvent::Reconfigured(_) => tracked.decisions,
+            HistoryEvent::LeaderElected { .. } => tracked.leaders,
+            HistoryEvent::Invoked { .. } | HistoryEvent::Completed { .. } => tracked.history,
         }
     }
 }
 
 /// The part of an execution's history that properties refer to.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Record {
+pub struct HistoryVars {
     /// The first value decided for each slot, sorted by slot.
-    pub decided: Vec<(Slot, Decree)>,
+    pub decided: Vec<(Slot, LogCommand)>,
     /// Two different values were decided for one slot.
-    pub disagreed: bool,
+    pub agreement_violated: bool,
     /// A write completed, in a protocol without log slots.
-    pub wrote: bool,
+    pub write_completed: bool,
     /// The first leader of each term, sorted by term.
     leaders: Vec<(u32, NodeId)>,
     /// Two nodes were leader in the same term.
-    pub two_led: bool,
+    pub election_safety_violated: bool,
     pub membership: Option<Membership>,
     /// The leader at the time of the last decision, unless an election has happened since. Always
     /// `None` if not tracked.
-    pub working: Option<NodeId>,
-    remembers_work: bool,
+    pub active_leader: Option<NodeId>,
+    tracks_active_leader: bool,
     /// The operations of each client, in invocation order.
-    pasts: Vec<Vec<Past>>,
+    client_ops: Vec<Vec<ClientOp>>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Past {
+struct ClientOp {
     command: Command,
     /// The number of completed operations of each client at invocation. Clients have one
     /// outstanding request at a time, so this fully determines the real-time order.
-    before: Vec<u8>,
-    answer: Option<Response>,
+    completed_before: Vec<u8>,
+    response: Option<Response>,
 }
 
-impl Record {
-    pub fn new(clients: u8, remembers_work: bool) -> Record {
-        Record {
-            remembers_work,
-            pasts: vec![Vec::new(); clients.into()],
-            ..Record::default()
+impl HistoryVars {
+    pub fn new(clients: u8, tracks_active_leader: bool) -> HistoryVars {
+        HistoryVars {
+            tracks_active_leader,
+            client_ops: vec![Vec::new(); clients.into()],
+            ..HistoryVars::default()
         }
     }
 
-    pub fn take_in(&mut self, fact: HistoryEvent) {
-        match fact {
-            HistoryEvent::Decided { slot, decree } => {
-                match self.decided.binary_search_by_key(&slot, |first| first.0) {
-                    Ok(at) => self.disagreed |= self.decided[at].1 != decree,
-                    Err(at) => self.decided.insert(at, (slot, decree)),
+    pub fn apply(&mut self, event: HistoryEvent) {
+        match event {
+            HistoryEvent::Decided { slot, value } => {
+                match self.decided.binary_search_by_key(&slot, |entry| entry.0) {
+                    Ok(index) => self.agreement_violated |= self.decided[index].1 != value,
+                    Err(index) => self.decided.insert(index, (slot, value)),
                 }
                 let latest = self.leaders.last().map(|(_, node)| *node);
-                self.working = latest.filter(|_| self.remembers_work);
+                self.active_leader = latest.filter(|_| self.tracks_active_leader);
             }
             HistoryEvent::Reconfigured(membership) => {
                 if membership.supersedes(self.membership) {
                     self.membership = Some(membership);
                 }
             }
-            HistoryEvent::Wrote => self.wrote = true,
-            HistoryEvent::Leads { node, term } => {
-                match self.leaders.binary_search_by_key(&term, |first| first.0) {
-                    Ok(at) => self.two_led |= self.leaders[at].1 != node,
-                    Err(at) => self.leaders.insert(at, (term, node)),
+            HistoryEvent::WriteCompleted => self.write_completed = true,
+            HistoryEvent::LeaderElected { node, term } => {
+                match self.leaders.binary_search_by_key(&term, |entry| entry.0) {
+                    Ok(index) => self.election_safety_violated |= self.leaders[index].1 != node,
+                    Err(index) => self.leaders.insert(index, (term, node)),
                 }
-                self.working = None;
+                self.active_leader = None;
             }
-            HistoryEvent::Asked { id, command } => {
-                let answered = |past: &Vec<Past>| past.iter().filter(|p| p.is_answered()).count();
-                let before = self.pasts.iter().map(|p| answered(p) as u8).collect();
-                self.pasts[id.client.index()].push(Past {
+            HistoryEvent::Invoked { id, command } => {
+                let completed_count =
+                    |op: &Vec<ClientOp>| op.iter().filter(|op| op.is_completed()).count();
+                let completed_before = self
+                    .client_ops
+                    .iter()
+                    .map(|op| completed_count(op) as u8)
+                    .collect();
+                self.client_ops[id.client.index()].push(ClientOp {
                     command,
-                    before,
-                    answer: None,
+                    completed_before,
+                    response: None,
                 });
             }
-            HistoryEvent::Settled { id, response } => {
-                let last = self.pasts[id.client.index()].last_mut();
+            HistoryEvent::Completed { id, response } => {
+                let last = self.client_ops[id.client.index()].last_mut();
                 let last = last.expect("a response follows its invocation");
-                debug_assert!(last.answer.is_none(), "a request completes only once");
-                last.answer = Some(response);
+                debug_assert!(last.response.is_none(), "a request completes only once");
+                last.response = Some(response);
             }
         }
     }
@@ -161,32 +171,38 @@ impl Record {
     /// The total number of completed operations is monotonic, so it serves as the invocation time.
     /// A response is placed just before the first invocation that counts it.
     fn history(&self) -> History {
-        let asked_at = |past: &Past| 2 * past.before.iter().map(|&n| i64::from(n)).sum::<i64>();
-        let all = || self.pasts.iter().flatten();
-        let swaps = all().any(|past| matches!(past.command, Command::Swap { .. }));
-        let appends = all().any(|past| matches!(past.command, Command::Append { .. }));
+        let invocation_time = |op: &ClientOp| {
+            2 * op
+                .completed_before
+                .iter()
+                .map(|&n| i64::from(n))
+                .sum::<i64>()
+        };
+        let all_ops = || self.client_ops.iter().flatten();
+        let swaps = all_ops().any(|op| matches!(op.command, Command::CompareAndSwap { .. }));
+        let appends = all_ops().any(|op| matches!(op.command, Command::Append { .. }));
         // A workload that mixes both uses the string model, and its swaps are ignored.
         let mut history = History::new(match (appends, swaps) {
             (true, _) => Model::Kv,
             (false, true) => Model::Cas,
             (false, false) => Model::Register,
         });
-        for (client, pasts) in self.pasts.iter().enumerate() {
-            let mut answered_before = 0;
-            for past in pasts {
-                let counted = all().filter(|later| later.before[client] > answered_before);
-                let next = counted.map(asked_at).min().unwrap_or(i64::MAX);
-                let returned = past.is_answered().then_some(next - 1);
-                answered_before += u8::from(past.is_answered());
-                let (Some(key), Some(action)) = (past.command.key(), past.action(&mut history))
-                else {
+        for (client, client_ops) in self.client_ops.iter().enumerate() {
+            let mut completed_so_far = 0;
+            for op in client_ops {
+                let later_ops =
+                    all_ops().filter(|later| later.completed_before[client] > completed_so_far);
+                let next = later_ops.map(invocation_time).min().unwrap_or(i64::MAX);
+                let returned = op.is_completed().then_some(next - 1);
+                completed_so_far += u8::from(op.is_completed());
+                let (Some(key), Some(action)) = (op.command.key(), op.action(&mut history)) else {
                     continue;
                 };
                 history.operations.push(Operation {
                     client: client as u32,
                     key: key.0.into(),
                     action,
-                    call: asked_at(past),
+                    call: invocation_time(op),
                     returned,
                 });
             }
@@ -195,11 +211,11 @@ impl Record {
     }
 }
 
-impl Past {
+impl ClientOp {
     /// Returns whether the client knows that the operation took effect.
-    fn is_answered(&self) -> bool {
+    fn is_completed(&self) -> bool {
         matches!(
-            self.answer,
+            self.response,
             Some(Response::Done { .. } | Response::Swapped { .. })
         )
     }
@@ -208,27 +224,27 @@ impl Past {
     /// nor observed anything.
     fn action(&self, history: &mut History) -> Option<Action> {
         let strings = history.model == Model::Kv;
-        let mut spelt = |value: Option<u32>| match value {
-            None => quorate_linearizability::history::INITIAL,
+        let mut intern = |value: Option<u32>| match value {
+            None => quorate_linearizability::history::INITIAL_VALUE,
             Some(value) => history.values.intern(&value.to_string()),
         };
-        if self.answer == Some(Response::Failed) {
+        if self.response == Some(Response::Failed) {
             return None;
         }
-        Some(match (self.command, self.answer) {
-            (Command::Nothing | Command::Members { .. }, _) => return None,
-            (Command::Write { value, .. }, _) => Action::Write(spelt(Some(value))),
+        Some(match (self.command, self.response) {
+            (Command::Noop | Command::Reconfigure { .. }, _) => return None,
+            (Command::Write { value, .. }, _) => Action::Write(intern(Some(value))),
             (Command::Read { .. }, Some(Response::Done { value })) => {
-                Action::Read(Some(spelt(value)))
+                Action::Read(Some(intern(value)))
             }
             (Command::Read { .. }, _) => Action::Read(None),
-            (Command::Append { digit, .. }, _) => Action::Append(spelt(Some(digit))),
-            (Command::Swap { .. }, _) if strings => return None,
-            (Command::Swap { from, to, .. }, answer) => Action::Cas {
-                from: spelt(from),
-                to: spelt(Some(to)),
-                worked: match answer {
-                    Some(Response::Swapped { worked }) => Some(worked),
+            (Command::Append { digit, .. }, _) => Action::Append(intern(Some(digit))),
+            (Command::CompareAndSwap { .. }, _) if strings => return None,
+            (Command::CompareAndSwap { from, to, .. }, answer) => Action::Cas {
+                from: intern(from),
+                to: intern(Some(to)),
+                succeeded: match answer {
+                    Some(Response::Swapped { succeeded }) => Some(succeeded),
                     _ => None,
                 },
             },

@@ -3,36 +3,36 @@
 
 use std::rc::Rc;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::view_model::Condition;
-use quorate_protocols::{Body, Note, Protocol, Wait};
-use quorate_sim::action::Intervention;
-use quorate_sim::observer::Sink;
+use quorate_protocols::view_model::NodeStatus;
+use quorate_protocols::{MessageBody, Protocol, ProtocolEvent, TimerDuration};
+use quorate_sim::action::TimedAction;
+use quorate_sim::observer::Observer;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::world::{NodeSlot, World};
+use quorate_sim::world::{SimNode, World};
 use smallvec::SmallVec;
 
-use super::budgets::Done;
-use super::clients::{Clientele as _, Said};
-use super::history_vars::{HistoryEvent, Record};
-use super::local::{Armed, Local, NodeLocal, Running};
-use super::scripted_clients::Planned;
-use super::{Cluster, Envelope, Here, add};
+use super::budgets::FaultState;
+use super::clients::{ClientModel as _, ClientOutput};
+use super::history_vars::{HistoryEvent, HistoryVars};
+use super::local::{ArmedTimer, LocalState, NodeLocalState, RunningNode};
+use super::scripted_clients::ScriptedClients;
+use super::{Cluster, Envelope, GlobalState, insert_message};
 
 /// Collects the history events that precede the start of the search.
 #[derive(Default)]
-pub(super) struct Past(Vec<HistoryEvent>);
+pub(super) struct InitialHistory(Vec<HistoryEvent>);
 
-impl<P: Protocol> Sink<P> for Past {
-    fn note(&mut self, node: NodeId, note: Note) {
-        self.0.extend(HistoryEvent::noted(node, note));
+impl<P: Protocol> Observer<P> for InitialHistory {
+    fn on_protocol_event(&mut self, node: NodeId, note: ProtocolEvent) {
+        self.0.extend(HistoryEvent::from_protocol_event(node, note));
     }
-    fn asked(&mut self, id: RequestId, command: Command) {
-        self.0.push(HistoryEvent::Asked { id, command });
+    fn on_request(&mut self, id: RequestId, command: Command) {
+        self.0.push(HistoryEvent::Invoked { id, command });
     }
-    fn settled(&mut self, id: RequestId, response: Response) {
-        self.0.push(HistoryEvent::Settled { id, response });
+    fn on_response(&mut self, id: RequestId, response: Response) {
+        self.0.push(HistoryEvent::Completed { id, response });
     }
 }
 
@@ -41,54 +41,63 @@ pub(super) fn world_at<P: Protocol>(
     protocol: &P,
     scenario: &Scenario,
     until: Micros,
-    past: &mut impl Sink<P>,
+    observer: &mut impl Observer<P>,
 ) -> World<P> {
-    let mut world = World::new(Rc::new(protocol.clone()), scenario, past);
-    for planned in planned_until(scenario, until) {
-        run_until(&mut world, planned.at, past);
+    let mut world = World::new(Rc::new(protocol.clone()), scenario, observer);
+    for timed_action in actions_until(scenario, until) {
+        run_until(&mut world, timed_action.at, observer);
         // Actions that are invalid at their time are skipped, as in a normal run.
-        world.act(planned.action, past).unwrap_or_default();
+        world
+            .apply_action(timed_action.action, observer)
+            .unwrap_or_default();
     }
-    run_until(&mut world, until, past);
+    run_until(&mut world, until, observer);
     world
 }
 
-pub(super) fn planned_until(
+pub(super) fn actions_until(
     scenario: &Scenario,
     until: Micros,
-) -> impl Iterator<Item = &Intervention> {
+) -> impl Iterator<Item = &TimedAction> {
     scenario
         .plan
         .iter()
-        .filter(move |planned| planned.at <= until)
+        .filter(move |timed_action| timed_action.at <= until)
 }
 
 /// Processes all events due at or before `until` and advances the clock to that time.
-pub(super) fn run_until<P: Protocol>(world: &mut World<P>, until: Micros, to: &mut impl Sink<P>) {
-    while world.next_at().is_some_and(|next| next <= until) {
-        world.step(to);
+pub(super) fn run_until<P: Protocol>(
+    world: &mut World<P>,
+    until: Micros,
+    observer: &mut impl Observer<P>,
+) {
+    while world.next_event_time().is_some_and(|next| next <= until) {
+        world.step(observer);
     }
-    world.wait_until(until);
+    world.advance_to(until);
 }
 
-impl<P: Protocol> Cluster<P, Planned> {
+impl<P: Protocol> Cluster<P, ScriptedClients> {
     /// Uses the state of `scenario` at time `until` as the initial state.
-    pub(super) fn beginning_at(mut self, scenario: &Scenario, until: Micros) -> Self {
-        let mut past = Past::default();
-        let world = world_at(self.protocol(), scenario, until, &mut past);
-        let tracked = self.effects.tracked;
-        let mut record = Record::new(self.effects.clients.count(), tracked.work);
-        let facts = past.0.into_iter().filter(|fact| fact.is_tracked(tracked));
-        facts.for_each(|fact| record.take_in(fact));
-        let mut start = Here::default();
+    pub(super) fn starting_at(mut self, scenario: &Scenario, until: Micros) -> Self {
+        let mut observer = InitialHistory::default();
+        let world = world_at(self.protocol(), scenario, until, &mut observer);
+        let tracked = self.cache.tracked;
+        let mut history = HistoryVars::new(self.cache.clients.count(), tracked.active_leader);
+        let events = observer
+            .0
+            .into_iter()
+            .filter(|event| event.is_tracked(tracked));
+        events.for_each(|event| history.apply(event));
+        let mut start = GlobalState::default();
         for node in (0..world.protocol.size()).map(NodeId) {
             let slot = &world.nodes[node.index()];
-            let local = self.node_of(slot, slot.clock(world.now()), world.now());
+            let local = self.convert_node(slot, slot.clock(world.now()), world.now());
             start
-                .seats
-                .push(self.effects.seat(node.0, Local::Node(local)));
+                .actors
+                .push(self.cache.intern_actor(node.0, LocalState::Node(local)));
         }
-        let mut under_way: Vec<Envelope<P>> = world
+        let mut in_flight: Vec<Envelope<P>> = world
             .in_flight()
             .map(|flight| Envelope {
                 from: flight.key.from,
@@ -98,73 +107,79 @@ impl<P: Protocol> Cluster<P, Planned> {
             .collect();
         for (client, slot) in (0..).map(ClientId).zip(&world.clients) {
             let mut local = slot.client.clone();
-            for &(command, node) in &self.effects.clients.scripts[client.index()] {
-                local.want(command, node);
+            for &(command, node) in &self.cache.clients.scripts[client.index()] {
+                local.enqueue(command, node);
             }
-            let mut said = Said::default();
-            let clients = &self.effects.clients;
-            if !clients.choose_when && local.asking.is_none() && !local.queued.is_empty() {
-                clients.begin(&mut local, &mut said);
+            let mut output = ClientOutput::default();
+            let clients = &self.cache.clients;
+            if !clients.explicit_invocations && local.pending.is_none() && !local.queued.is_empty()
+            {
+                clients.invoke(&mut local, &mut output);
             }
-            for (node, id, command) in said.asks {
-                under_way.push(Envelope {
+            for (node, id, command) in output.requests {
+                in_flight.push(Envelope {
                     from: client.into(),
                     to: node.into(),
-                    body: Body::Request { id, command },
+                    body: MessageBody::Request { id, command },
                 });
             }
             let actor = world.protocol.size() + client.0;
             start
-                .seats
-                .push(self.effects.seat(actor, Local::Client(local)));
+                .actors
+                .push(self.cache.intern_actor(actor, LocalState::Client(local)));
         }
-        for envelope in under_way {
+        for envelope in in_flight {
             let Envelope { from, to, body } = envelope;
-            add(&mut start.flights, self.effects.envelope(from, to, body));
+            insert_message(
+                &mut start.in_flight,
+                self.cache.intern_message(from, to, body),
+            );
         }
         let faults = world.network.faults().into_iter();
         let cut = faults.filter(|(.., is_cut, _)| *is_cut);
-        let done = cut.fold(Done::default(), |done, (from, to, ..)| match (from, to) {
-            (Peer::Node(from), Peer::Node(to)) => done.cutting(from, to),
-            _ => done,
+        let fault_state = cut.fold(FaultState::default(), |fault_state, (from, to, ..)| match (
+            from, to,
+        ) {
+            (Endpoint::Node(from), Endpoint::Node(to)) => fault_state.with_cut(from, to),
+            _ => fault_state,
         });
-        let printer = &self.effects.printer;
-        start.record = self.records.number(record, printer);
-        start.done = self.done.number(done, printer);
-        start.print = self.print_of(&start);
-        self.beginning = Some(start);
+        let fingerprinter = &self.cache.fingerprinter;
+        start.history = self.histories.intern(history, fingerprinter);
+        start.faults = self.fault_states.intern(fault_state, fingerprinter);
+        start.fingerprint = self.fingerprint_of(&start);
+        self.initial_state = Some(start);
         self
     }
 
     /// Converts a simulated node to its model state.
-    fn node_of(&mut self, slot: &NodeSlot<P>, clock: Micros, now: Micros) -> NodeLocal<P> {
-        let unit = self.effects.unit;
-        let units = |span: Micros| unit.map_or(0, |unit| (span.0 / unit.0) as u16);
-        let mut timers: SmallVec<[Armed<P::Timer>; 4]> = SmallVec::new();
+    fn convert_node(&mut self, slot: &SimNode<P>, clock: Micros, now: Micros) -> NodeLocalState<P> {
+        let unit = self.cache.tick;
+        let units = |duration: Micros| unit.map_or(0, |unit| (duration.0 / unit.0) as u16);
+        let mut timers: SmallVec<[ArmedTimer<P::Timer>; 4]> = SmallVec::new();
         for running in &slot.timers {
-            let left = running.due.minus(now);
-            timers.push(Armed {
+            let remaining = running.due.saturating_sub(now);
+            timers.push(ArmedTimer {
                 timer: running.timer,
-                wait: Wait::Exactly(left),
-                units: units(left),
+                wait: TimerDuration::Exactly(remaining),
+                ticks_left: units(remaining),
             });
-            self.effects
+            self.cache
                 .timers
-                .number(running.timer, &self.effects.printer);
+                .intern(running.timer, &self.cache.fingerprinter);
         }
         timers.sort_unstable_by_key(|armed| armed.timer);
-        NodeLocal {
+        NodeLocalState {
             durable: slot.durable.clone(),
-            running: (slot.condition != Condition::Down).then(|| Running {
+            running: (slot.status != NodeStatus::Down).then(|| RunningNode {
                 volatile: slot.volatile.clone(),
                 timers,
-                paused: slot.condition == Condition::Paused,
+                paused: slot.status == NodeStatus::Paused,
                 clock: units(clock),
             }),
             twins: slot
                 .twins
                 .iter()
-                .map(|twin| (twin.to, self.node_of(&twin.slot, clock, now)))
+                .map(|twin| (twin.peers, self.convert_node(&twin.slot, clock, now)))
                 .collect(),
         }
     }

@@ -9,37 +9,39 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_protocols::host::Host;
-use quorate_protocols::{Body, Input, Note, Outbox, Protocol, State, Wait};
-use quorate_sim::rng::{Draw, For, length_of};
+use quorate_protocols::{
+    Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
+};
+use quorate_sim::rng::{KeyedRng, RngPurpose, sample_duration};
 
-use super::clients::{Answer, Clientele, Said};
-use super::local::{Local, NodeLocal};
+use super::clients::{ClientModel, ClientOutput, Reply};
+use super::local::{LocalState, NodeLocalState};
 use super::{Cluster, Envelope};
 use crate::model_checker::abstraction;
 use crate::model_checker::fingerprint::Fingerprint;
 use crate::predicates::divergent_replicas;
 
 /// The simulated duration, which is several times longer than any timeout.
-const LENGTH: Micros = Micros::from_millis(60_000);
+const HORIZON: Micros = Micros::from_millis(60_000);
 
 /// Bounds the work for executions that never become quiescent.
-const EVENTS_MAX: u32 = 20_000;
+const MAX_EVENTS: u32 = 20_000;
 
-const HOP: Micros = Micros::from_millis(10);
+const MESSAGE_DELAY: Micros = Micros::from_millis(10);
 
 const CLIENT_TIMEOUT: Micros = Micros::from_millis(1_500);
 
 /// Livelock and convergence detection start after this time.
-const WATCHED_FROM: Micros = Micros::from_millis(5_000);
+const WARM_UP: Micros = Micros::from_millis(5_000);
 
 /// The number of earlier occurrences of an abstract state that indicates a livelock.
-const LAPS: usize = 2;
+const LIVELOCK_REPEATS: usize = 2;
 
 /// The outcome of a fair execution.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Prospect {
+pub struct FairOutcome {
     /// Every request was answered.
     pub answered: bool,
     /// All running replicas store the same values at the end.
@@ -47,20 +49,20 @@ pub struct Prospect {
     /// The times at which a leader was elected.
     pub elections: Vec<Micros>,
     /// The period of the livelock, if an abstract state kept recurring (see [`abstraction`]).
-    pub lap: Option<Micros>,
+    pub livelock_period: Option<Micros>,
 }
 
-impl Prospect {
+impl FairOutcome {
     /// Returns whether leadership was stable: fewer than three elections in the second half.
-    pub fn is_steady(&self) -> bool {
-        let late = |at: &&Micros| at.0 > LENGTH.0 / 2;
+    pub fn has_stable_leader(&self) -> bool {
+        let late = |at: &&Micros| at.0 > HORIZON.0 / 2;
         self.elections.iter().filter(late).count() < 3
     }
 }
 
 /// The condition that ends a fair execution early.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Until {
+pub(super) enum StopCondition {
     Answered,
     Elected,
     /// All running replicas agree, and the warm-up period is over.
@@ -70,120 +72,128 @@ pub(super) enum Until {
 
 /// A scheduled event. The `u32` fields are the event's sequence number.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-enum Due<P: Protocol> {
+enum FairEvent<P: Protocol> {
     Arrival(Envelope<P>),
     Timer(NodeId, P::Timer, u32),
     ClientTimeout(ClientId, u32),
 }
 
 /// A minimal discrete-event simulation of a fair execution.
-struct Future<'a, P: Protocol, C: Clientele> {
+struct FairRun<'a, P: Protocol, C: ClientModel> {
     protocol: &'a P,
     clients: &'a C,
     cut: Vec<(NodeId, NodeId)>,
-    locals: Vec<Local<P, C>>,
+    locals: Vec<LocalState<P, C>>,
     now: Micros,
     /// Pending events, keyed by time and sequence number.
-    due: BTreeMap<(Micros, u32), Due<P>>,
-    tickets: u32,
+    queue: BTreeMap<(Micros, u32), FairEvent<P>>,
+    last_seq: u32,
     /// Each node's active timers with their sequence numbers. Other queued timers are stale.
-    running: Vec<Vec<(P::Timer, u32)>>,
+    active_timers: Vec<Vec<(P::Timer, u32)>>,
     /// The sequence number of each client's active timeout; 0 before the first is set.
     timeouts: Vec<u32>,
     /// Each node's clock reading at the start.
-    shown: Vec<Micros>,
-    draws: u64,
-    prospect: Prospect,
+    initial_clock: Vec<Micros>,
+    rng_counter: u64,
+    outcome: FairOutcome,
 }
 
-impl<P: Protocol, C: Clientele> Cluster<P, C> {
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Simulates a fair execution from the loaded state.
-    pub(super) fn prospect(&self, until: Until) -> Prospect {
-        let n = usize::from(self.effects.protocol.size());
-        let mut locals: Vec<Local<P, C>> = (0..self.effects.actors())
+    pub(super) fn simulate_fair_run(&self, until: StopCondition) -> FairOutcome {
+        let n = usize::from(self.cache.protocol.size());
+        let mut locals: Vec<LocalState<P, C>> = (0..self.cache.actor_count())
             .map(|actor| self.local(actor).clone())
             .collect();
         // Progress must not depend on Byzantine nodes, so stop them and discard their messages.
-        let mut liars = Vec::new();
+        let mut byzantine_nodes = Vec::new();
         for (node, local) in (0..).map(NodeId).zip(&mut locals) {
-            if let Local::Node(local) = local
-                && local.personas() > 1
+            if let LocalState::Node(local) = local
+                && local.twin_count() > 1
             {
                 local.running = None;
-                liars.push(Peer::Node(node));
+                byzantine_nodes.push(Endpoint::Node(node));
             }
         }
-        let mut future = Future {
-            protocol: &self.effects.protocol,
-            clients: &self.effects.clients,
-            cut: self.done.thing(self.here.done).cuts.clone(),
+        let mut fair_run = FairRun {
+            protocol: &self.cache.protocol,
+            clients: &self.cache.clients,
+            cut: self.fault_states.resolve(self.current.faults).cuts.clone(),
             now: Micros::ZERO,
-            due: BTreeMap::new(),
-            tickets: 0,
-            running: vec![Vec::new(); n],
+            queue: BTreeMap::new(),
+            last_seq: 0,
+            active_timers: vec![Vec::new(); n],
             timeouts: vec![0; locals.len() - n],
-            shown: vec![Micros::ZERO; n],
-            draws: 0,
-            prospect: Prospect::default(),
+            initial_clock: vec![Micros::ZERO; n],
+            rng_counter: 0,
+            outcome: FairOutcome::default(),
             locals,
         };
-        for &(number, count) in &self.here.flights {
-            let envelope = self.effects.envelopes.thing(number);
-            if liars.contains(&envelope.from) {
+        for &(id, count) in &self.current.in_flight {
+            let envelope = self.cache.envelopes.resolve(id);
+            if byzantine_nodes.contains(&envelope.from) {
                 continue;
             }
             for _ in 0..count {
-                future.send(envelope.clone());
+                fair_run.send(envelope.clone());
             }
         }
-        future.begin(self.effects.unit);
-        future.go(until);
-        future.prospect.converged = future.holds_the_same();
-        future.prospect
+        fair_run.start(self.cache.tick);
+        fair_run.run(until);
+        fair_run.outcome.converged = fair_run.replicas_agree();
+        fair_run.outcome
     }
 
     /// Returns whether every request is eventually answered. Vacuously true without a connected
     /// quorum.
-    pub(super) fn is_answered_in_the_end(&self) -> bool {
-        !self.effects.protocol.can_serve(self.in_touch()) || self.prospect(Until::Answered).answered
+    pub(super) fn is_eventually_answered(&self) -> bool {
+        !self.cache.protocol.can_serve(self.connected_nodes())
+            || self.simulate_fair_run(StopCondition::Answered).answered
     }
 
     /// Returns whether all running replicas eventually agree. Vacuously true without a connected
     /// quorum.
     pub(super) fn converges(&self) -> bool {
-        !self.effects.protocol.can_serve(self.in_touch())
-            || self.prospect(Until::Converged).converged
+        !self.cache.protocol.can_serve(self.connected_nodes())
+            || self.simulate_fair_run(StopCondition::Converged).converged
     }
 
     /// Returns the period of the livelock that leaves a request unanswered, or `None` if the
     /// cluster makes progress or is deadlocked.
-    pub fn lap(&self) -> Option<Micros> {
-        self.prospect(Until::Answered).lap
+    pub fn livelock_period(&self) -> Option<Micros> {
+        self.simulate_fair_run(StopCondition::Answered)
+            .livelock_period
     }
 
     /// Returns whether leadership eventually stabilizes. Vacuously true without a connected quorum.
-    pub(super) fn is_steady(&self) -> bool {
-        !self.effects.protocol.can_serve(self.in_touch()) || self.prospect(Until::End).is_steady()
+    pub(super) fn has_stable_leader(&self) -> bool {
+        !self.cache.protocol.can_serve(self.connected_nodes())
+            || self
+                .simulate_fair_run(StopCondition::End)
+                .has_stable_leader()
     }
 
     /// Returns whether an active leader that is connected to a quorum stays in office.
-    pub(super) fn is_undisturbed(&self) -> bool {
-        let Some(leader) = self.records.thing(self.here.record).working else {
+    pub(super) fn leader_stays_in_office(&self) -> bool {
+        let Some(leader) = self.histories.resolve(self.current.history).active_leader else {
             return true;
         };
-        let group = self.in_touch();
+        let group = self.connected_nodes();
         !group.contains(leader)
-            || !self.effects.protocol.can_serve(group)
-            || self.prospect(Until::Elected).elections.is_empty()
+            || !self.cache.protocol.can_serve(group)
+            || self
+                .simulate_fair_run(StopCondition::Elected)
+                .elections
+                .is_empty()
     }
 
     /// Returns a fully connected set of running, honest nodes, found by greedily removing the node
     /// with the most cut links.
-    fn in_touch(&self) -> NodeSet {
-        let nodes = (0..self.effects.protocol.size()).map(NodeId);
-        let up = |node: &NodeId| matches!(self.local(node.0), Local::Node(n) if n.running.is_some() && n.personas() == 1);
+    fn connected_nodes(&self) -> NodeSet {
+        let nodes = (0..self.cache.protocol.size()).map(NodeId);
+        let up = |node: &NodeId| matches!(self.local(node.0), LocalState::Node(n) if n.running.is_some() && n.twin_count() == 1);
         let mut group: NodeSet = nodes.filter(up).collect();
-        let cuts = &self.done.thing(self.here.done).cuts;
+        let cuts = &self.fault_states.resolve(self.current.faults).cuts;
         loop {
             let cuts_of = |node: &NodeId| {
                 let inside = |(a, b): &&(NodeId, NodeId)| {
@@ -199,19 +209,19 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
     }
 }
 
-impl<P: Protocol, C: Clientele> Future<'_, P, C> {
+impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
     /// Resumes paused nodes, restarts all timers and starts the clients. Crashed nodes stay down.
-    fn begin(&mut self, unit: Option<Micros>) {
+    fn start(&mut self, unit: Option<Micros>) {
         for node in (0..self.protocol.size()).map(NodeId) {
-            let Local::Node(local) = &mut self.locals[node.index()] else {
+            let LocalState::Node(local) = &mut self.locals[node.index()] else {
                 unreachable!("nodes come first")
             };
             let Some(running) = &mut local.running else {
                 continue;
             };
             running.paused = false;
-            let shown = u64::from(running.clock) * unit.map_or(0, |unit| unit.0);
-            self.shown[node.index()] = Micros(shown);
+            let initial_clock = u64::from(running.clock) * unit.map_or(0, |unit| unit.0);
+            self.initial_clock[node.index()] = Micros(initial_clock);
             for armed in running.timers.clone() {
                 self.set_timer(node, armed.timer, armed.wait);
             }
@@ -221,137 +231,144 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
         }
     }
 
-    fn go(&mut self, until: Until) {
-        let mut shapes: Vec<(Fingerprint, Micros)> = Vec::new();
-        for _ in 0..EVENTS_MAX {
-            self.prospect.answered = !self.anybody_waits();
-            let enough = match until {
-                Until::Answered => self.prospect.answered,
-                Until::Elected => !self.prospect.elections.is_empty(),
-                Until::Converged => self.now > WATCHED_FROM && self.holds_the_same(),
-                Until::End => false,
+    fn run(&mut self, until: StopCondition) {
+        let mut abstract_states: Vec<(Fingerprint, Micros)> = Vec::new();
+        for _ in 0..MAX_EVENTS {
+            self.outcome.answered = !self.has_pending_requests();
+            let should_stop = match until {
+                StopCondition::Answered => self.outcome.answered,
+                StopCondition::Elected => !self.outcome.elections.is_empty(),
+                StopCondition::Converged => self.now > WARM_UP && self.replicas_agree(),
+                StopCondition::End => false,
             };
-            let Some(((at, ticket), due)) = self.due.pop_first() else {
+            let Some(((at, seq), due)) = self.queue.pop_first() else {
                 return;
             };
-            if enough || at > LENGTH {
+            if should_stop || at > HORIZON {
                 return;
             }
             self.now = at;
-            let happened = self.happen(due, ticket);
-            if happened && until == Until::Answered && at > WATCHED_FROM {
-                let shape = self.shape();
-                let before = shapes.iter().filter(|(known, _)| *known == shape);
-                let before: Vec<Micros> = before.map(|(_, at)| *at).collect();
-                if before.len() >= LAPS {
-                    let last = before.last().copied().unwrap_or_default();
-                    self.prospect.lap = Some(at.minus(last));
+            let processed = self.process(due, seq);
+            if processed && until == StopCondition::Answered && at > WARM_UP {
+                let shape = self.abstract_state();
+                let occurrences = abstract_states.iter().filter(|(seen, _)| *seen == shape);
+                let occurrences: Vec<Micros> = occurrences.map(|(_, at)| *at).collect();
+                if occurrences.len() >= LIVELOCK_REPEATS {
+                    let last = occurrences.last().copied().unwrap_or_default();
+                    self.outcome.livelock_period = Some(at.saturating_sub(last));
                     return;
                 }
-                shapes.push((shape, at));
+                abstract_states.push((shape, at));
             }
         }
     }
 
-    fn holds_the_same(&self) -> bool {
+    fn replicas_agree(&self) -> bool {
         let locals = (0u8..).map(NodeId).zip(&self.locals);
         let running = locals.filter_map(|(id, local)| match local {
-            Local::Node(node) => Some((id, &node.durable, &node.running.as_ref()?.volatile)),
-            Local::Client(_) => None,
+            LocalState::Node(node) => Some((id, &node.durable, &node.running.as_ref()?.volatile)),
+            LocalState::Client(_) => None,
         });
         divergent_replicas(self.protocol, running).is_none()
     }
 
     /// Returns the fingerprint of the abstract state, which ignores counters and absolute time.
-    fn shape(&self) -> Fingerprint {
-        let due = self.due.iter().filter(|(key, due)| self.counts(due, key.1));
+    fn abstract_state(&self) -> Fingerprint {
+        let due = self
+            .queue
+            .iter()
+            .filter(|(key, due)| self.is_live(due, key.1));
         let due = due.map(|((at, _), due)| {
-            let print = match due {
-                Due::Arrival(envelope) => abstraction::of(envelope),
-                Due::Timer(node, timer, _) => abstraction::of(&(node, timer)),
-                Due::ClientTimeout(client, _) => abstraction::of(client),
+            let fingerprint = match due {
+                FairEvent::Arrival(envelope) => abstraction::fingerprint(envelope),
+                FairEvent::Timer(node, timer, _) => abstraction::fingerprint(&(node, timer)),
+                FairEvent::ClientTimeout(client, _) => abstraction::fingerprint(client),
             };
-            (at.minus(self.now).0, print.0)
+            (at.saturating_sub(self.now).0, fingerprint.0)
         });
-        abstraction::of(&(&self.locals, due.collect::<Vec<_>>()))
+        abstraction::fingerprint(&(&self.locals, due.collect::<Vec<_>>()))
     }
 
-    fn anybody_waits(&self) -> bool {
+    fn has_pending_requests(&self) -> bool {
         self.locals.iter().any(|local| match local {
-            Local::Client(client) => self.clients.waits(client) || self.clients.may_begin(client),
-            Local::Node(_) => false,
+            LocalState::Client(client) => {
+                self.clients.is_waiting(client) || self.clients.can_invoke(client)
+            }
+            LocalState::Node(_) => false,
         })
     }
 
     /// Returns whether the event has not been cancelled or superseded.
-    fn counts(&self, due: &Due<P>, ticket: u32) -> bool {
+    fn is_live(&self, due: &FairEvent<P>, seq: u32) -> bool {
         match due {
-            Due::Arrival(_) => true,
-            Due::Timer(node, timer, _) => self.running[node.index()].contains(&(*timer, ticket)),
-            Due::ClientTimeout(client, _) => self.timeouts[client.index()] == ticket,
+            FairEvent::Arrival(_) => true,
+            FairEvent::Timer(node, timer, _) => {
+                self.active_timers[node.index()].contains(&(*timer, seq))
+            }
+            FairEvent::ClientTimeout(client, _) => self.timeouts[client.index()] == seq,
         }
     }
 
     /// Processes an event. Returns `false` if it was stale.
-    fn happen(&mut self, due: Due<P>, ticket: u32) -> bool {
-        if !self.counts(&due, ticket) {
+    fn process(&mut self, due: FairEvent<P>, seq: u32) -> bool {
+        if !self.is_live(&due, seq) {
             return false;
         }
         match due {
-            Due::Arrival(envelope) => match (envelope.from, envelope.to) {
-                (Peer::Node(from), Peer::Client(to)) => {
-                    let Body::Response { id, response } = envelope.body else {
+            FairEvent::Arrival(envelope) => match (envelope.from, envelope.to) {
+                (Endpoint::Node(from), Endpoint::Client(to)) => {
+                    let MessageBody::Response { id, response } = envelope.body else {
                         unreachable!("nodes only send responses to clients")
                     };
-                    self.step_client(to, Some((from, Answer { id, response })));
+                    self.step_client(to, Some((from, Reply { id, response })));
                 }
-                (from, Peer::Node(to)) => {
-                    self.step_node(to, Input::heard(from, envelope.body));
+                (from, Endpoint::Node(to)) => {
+                    self.step_node(to, Input::from_delivery(from, envelope.body));
                 }
-                (Peer::Client(_), Peer::Client(_)) => {
+                (Endpoint::Client(_), Endpoint::Client(_)) => {
                     unreachable!("clients do not message each other")
                 }
             },
-            Due::Timer(node, timer, _) => {
-                self.running[node.index()].retain(|one| one.0 != timer);
+            FairEvent::Timer(node, timer, _) => {
+                self.active_timers[node.index()].retain(|entry| entry.0 != timer);
                 self.step_node(node, Input::Timeout(timer));
             }
-            Due::ClientTimeout(client, _) => self.step_client(client, None),
+            FairEvent::ClientTimeout(client, _) => self.step_client(client, None),
         }
         true
     }
 
-    fn put(&mut self, at: Micros, due: impl FnOnce(u32) -> Due<P>) -> u32 {
-        self.tickets += 1;
-        self.due.insert((at, self.tickets), due(self.tickets));
-        self.tickets
+    fn schedule(&mut self, at: Micros, due: impl FnOnce(u32) -> FairEvent<P>) -> u32 {
+        self.last_seq += 1;
+        self.queue.insert((at, self.last_seq), due(self.last_seq));
+        self.last_seq
     }
 
     fn send(&mut self, envelope: Envelope<P>) {
-        if let (Peer::Node(from), Peer::Node(to)) = (envelope.from, envelope.to)
+        if let (Endpoint::Node(from), Endpoint::Node(to)) = (envelope.from, envelope.to)
             && self.cut.contains(&(from, to))
         {
             return;
         }
-        let at = self.now.plus(HOP);
-        self.put(at, |_| Due::Arrival(envelope));
+        let at = self.now.saturating_add(MESSAGE_DELAY);
+        self.schedule(at, |_| FairEvent::Arrival(envelope));
     }
 
-    fn set_timer(&mut self, node: NodeId, timer: P::Timer, wait: Wait) {
+    fn set_timer(&mut self, node: NodeId, timer: P::Timer, wait: TimerDuration) {
         self.cancel(node, timer);
-        self.draws += 1;
-        let draw = || Draw::new(0, For::Timer, node.0.into(), self.draws);
-        let at = self.now.plus(length_of(wait, draw));
-        let ticket = self.put(at, |ticket| Due::Timer(node, timer, ticket));
-        self.running[node.index()].push((timer, ticket));
+        self.rng_counter += 1;
+        let rng = || KeyedRng::new(0, RngPurpose::Timer, node.0.into(), self.rng_counter);
+        let at = self.now.saturating_add(sample_duration(wait, rng));
+        let seq = self.schedule(at, |seq| FairEvent::Timer(node, timer, seq));
+        self.active_timers[node.index()].push((timer, seq));
     }
 
     fn cancel(&mut self, node: NodeId, timer: P::Timer) {
-        self.running[node.index()].retain(|one| one.0 != timer);
+        self.active_timers[node.index()].retain(|entry| entry.0 != timer);
     }
 
     fn step_node(&mut self, me: NodeId, input: Input<P>) {
-        let Local::Node(NodeLocal {
+        let LocalState::Node(NodeLocalState {
             durable,
             running: Some(running),
             ..
@@ -363,69 +380,69 @@ impl<P: Protocol, C: Clientele> Future<'_, P, C> {
         let state = State {
             durable,
             volatile: &mut running.volatile,
-            clock: self.shown[me.index()].plus(self.now),
+            clock: self.initial_clock[me.index()].saturating_add(self.now),
         };
         self.protocol.step(me, state, input, &mut out);
-        out.apply(&mut Stepped { future: self, me });
+        out.apply(&mut FairRunHost { fair_run: self, me });
     }
 
     /// Delivers a response to a client, or a timeout if there is none. An idle client then issues
     /// its next request.
-    fn step_client(&mut self, me: ClientId, heard: Option<(NodeId, Answer)>) {
-        let place = usize::from(self.protocol.size()) + me.index();
-        let Local::Client(client) = &mut self.locals[place] else {
+    fn step_client(&mut self, me: ClientId, reply: Option<(NodeId, Reply)>) {
+        let index = usize::from(self.protocol.size()) + me.index();
+        let LocalState::Client(client) = &mut self.locals[index] else {
             unreachable!("clients come after nodes")
         };
-        let mut said = Said::default();
-        let beginning = self.timeouts[me.index()] == 0;
-        match heard {
-            Some((from, answer)) => self.clients.hear(client, from, answer, &mut said),
-            None if self.clients.waits(client) && !beginning => {
-                let may_repeat = |command| self.protocol.may_repeat(command);
-                self.clients.retry(client, may_repeat, &mut said);
+        let mut output = ClientOutput::default();
+        let is_first_step = self.timeouts[me.index()] == 0;
+        match reply {
+            Some((from, answer)) => self.clients.on_response(client, from, answer, &mut output),
+            None if self.clients.is_waiting(client) && !is_first_step => {
+                let is_retryable = |command| self.protocol.is_retryable(command);
+                self.clients.retry(client, is_retryable, &mut output);
             }
             None => {}
         }
-        if self.clients.may_begin(client) {
-            self.clients.begin(client, &mut said);
+        if self.clients.can_invoke(client) {
+            self.clients.invoke(client, &mut output);
         }
-        if heard.is_none() || !said.asks.is_empty() {
-            let at = self.now.plus(CLIENT_TIMEOUT);
-            self.timeouts[me.index()] = self.put(at, |ticket| Due::ClientTimeout(me, ticket));
+        if reply.is_none() || !output.requests.is_empty() {
+            let at = self.now.saturating_add(CLIENT_TIMEOUT);
+            self.timeouts[me.index()] = self.schedule(at, |seq| FairEvent::ClientTimeout(me, seq));
         }
-        for (node, id, command) in said.asks {
+        for (node, id, command) in output.requests {
             self.send(Envelope {
                 from: me.into(),
                 to: node.into(),
-                body: Body::Request { id, command },
+                body: MessageBody::Request { id, command },
             });
         }
     }
 }
 
 /// Applies a node's outputs to the fair execution.
-struct Stepped<'a, 'b, P: Protocol, C: Clientele> {
-    future: &'a mut Future<'b, P, C>,
+struct FairRunHost<'a, 'b, P: Protocol, C: ClientModel> {
+    fair_run: &'a mut FairRun<'b, P, C>,
     me: NodeId,
 }
 
-impl<P: Protocol, C: Clientele> Host<P> for Stepped<'_, '_, P, C> {
-    fn send(&mut self, to: Peer, body: Body<P>) {
+impl<P: Protocol, C: ClientModel> Host<P> for FairRunHost<'_, '_, P, C> {
+    fn send(&mut self, to: Endpoint, body: MessageBody<P>) {
         let from = self.me.into();
-        self.future.send(Envelope { from, to, body });
+        self.fair_run.send(Envelope { from, to, body });
     }
 
-    fn set_timer(&mut self, timer: P::Timer, wait: Wait) {
-        self.future.set_timer(self.me, timer, wait);
+    fn set_timer(&mut self, timer: P::Timer, wait: TimerDuration) {
+        self.fair_run.set_timer(self.me, timer, wait);
     }
 
     fn cancel_timer(&mut self, timer: P::Timer) {
-        self.future.cancel(self.me, timer);
+        self.fair_run.cancel(self.me, timer);
     }
 
-    fn note(&mut self, note: Note) {
-        if let Note::Leads { .. } = note {
-            self.future.prospect.elections.push(self.future.now);
+    fn on_event(&mut self, note: ProtocolEvent) {
+        if let ProtocolEvent::BecameLeader { .. } = note {
+            self.fair_run.outcome.elections.push(self.fair_run.now);
         }
     }
 }

@@ -27,20 +27,20 @@ pub mod schedule;
 pub mod scripted_clients;
 pub mod transition_cache;
 
-use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer, Peers};
-use quorate_core::op::Order;
-use quorate_protocols::{Body, PropertyId, Protocol};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId, NodeSet};
+use quorate_core::op::AdminCommand;
+use quorate_protocols::{MessageBody, PropertyId, Protocol};
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
-use crate::model_checker::frontier::read_number;
-use crate::model_checker::interner::{Interner, Memo};
-use crate::model_checker::{Holding, Model, Take};
+use crate::model_checker::frontier::read_varint;
+use crate::model_checker::interner::{Interner, PairMap};
+use crate::model_checker::{Model, PropertyBits, SuccessorSink};
 use crate::predicates::{preserves, survival_violation};
-use budgets::{Budgets, Cost, Done};
-use clients::Clientele;
-use history_vars::Record;
-use local::Local;
-use transition_cache::Effects;
+use budgets::{BudgetKind, Budgets, FaultState};
+use clients::ClientModel;
+use history_vars::HistoryVars;
+use local::LocalState;
+use transition_cache::TransitionCache;
 
 /// Returns whether a cluster model can evaluate the property.
 fn is_supported(property: PropertyId) -> bool {
@@ -69,14 +69,14 @@ fn is_supported(property: PropertyId) -> bool {
 
 /// The history variables that the checked properties need. Tracking fewer shrinks the state space.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Tracked {
+struct TrackedHistory {
     decisions: bool,
     /// The leader of each term.
     leaders: bool,
     /// The clients' invocations and responses.
     history: bool,
     /// The leader at the time of the last decision.
-    work: bool,
+    active_leader: bool,
 }
 
 /// One step of a trace, in a form that is independent of the model's interned ids.
@@ -86,7 +86,7 @@ pub enum Step<P: Protocol> {
     Drop(Envelope<P>),
     Duplicate(Envelope<P>),
     /// A timer fires. The last field is the twin index, which is 0 for an honest node.
-    Ring(NodeId, P::Timer, u8),
+    FireTimer(NodeId, P::Timer, u8),
     Kill(NodeId),
     Restart(NodeId),
     /// The node crashes and loses its durable state.
@@ -94,29 +94,29 @@ pub enum Step<P: Protocol> {
     Pause(NodeId),
     Resume(NodeId),
     /// The client issues its next request.
-    Begin(ClientId),
+    Invoke(ClientId),
     /// The client times out and retries at another node.
     Retry(ClientId),
     /// The link from the first node to the second fails permanently.
     Cut(NodeId, NodeId),
     /// The node receives an admin command.
-    Order(NodeId, Order),
+    Admin(NodeId, AdminCommand),
     /// One unit of time passes on every clock except that of the given node.
     Tick(Option<NodeId>),
     /// The node becomes Byzantine: the given peers now talk to a twin of it.
-    Lie(NodeId, Peers),
+    Equivocate(NodeId, EndpointSet),
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Envelope<P: Protocol> {
-    pub from: Peer,
-    pub to: Peer,
-    pub body: Body<P>,
+    pub from: Endpoint,
+    pub to: Endpoint,
+    pub body: MessageBody<P>,
 }
 
 /// The compact form of a [`Step`], which refers to messages and events by id.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Choice {
+pub enum Transition {
     Deliver(u32),
     Drop(u32),
     Duplicate(u32),
@@ -128,62 +128,62 @@ pub enum Choice {
 
 /// A [`Model`] of the nodes of one protocol and their clients.
 #[derive(Clone, Debug)]
-pub struct Cluster<P: Protocol, C: Clientele> {
-    effects: Effects<P, C>,
+pub struct Cluster<P: Protocol, C: ClientModel> {
+    cache: TransitionCache<P, C>,
     budgets: Budgets,
-    promises: Vec<PropertyId>,
-    records: Interner<Record>,
+    properties: Vec<PropertyId>,
+    histories: Interner<HistoryVars>,
     /// Cached property results, indexed by the id of the history variables.
-    judged: Vec<Option<Judged>>,
+    history_results: Vec<Option<HistoryResults>>,
     /// Maps the ids of history variables and of an event list to the id of the updated variables.
-    record_after: Memo,
-    done: Interner<Done>,
+    history_updates: PairMap,
+    fault_states: Interner<FaultState>,
     /// The loaded state.
-    here: Here,
+    current: GlobalState,
     /// A bit for each budget that has suppressed a transition.
-    ran_out: u32,
+    exhausted_budgets: u32,
     /// A custom initial state. By default, all actors have just started.
-    beginning: Option<Here>,
+    initial_state: Option<GlobalState>,
     /// Check liveness in every state, not only in terminal ones.
-    looks_ahead: bool,
+    liveness_in_all_states: bool,
 }
 
 /// Results of the properties that depend only on the history variables.
 #[derive(Clone, Copy, Debug)]
-struct Judged {
+struct HistoryResults {
     agreement: bool,
-    one_leader: bool,
+    election_safety: bool,
     linearizable: bool,
     commits: bool,
 }
 
 /// A decoded global state. All components are interned ids.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-struct Here {
-    print: Fingerprint,
+struct GlobalState {
+    fingerprint: Fingerprint,
     /// The state of each actor: nodes first, then clients.
-    seats: Vec<u32>,
-    record: u32,
-    done: u32,
+    actors: Vec<u32>,
+    history: u32,
+    faults: u32,
     /// In-flight messages as `(message id, count)`, sorted by id.
-    flights: Vec<(u32, u32)>,
+    in_flight: Vec<(u32, u32)>,
 }
 
-impl<P: Protocol, C: Clientele> Cluster<P, C> {
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Creates a model that checks the given properties. Unsupported ones are ignored.
     pub fn new(
         protocol: P,
         clients: C,
         budgets: Budgets,
-        promises: &[PropertyId],
+        properties: &[PropertyId],
     ) -> Cluster<P, C> {
-        let promises: Vec<_> = promises
+        let properties: Vec<_> = properties
             .iter()
             .copied()
             .filter(|id| is_supported(*id))
             .collect();
-        let any = |ids: &[PropertyId]| promises.iter().any(|id| ids.contains(id));
-        let tracked = Tracked {
+        let any = |ids: &[PropertyId]| properties.iter().any(|id| ids.contains(id));
+        let tracked = TrackedHistory {
             decisions: any(&[
                 PropertyId::Agreement,
                 PropertyId::Survival,
@@ -192,46 +192,46 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
             ]),
             leaders: any(&[PropertyId::OneLeader, PropertyId::Undisturbed]),
             history: any(&[PropertyId::Linearizable]),
-            work: any(&[PropertyId::Undisturbed]),
+            active_leader: any(&[PropertyId::Undisturbed]),
         };
         Cluster {
-            effects: Effects::new(protocol, clients, tracked, Fingerprinter::new(0)),
+            cache: TransitionCache::new(protocol, clients, tracked, Fingerprinter::new(0)),
             budgets,
-            promises,
-            records: Interner::default(),
-            judged: Vec::new(),
-            record_after: Memo::default(),
-            done: Interner::default(),
-            here: Here::default(),
-            ran_out: 0,
-            beginning: None,
-            looks_ahead: false,
+            properties,
+            histories: Interner::default(),
+            history_results: Vec::new(),
+            history_updates: PairMap::default(),
+            fault_states: Interner::default(),
+            current: GlobalState::default(),
+            exhausted_budgets: 0,
+            initial_state: None,
+            liveness_in_all_states: false,
         }
     }
 
     /// Sets the admin commands that the model may issue, each at most once. At most 32 are allowed.
-    pub fn with_orders(mut self, orders: Vec<(NodeId, Order)>) -> Cluster<P, C> {
+    pub fn with_admin_commands(mut self, commands: Vec<(NodeId, AdminCommand)>) -> Cluster<P, C> {
         assert!(
-            orders.len() <= 32,
+            commands.len() <= 32,
             "admin commands are tracked in a 32-bit mask"
         );
-        self.effects.orders = orders;
+        self.cache.admin_commands = commands;
         self
     }
 
     /// Checks liveness in every state, not only in terminal ones. This is slower, but finds
     /// livelocks.
-    pub fn looking_ahead(mut self) -> Cluster<P, C> {
-        self.looks_ahead = true;
+    pub fn with_liveness_in_all_states(mut self) -> Cluster<P, C> {
+        self.liveness_in_all_states = true;
         self
     }
 
     pub fn protocol(&self) -> &P {
-        &self.effects.protocol
+        &self.cache.protocol
     }
 
     pub fn clients(&self) -> &C {
-        &self.effects.clients
+        &self.cache.clients
     }
 
     pub fn budgets(&self) -> Budgets {
@@ -239,144 +239,145 @@ impl<P: Protocol, C: Clientele> Cluster<P, C> {
     }
 
     /// Returns the budgets that have suppressed at least one transition.
-    pub fn ran_out(&self) -> impl Iterator<Item = Cost> {
-        let bits = self.ran_out;
-        let costs = Cost::ALL.into_iter();
-        costs.filter(move |cost| bits >> *cost as u32 & 1 == 1)
+    pub fn exhausted_budgets(&self) -> impl Iterator<Item = BudgetKind> {
+        let bits = self.exhausted_budgets;
+        let kinds = BudgetKind::ALL.into_iter();
+        kinds.filter(move |kind| bits >> *kind as u32 & 1 == 1)
     }
 
     /// Resolves the ids in a transition.
-    pub fn step(&self, choice: Choice) -> Step<P> {
-        let envelope = |number| self.effects.envelopes.thing(number).clone();
-        match choice {
-            Choice::Deliver(number) => Step::Deliver(envelope(number)),
-            Choice::Drop(number) => Step::Drop(envelope(number)),
-            Choice::Duplicate(number) => Step::Duplicate(envelope(number)),
-            Choice::Event(actor, event) => self.effects.step(actor, event),
-            Choice::Cut(from, to) => Step::Cut(NodeId(from), NodeId(to)),
-            Choice::Tick(late) => Step::Tick(late.map(NodeId)),
+    pub fn step(&self, transition: Transition) -> Step<P> {
+        let envelope = |id| self.cache.envelopes.resolve(id).clone();
+        match transition {
+            Transition::Deliver(id) => Step::Deliver(envelope(id)),
+            Transition::Drop(id) => Step::Drop(envelope(id)),
+            Transition::Duplicate(id) => Step::Duplicate(envelope(id)),
+            Transition::Event(actor, event) => self.cache.step(actor, event),
+            Transition::Cut(from, to) => Step::Cut(NodeId(from), NodeId(to)),
+            Transition::Tick(lagging) => Step::Tick(lagging.map(NodeId)),
         }
     }
 
     /// Evaluates the properties of the given history variables, with caching.
-    fn judged(&mut self, record: u32) -> Judged {
-        let at = record as usize;
-        if let Some(Some(judged)) = self.judged.get(at) {
+    fn history_results(&mut self, history: u32) -> HistoryResults {
+        let index = history as usize;
+        if let Some(Some(judged)) = self.history_results.get(index) {
             return *judged;
         }
-        let past = self.records.thing(record);
-        let judged = Judged {
-            agreement: !past.disagreed,
-            one_leader: !past.two_led,
-            linearizable: past.is_linearizable(),
-            commits: past.wrote || !past.decided.is_empty(),
+        let history_vars = self.histories.resolve(history);
+        let judged = HistoryResults {
+            agreement: !history_vars.agreement_violated,
+            election_safety: !history_vars.election_safety_violated,
+            linearizable: history_vars.is_linearizable(),
+            commits: history_vars.write_completed || !history_vars.decided.is_empty(),
         };
-        self.judged.resize(self.judged.len().max(at + 1), None);
-        self.judged[at] = Some(judged);
+        self.history_results
+            .resize(self.history_results.len().max(index + 1), None);
+        self.history_results[index] = Some(judged);
         judged
     }
 
     /// Returns whether every quorum contains a copy of every decided value.
     fn survives(&self) -> bool {
-        let protocol = &self.effects.protocol;
-        let record = self.records.thing(self.here.record);
-        record.decided.iter().all(|&(slot, decree)| {
+        let protocol = &self.cache.protocol;
+        let history = self.histories.resolve(self.current.history);
+        history.decided.iter().all(|&(slot, value)| {
             let (mut holders, mut byzantine) = (NodeSet::EMPTY, NodeSet::EMPTY);
             for id in (0..protocol.size()).map(NodeId) {
-                let Local::Node(node) = self.local(id.0) else {
+                let LocalState::Node(node) = self.local(id.0) else {
                     continue;
                 };
-                if node.personas() > 1 {
+                if node.twin_count() > 1 {
                     byzantine.insert(id);
-                } else if preserves(protocol.held(&node.durable, slot), decree) {
+                } else if preserves(protocol.slot_content(&node.durable, slot), value) {
                     holders.insert(id);
                 }
             }
-            survival_violation(protocol, record.membership, holders, byzantine).is_none()
+            survival_violation(protocol, history.membership, holders, byzantine).is_none()
         })
     }
 
-    fn disks_are_sound(&self) -> bool {
-        let protocol = &self.effects.protocol;
+    fn invariants_hold(&self) -> bool {
+        let protocol = &self.cache.protocol;
         (0..protocol.size()).all(|node| match self.local(node) {
-            Local::Client(_) => true,
-            Local::Node(node) => protocol.unsound(&node.durable).is_none(),
+            LocalState::Client(_) => true,
+            LocalState::Node(node) => protocol.invariant_violation(&node.durable).is_none(),
         })
     }
 
     /// Returns an actor's local state in the loaded state.
-    fn local(&self, actor: u8) -> &Local<P, C> {
-        let seat = self.here.seats[usize::from(actor)];
-        &self.effects.seats.thing(seat).local
+    fn local(&self, actor: u8) -> &LocalState<P, C> {
+        let state_id = self.current.actors[usize::from(actor)];
+        &self.cache.actor_states.resolve(state_id).local
     }
 
     /// Returns whether a response that carries a value is in flight.
-    fn is_seen(&self) -> bool {
-        let mut flights = self.here.flights.iter();
-        flights.any(|&(number, _)| self.effects.tells_value[number as usize])
+    fn is_value_in_flight(&self) -> bool {
+        let mut in_flight = self.current.in_flight.iter();
+        in_flight.any(|&(id, _)| self.cache.carries_value[id as usize])
     }
 }
 
-impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
-    type Choice = Choice;
+impl<P: Protocol, C: ClientModel> Model for Cluster<P, C> {
+    type Transition = Transition;
 
-    fn promises(&self) -> Vec<PropertyId> {
-        self.promises.clone()
+    fn properties(&self) -> Vec<PropertyId> {
+        self.properties.clone()
     }
 
-    fn start(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
-        if let Some(start) = &self.beginning {
+    fn initial_states(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
+        if let Some(start) = &self.initial_state {
             let mut bytes = Vec::new();
             start.write(&mut bytes);
-            return vec![(start.print, bytes)];
+            return vec![(start.fingerprint, bytes)];
         }
-        let start = self.first();
+        let start = self.default_initial_state();
         let mut bytes = Vec::new();
         start.write(&mut bytes);
-        vec![(start.print, bytes)]
+        vec![(start.fingerprint, bytes)]
     }
 
-    fn look(&mut self, state: &[u8]) {
+    fn load(&mut self, state: &[u8]) {
         let mut rest = state;
-        let mut here = std::mem::take(&mut self.here);
-        here.seats.clear();
-        here.flights.clear();
-        for _ in 0..self.effects.actors() {
-            here.seats.push(read_number(&mut rest));
+        let mut current = std::mem::take(&mut self.current);
+        current.actors.clear();
+        current.in_flight.clear();
+        for _ in 0..self.cache.actor_count() {
+            current.actors.push(read_varint(&mut rest));
         }
-        here.record = read_number(&mut rest);
-        here.done = read_number(&mut rest);
-        let mut number = 0;
+        current.history = read_varint(&mut rest);
+        current.faults = read_varint(&mut rest);
+        let mut id = 0;
         while !rest.is_empty() {
-            let word = read_number(&mut rest);
-            number += word >> 1;
+            let word = read_varint(&mut rest);
+            id += word >> 1;
             let count = if word & 1 == 1 {
-                read_number(&mut rest)
+                read_varint(&mut rest)
             } else {
                 1
             };
-            here.flights.push((number, count));
+            current.in_flight.push((id, count));
         }
-        here.print = self.print_of(&here);
-        self.here = here;
+        current.fingerprint = self.fingerprint_of(&current);
+        self.current = current;
     }
 
-    fn holding(&mut self) -> Holding {
-        let judged = self.judged(self.here.record);
-        let mut holding = Holding::default();
-        for place in 0..self.promises.len() {
-            let holds = match self.promises[place] {
+    fn evaluate(&mut self) -> PropertyBits {
+        let judged = self.history_results(self.current.history);
+        let mut bits = PropertyBits::default();
+        for index in 0..self.properties.len() {
+            let holds = match self.properties[index] {
                 PropertyId::Agreement => judged.agreement,
                 PropertyId::Survival => self.survives(),
-                PropertyId::OneLeader => judged.one_leader,
+                PropertyId::OneLeader => judged.election_safety,
                 PropertyId::SpentOnce
                 | PropertyId::Fenced
                 | PropertyId::Once
-                | PropertyId::Asserted => self.disks_are_sound(),
+                | PropertyId::Asserted => self.invariants_hold(),
                 PropertyId::Commits => judged.commits,
                 PropertyId::Linearizable => judged.linearizable,
-                PropertyId::ValueSeen => self.is_seen(),
-                // Evaluated by `holding_in_the_end`.
+                PropertyId::ValueSeen => self.is_value_in_flight(),
+                // Evaluated by `evaluate_liveness`.
                 PropertyId::Answered
                 | PropertyId::Converges
                 | PropertyId::Steady
@@ -387,23 +388,23 @@ impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
                 | PropertyId::AllAbort
                 | PropertyId::AllCommit => unreachable!("unsupported properties are filtered out"),
             };
-            holding = holding.and(place, holds);
+            bits = bits.with(index, holds);
         }
-        holding
+        bits
     }
 
-    fn expand(&mut self, take: &mut impl Take<Choice>) {
-        self.offer_all(take);
+    fn expand(&mut self, sink: &mut impl SuccessorSink<Transition>) {
+        self.emit_successors(sink);
     }
 
-    fn holding_in_the_end(&mut self) -> Holding {
-        let mut holding = Holding::default();
-        for (place, promise) in self.promises.iter().enumerate() {
-            let holds = match promise {
-                PropertyId::Answered => self.is_answered_in_the_end(),
+    fn evaluate_liveness(&mut self) -> PropertyBits {
+        let mut bits = PropertyBits::default();
+        for (index, property) in self.properties.iter().enumerate() {
+            let holds = match property {
+                PropertyId::Answered => self.is_eventually_answered(),
                 PropertyId::Converges => self.converges(),
-                PropertyId::Steady => self.is_steady(),
-                PropertyId::Undisturbed => self.is_undisturbed(),
+                PropertyId::Steady => self.has_stable_leader(),
+                PropertyId::Undisturbed => self.leader_stays_in_office(),
                 // Not liveness properties.
                 PropertyId::Agreement
                 | PropertyId::Survival
@@ -421,61 +422,67 @@ impl<P: Protocol, C: Clientele> Model for Cluster<P, C> {
                 | PropertyId::AllAbort
                 | PropertyId::AllCommit => true,
             };
-            holding = holding.and(place, holds);
+            bits = bits.with(index, holds);
         }
-        holding
+        bits
     }
 
-    fn looks_ahead(&self) -> bool {
-        self.looks_ahead
+    fn checks_liveness_in_all_states(&self) -> bool {
+        self.liveness_in_all_states
     }
 
     fn stratum(&self, state: &[u8]) -> u32 {
         let mut rest = state;
-        for _ in 0..self.effects.actors() {
-            read_number(&mut rest);
+        for _ in 0..self.cache.actor_count() {
+            read_varint(&mut rest);
         }
-        read_number(&mut rest)
+        read_varint(&mut rest)
     }
 }
 
-impl<P: Protocol, C: Clientele> Cluster<P, C> {
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Returns the state in which all actors have just started.
-    fn first(&mut self) -> Here {
-        let (seats, sends, facts) = self.effects.start();
-        let mut record = Record::new(self.effects.clients.count(), self.effects.tracked.work);
-        facts.into_iter().for_each(|fact| record.take_in(fact));
-        let printer = &self.effects.printer;
-        let mut start = Here {
-            seats,
-            record: self.records.number(record, printer),
-            done: self.done.number(Done::default(), printer),
-            ..Here::default()
+    fn default_initial_state(&mut self) -> GlobalState {
+        let (actors, sends, events) = self.cache.start();
+        let mut history =
+            HistoryVars::new(self.cache.clients.count(), self.cache.tracked.active_leader);
+        events.into_iter().for_each(|event| history.apply(event));
+        let fingerprinter = &self.cache.fingerprinter;
+        let mut start = GlobalState {
+            actors,
+            history: self.histories.intern(history, fingerprinter),
+            faults: self
+                .fault_states
+                .intern(FaultState::default(), fingerprinter),
+            ..GlobalState::default()
         };
-        for number in sends {
-            add(&mut start.flights, number);
+        for id in sends {
+            insert_message(&mut start.in_flight, id);
         }
-        start.print = self.print_of(&start);
+        start.fingerprint = self.fingerprint_of(&start);
         start
     }
 
-    fn print_of(&self, here: &Here) -> Fingerprint {
-        let seats = here
-            .seats
+    fn fingerprint_of(&self, current: &GlobalState) -> Fingerprint {
+        let actors = current
+            .actors
             .iter()
-            .map(|&seat| self.effects.seats.print(seat));
-        let flights = here.flights.iter();
-        let flights = flights.map(|&(e, count)| self.effects.envelopes.print(e).times(count));
-        let record = self.records.print(here.record);
-        let rest = record.plus(self.done.print(here.done));
-        seats.chain(flights).fold(rest, Fingerprint::plus)
+            .map(|&state_id| self.cache.actor_states.fingerprint(state_id));
+        let in_flight = current.in_flight.iter();
+        let in_flight =
+            in_flight.map(|&(id, count)| self.cache.envelopes.fingerprint(id).wrapping_mul(count));
+        let history = self.histories.fingerprint(current.history);
+        let rest = history.wrapping_add(self.fault_states.fingerprint(current.faults));
+        actors
+            .chain(in_flight)
+            .fold(rest, Fingerprint::wrapping_add)
     }
 }
 
 /// Adds one copy of a message to a sorted multiset.
-fn add(flights: &mut Vec<(u32, u32)>, number: u32) {
-    match flights.binary_search_by_key(&number, |flight| flight.0) {
-        Ok(at) => flights[at].1 += 1,
-        Err(at) => flights.insert(at, (number, 1)),
+fn insert_message(in_flight: &mut Vec<(u32, u32)>, id: u32) {
+    match in_flight.binary_search_by_key(&id, |flight| flight.0) {
+        Ok(index) => in_flight[index].1 += 1,
+        Err(index) => in_flight.insert(index, (id, 1)),
     }
 }

@@ -9,142 +9,147 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocols::Protocol;
-use quorate_sim::action::{Action, Intervention, LinkTrouble, MessageKey};
-use quorate_sim::observer::Deaf;
+use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
+use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::world::World;
 
 use super::initial_state::{run_until, world_at};
 
 /// How long after the last step the undelivered messages arrive.
-const AFTER: Micros = Micros::from_millis(10);
+const UNDELIVERED_DELAY: Micros = Micros::from_millis(10);
 
 /// Replaces forced deliveries by delays, or returns `None` if an action is rejected.
 ///
-/// The first `begun` actions of the plan belong to the original scenario and are complete by the
+/// The first `prefix_len` actions of the plan belong to the original scenario and are complete by the
 /// time `from`. The rest is the scheduled trace.
-pub fn let_travel<P: Protocol>(
+pub fn retime_deliveries<P: Protocol>(
     protocol: &P,
-    laid_out: &Scenario,
+    scheduled: &Scenario,
     from: Micros,
-    begun: usize,
+    prefix_len: usize,
 ) -> Option<Scenario> {
-    let (before, after) = laid_out.plan.split_at(begun);
-    let begins = Scenario {
+    let (before, after) = scheduled.plan.split_at(prefix_len);
+    let prefix = Scenario {
         plan: before.to_vec(),
-        ..laid_out.clone()
+        ..scheduled.clone()
     };
     // Omit the actions that stall the network.
     let steps = after
         .iter()
-        .filter(|step| !matches!(step.action, Action::Trouble { .. } | Action::Delay { .. }));
-    let steps: Vec<Intervention> = steps.copied().collect();
-    let turns = steps.iter().filter_map(|step| match step.action {
-        Action::DeliverNow(key) => Some((key, Turn::Arrives(step.at))),
-        Action::Drop(key) => Some((key, Turn::IsLost(step.at))),
+        .filter(|step| !matches!(step.action, Action::Degrade { .. } | Action::Delay { .. }));
+    let steps: Vec<TimedAction> = steps.copied().collect();
+    let deliveries = steps.iter().filter_map(|step| match step.action {
+        Action::DeliverNow(key) => Some((key, Delivery::DeliverAt(step.at))),
+        Action::Drop(key) => Some((key, Delivery::DropAt(step.at))),
         _ => None,
     });
-    let mut flow = Flow {
-        world: world_at(protocol, &begins, from, &mut Deaf),
-        turns: turns.collect(),
-        over: steps.last()?.at.plus(AFTER),
-        seen: BTreeMap::new(),
-        plan: begins.plan.clone(),
+    let mut retimer = Retimer {
+        world: world_at(protocol, &prefix, from, &mut NoopObserver),
+        deliveries: deliveries.collect(),
+        end: steps.last()?.at.saturating_add(UNDELIVERED_DELAY),
+        on_time: BTreeMap::new(),
+        plan: prefix.plan.clone(),
     };
-    if laid_out.network.loss_permille > 0 {
-        flow.lose_nothing()?;
+    if scheduled.network.loss_permille > 0 {
+        retimer.disable_loss()?;
     }
-    flow.send_off()?;
+    retimer.retime_new_messages()?;
     for step in steps {
-        flow.pass_until(step.at)?;
-        let arrives_anyway = matches!(step.action, Action::DeliverNow(key) if flow.arrives(key));
+        retimer.advance_to(step.at)?;
+        let arrives_anyway =
+            matches!(step.action, Action::DeliverNow(key) if retimer.arrives_on_time(key));
         if !arrives_anyway {
-            flow.act(step.action)?;
-            run_until(&mut flow.world, step.at, &mut Deaf);
+            retimer.apply(step.action)?;
+            run_until(&mut retimer.world, step.at, &mut NoopObserver);
         }
-        flow.send_off()?;
+        retimer.retime_new_messages()?;
     }
     Some(Scenario {
-        plan: flow.plan,
-        ..begins
+        plan: retimer.plan,
+        ..prefix
     })
 }
 
 /// The time at which the schedule delivers or drops a message.
 #[derive(Clone, Copy)]
-enum Turn {
-    Arrives(Micros),
-    IsLost(Micros),
+enum Delivery {
+    DeliverAt(Micros),
+    DropAt(Micros),
 }
 
-struct Flow<P: Protocol> {
+struct Retimer<P: Protocol> {
     world: World<P>,
-    turns: BTreeMap<MessageKey, Turn>,
+    deliveries: BTreeMap<MessageKey, Delivery>,
     /// The arrival time of messages that the trace never delivers.
-    over: Micros,
+    end: Micros,
     /// The messages handled so far, and whether each arrives on time without being forced.
-    seen: BTreeMap<MessageKey, bool>,
-    plan: Vec<Intervention>,
+    on_time: BTreeMap<MessageKey, bool>,
+    plan: Vec<TimedAction>,
 }
 
-impl<P: Protocol> Flow<P> {
-    fn act(&mut self, action: Action) -> Option<()> {
+impl<P: Protocol> Retimer<P> {
+    fn apply(&mut self, action: Action) -> Option<()> {
         let at = self.world.now();
-        self.world.act(action, &mut Deaf).ok()?;
-        self.plan.push(Intervention { at, action });
+        self.world.apply_action(action, &mut NoopObserver).ok()?;
+        self.plan.push(TimedAction { at, action });
         Some(())
     }
 
     /// Disables random loss on all links.
-    fn lose_nothing(&mut self) -> Option<()> {
-        let nodes = (0..self.world.protocol.size()).map(|node| Peer::Node(NodeId(node)));
-        let clients = (0..self.world.clients.len() as u8).map(|c| Peer::Client(ClientId(c)));
-        let peers: Vec<Peer> = nodes.chain(clients).collect();
-        let trouble = LinkTrouble {
+    fn disable_loss(&mut self) -> Option<()> {
+        let nodes = (0..self.world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
+        let clients = (0..self.world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
+        let peers: Vec<Endpoint> = nodes.chain(clients).collect();
+        let link_override = LinkOverride {
             slow_percent: None,
             loss_permille: Some(0),
         };
-        for (place, &a) in peers.iter().enumerate() {
-            let others = peers[place + 1..].iter();
-            for &b in others.filter(|_| matches!(a, Peer::Node(_))) {
-                self.act(Action::Trouble { a, b, trouble })?;
+        for (index, &a) in peers.iter().enumerate() {
+            let others = peers[index + 1..].iter();
+            for &b in others.filter(|_| matches!(a, Endpoint::Node(_))) {
+                self.apply(Action::Degrade {
+                    a,
+                    b,
+                    settings: link_override,
+                })?;
             }
         }
         Some(())
     }
 
-    fn arrives(&self, key: MessageKey) -> bool {
-        self.seen.get(&key).copied().unwrap_or_default()
+    fn arrives_on_time(&self, key: MessageKey) -> bool {
+        self.on_time.get(&key).copied().unwrap_or_default()
     }
 
     /// Advances to the time `at`, retiming every message sent on the way.
-    fn pass_until(&mut self, at: Micros) -> Option<()> {
-        while let Some(next) = self.world.next_at().filter(|next| *next <= at) {
-            run_until(&mut self.world, next, &mut Deaf);
-            self.send_off()?;
+    fn advance_to(&mut self, at: Micros) -> Option<()> {
+        while let Some(next) = self.world.next_event_time().filter(|next| *next <= at) {
+            run_until(&mut self.world, next, &mut NoopObserver);
+            self.retime_new_messages()?;
         }
-        self.world.wait_until(at);
+        self.world.advance_to(at);
         Some(())
     }
 
     /// Delays each newly sent message until its scheduled time.
-    fn send_off(&mut self) -> Option<()> {
-        let unseen = |key: &MessageKey| !self.seen.contains_key(key);
+    fn retime_new_messages(&mut self) -> Option<()> {
+        let unseen = |key: &MessageKey| !self.on_time.contains_key(key);
         let flights = self.world.in_flight();
         let new = flights.filter(|flight| unseen(&flight.key));
         let new: Vec<(MessageKey, Micros)> = new.map(|flight| (flight.key, flight.due)).collect();
         for (message, due) in new {
-            let (wanted, arrives) = match self.turns.get(&message) {
-                Some(Turn::Arrives(at)) => (*at, due <= *at),
-                Some(Turn::IsLost(at)) => (at.plus(Micros(1)), false),
-                None => (self.over, false),
+            let (target, arrives) = match self.deliveries.get(&message) {
+                Some(Delivery::DeliverAt(at)) => (*at, due <= *at),
+                Some(Delivery::DropAt(at)) => (at.saturating_add(Micros(1)), false),
+                None => (self.end, false),
             };
-            self.seen.insert(message, arrives);
-            if due < wanted {
-                let by = wanted.minus(due);
-                self.act(Action::Delay { message, by })?;
+            self.on_time.insert(message, arrives);
+            if due < target {
+                let by = target.saturating_sub(due);
+                self.apply(Action::Delay { message, by })?;
             }
         }
         Some(())

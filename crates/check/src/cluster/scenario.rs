@@ -4,31 +4,31 @@
 //! and all times are ignored, because the model checker chooses them.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::op::{Command, Key, Order};
+use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_protocols::PropertyId;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
 use super::Cluster;
-use super::budgets::{Budgets, Cost};
-use super::scripted_clients::Planned;
+use super::budgets::{BudgetKind, Budgets};
+use super::scripted_clients::ScriptedClients;
 
 /// Further admin commands in a scenario are ignored.
-const ORDERS_MAX: usize = 32;
+const MAX_ADMIN_COMMANDS: usize = 32;
 
 /// Returns budgets that suffice for failures of a single node.
-pub fn usual_budgets() -> Budgets {
+pub fn default_budgets() -> Budgets {
     Budgets::NONE
-        .with(Cost::Timeout, 2)
-        .with(Cost::Kill, 1)
-        .with(Cost::Restart, 1)
-        .with(Cost::Order, 2)
-        .with(Cost::Tick, 4)
+        .with(BudgetKind::Timeout, 2)
+        .with(BudgetKind::Kill, 1)
+        .with(BudgetKind::Restart, 1)
+        .with(BudgetKind::Admin, 2)
+        .with(BudgetKind::Tick, 4)
 }
 
 /// Liveness properties that can be checked on request even if the protocol does not guarantee them.
-const ASKED_FOR: [PropertyId; 4] = [
+const OPTIONAL_PROPERTIES: [PropertyId; 4] = [
     PropertyId::Answered,
     PropertyId::Converges,
     PropertyId::Steady,
@@ -36,126 +36,132 @@ const ASKED_FOR: [PropertyId; 4] = [
 ];
 
 /// Returns a model that checks the properties that the protocol guarantees.
-pub fn model<P: Teach>(protocol: P, scenario: &Scenario, budgets: Budgets) -> Cluster<P, Planned> {
-    let promises = promises(&protocol);
-    model_with(protocol, scenario, budgets, &promises, None)
+pub fn model<P: Inspect>(
+    protocol: P,
+    scenario: &Scenario,
+    budgets: Budgets,
+) -> Cluster<P, ScriptedClients> {
+    let properties = promises(&protocol);
+    build_model(protocol, scenario, budgets, &properties, None)
 }
 
 /// Returns a model that checks only the given properties. Omitting the history variables of the
 /// others shrinks the state space.
-pub fn model_about<P: Teach>(
+pub fn model_for_properties<P: Inspect>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
-    about: &[PropertyId],
-) -> Cluster<P, Planned> {
-    let promises = promises_about(&protocol, about);
-    model_with(protocol, scenario, budgets, &promises, None)
+    requested: &[PropertyId],
+) -> Cluster<P, ScriptedClients> {
+    let properties = select_properties(&protocol, requested);
+    build_model(protocol, scenario, budgets, &properties, None)
 }
 
 /// Returns a model that starts from the scenario's state at time `from`. Later requests may be
 /// issued at any point. Without a list of properties, the protocol's guarantees are checked.
-pub fn model_from<P: Teach>(
+pub fn model_from<P: Inspect>(
     protocol: P,
     scenario: &Scenario,
     from: Micros,
     budgets: Budgets,
-    about: Option<&[PropertyId]>,
-) -> Cluster<P, Planned> {
-    let promises = match about {
-        Some(about) => promises_about(&protocol, about),
+    requested: Option<&[PropertyId]>,
+) -> Cluster<P, ScriptedClients> {
+    let properties = match requested {
+        Some(requested) => select_properties(&protocol, requested),
         None => promises(&protocol),
     };
-    model_with(protocol, scenario, budgets, &promises, Some(from))
+    build_model(protocol, scenario, budgets, &properties, Some(from))
 }
 
-fn promises_about(protocol: &impl Teach, about: &[PropertyId]) -> Vec<PropertyId> {
-    let mut promises = askable(protocol);
-    promises.retain(|promise| about.contains(promise));
-    promises
+fn select_properties(protocol: &impl Inspect, requested: &[PropertyId]) -> Vec<PropertyId> {
+    let mut properties = checkable_properties(protocol);
+    properties.retain(|property| requested.contains(property));
+    properties
 }
 
 /// Returns all properties that can be checked for the protocol.
-pub fn askable(protocol: &impl Teach) -> Vec<PropertyId> {
-    let mut promises = promises(protocol);
-    for id in ASKED_FOR {
-        if !promises.contains(&id) {
-            promises.push(id);
+pub fn checkable_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
+    let mut properties = promises(protocol);
+    for id in OPTIONAL_PROPERTIES {
+        if !properties.contains(&id) {
+            properties.push(id);
         }
     }
-    promises
+    properties
 }
 
-fn promises(protocol: &impl Teach) -> Vec<PropertyId> {
+fn promises(protocol: &impl Inspect) -> Vec<PropertyId> {
     // Exclude convergence: where it is only probabilistic, every search would report it first.
-    let promises = protocol.spec().promises.into_iter();
-    promises
-        .filter(|promise| promise.guaranteed && promise.id != PropertyId::Converges)
-        .map(|promise| promise.id)
+    let properties = protocol.info().properties.into_iter();
+    properties
+        .filter(|property| property.guaranteed && property.id != PropertyId::Converges)
+        .map(|property| property.id)
         .collect()
 }
 
-fn model_with<P: Teach>(
+fn build_model<P: Inspect>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
-    promises: &[PropertyId],
+    properties: &[PropertyId],
     from: Option<Micros>,
-) -> Cluster<P, Planned> {
+) -> Cluster<P, ScriptedClients> {
     // Skip actions that precede `from` or refer to a node or client that does not exist.
-    let (nodes, count) = (protocol.size(), scenario.clients.count.into());
-    let plan = scenario.plan.iter().filter(|planned| {
-        from.is_none_or(|from| planned.at > from) && planned.action.is_among(nodes, count)
+    let (nodes, client_count) = (protocol.size(), scenario.clients.count.into());
+    let plan = scenario.plan.iter().filter(|timed_action| {
+        from.is_none_or(|from| timed_action.at > from)
+            && timed_action.action.has_valid_targets(nodes, client_count)
     });
-    let later = Scenario {
+    let remaining = Scenario {
         plan: plan.copied().collect(),
         ..scenario.clone()
     };
-    let clients = Planned {
+    let clients = ScriptedClients {
         nodes: protocol.size(),
-        contacts: (0..scenario.clients.count)
-            .map(|client| protocol.first_contact(ClientId(client)))
+        default_nodes: (0..scenario.clients.count)
+            .map(|client| protocol.default_node(ClientId(client)))
             .collect(),
-        answers_needed: protocol.capabilities().replies_needed,
-        refuses_for_all: protocol.capabilities().rejection_is_final,
-        may_double: budgets.of(Cost::Duplicate) > 0,
-        scripts: scripts(&later, from.is_none()),
-        choose_when: promises.contains(&PropertyId::Linearizable),
+        replies_needed: protocol.capabilities().replies_needed,
+        rejection_is_final: protocol.capabilities().rejection_is_final,
+        may_duplicate: budgets.get(BudgetKind::Duplicate) > 0,
+        scripts: scripts(&remaining, from.is_none()),
+        explicit_invocations: properties.contains(&PropertyId::Linearizable),
     };
-    let cluster = Cluster::new(protocol, clients, budgets, promises).with_orders(orders(&later));
+    let cluster = Cluster::new(protocol, clients, budgets, properties)
+        .with_admin_commands(admin_commands(&remaining));
     match from {
         None => cluster,
-        Some(from) => cluster.beginning_at(scenario, from),
+        Some(from) => cluster.starting_at(scenario, from),
     }
 }
 
-fn orders(scenario: &Scenario) -> Vec<(NodeId, Order)> {
+fn admin_commands(scenario: &Scenario) -> Vec<(NodeId, AdminCommand)> {
     let orders = scenario
         .plan
         .iter()
-        .filter_map(|planned| match planned.action {
-            Action::Order { node, order } => Some((node, order)),
+        .filter_map(|timed_action| match timed_action.action {
+            Action::Admin { node, command } => Some((node, command)),
             _ => None,
         });
-    orders.take(ORDERS_MAX).collect()
+    orders.take(MAX_ADMIN_COMMANDS).collect()
 }
 
-/// Returns each client's requests. If there are none and `something` is set, each client writes one
+/// Returns each client's requests. If there are none and `add_default_writes` is set, each client writes one
 /// value.
-fn scripts(scenario: &Scenario, something: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
+fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
     let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
-    for planned in &scenario.plan {
+    for timed_action in &scenario.plan {
         if let Action::Request {
             client,
             node,
             command,
-        } = planned.action
+        } = timed_action.action
             && let Some(script) = scripts.get_mut(client.index())
         {
             script.push((command, node));
         }
     }
-    if something && scripts.iter().all(Vec::is_empty) {
+    if add_default_writes && scripts.iter().all(Vec::is_empty) {
         for (client, script) in (1..).zip(&mut scripts) {
             let write = Command::Write {
                 key: Key(0),

@@ -4,23 +4,23 @@
 //! steps are so close together that timers only fire when forced. A simulation runs alongside the
 //! conversion to verify this and to supply the per-link sequence numbers that identify messages.
 
-use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocols::Protocol;
-use quorate_sim::action::{Action, Intervention, LinkTrouble, MessageKey};
-use quorate_sim::delay::{DELAY_MAX, Delay};
-use quorate_sim::observer::Deaf;
-use quorate_sim::scenario::validate::PATIENCE;
-use quorate_sim::scenario::{Clients, NetworkSettings, Scenario};
+use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
+use quorate_sim::delay::{Delay, MAX_DELAY};
+use quorate_sim::observer::NoopObserver;
+use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 use quorate_sim::world::World;
 
-use super::clients::Clientele as _;
-use super::initial_state::{planned_until, run_until, world_at};
-use super::scripted_clients::Planned;
+use super::clients::ClientModel as _;
+use super::initial_state::{actions_until, run_until, world_at};
+use super::scripted_clients::ScriptedClients;
 use super::{Envelope, Step};
 
 /// Candidate intervals between steps. The largest at which no timer fires early is used; the first
 /// covers a message on the default network.
-const APART: [Micros; 9] = [
+const STEP_INTERVALS: [Micros; 9] = [
     Micros(80_000),
     Micros(50_000),
     Micros(20_000),
@@ -33,232 +33,237 @@ const APART: [Micros; 9] = [
 ];
 
 /// How long a skewed clock drifts before the first step.
-const DRIFT: Micros = Micros::from_millis(5_000);
+const DRIFT_TIME: Micros = Micros::from_millis(5_000);
 
 /// The largest delay factor of a link, in percent.
-const SLOWEST: u32 = 10_000;
+const MAX_SLOW_PERCENT: u32 = 10_000;
 
 /// Clock skews to try, in permille: half speed and double speed.
-const SPEEDS: [i16; 2] = [1_000, -500];
+const SKEWS: [i16; 2] = [1_000, -500];
 
 /// Returns a scenario that replays the trace, or `None` if a step has no equivalent action or a
 /// timer always fires too early.
-pub fn lay_out<P: Protocol>(
+pub fn schedule_trace<P: Protocol>(
     protocol: &P,
-    clients: &Planned,
+    clients: &ScriptedClients,
     scenario: &Scenario,
-    way: &[Step<P>],
+    trace: &[Step<P>],
 ) -> Option<Scenario> {
-    let laid_out = lay_out_so_that(protocol, clients, scenario, None, way, |_| Some(()));
-    laid_out.map(|(laid_out, ())| laid_out.scenario)
+    let scheduled = schedule_trace_with(protocol, clients, scenario, None, trace, |_| Some(()));
+    scheduled.map(|(scheduled, ())| scheduled.scenario)
 }
 
 /// A trace converted to a scenario.
-pub struct LaidOut {
+pub struct ScheduledTrace {
     pub scenario: Scenario,
     /// The actions before the first step: clock skew and initial client requests.
-    pub begun: Vec<Intervention>,
+    pub setup_actions: Vec<TimedAction>,
     /// The time of each step of the trace.
-    pub times: Vec<Micros>,
+    pub step_times: Vec<Micros>,
 }
 
-/// Returns the first schedule of the trace for which `good_for` returns a value.
+/// Returns the first schedule of the trace for which `accept` returns a value.
 ///
 /// Tries several step intervals and clock skews, since some violations only reproduce with a skewed
 /// clock. If `from` is set, the trace follows the scenario's actions up to that time.
-pub fn lay_out_so_that<P: Protocol, T>(
+pub fn schedule_trace_with<P: Protocol, T>(
     protocol: &P,
-    clients: &Planned,
+    clients: &ScriptedClients,
     scenario: &Scenario,
     from: Option<Micros>,
-    way: &[Step<P>],
-    good_for: impl Fn(&Scenario) -> Option<T>,
-) -> Option<(LaidOut, T)> {
-    let begun = from.map(|from| Scenario {
-        plan: planned_until(scenario, from).copied().collect(),
+    trace: &[Step<P>],
+    accept: impl Fn(&Scenario) -> Option<T>,
+) -> Option<(ScheduledTrace, T)> {
+    let prefix = from.map(|from| Scenario {
+        plan: actions_until(scenario, from).copied().collect(),
         ..scenario.clone()
     });
-    let quiet = begun.unwrap_or_else(|| Scenario {
+    let base = prefix.unwrap_or_else(|| Scenario {
         network: NetworkSettings {
-            delay: Delay::Fixed(DELAY_MAX),
+            delay: Delay::Fixed(MAX_DELAY),
             loss_permille: 0,
             duplicate_permille: 0,
             reorder: true,
         },
-        clients: Clients {
-            patience: PATIENCE.1,
-            busy_every: None,
+        clients: ClientSettings {
+            timeout: CLIENT_TIMEOUT_RANGE.1,
+            request_interval: None,
             ..scenario.clients
         },
         plan: Vec::new(),
         ..scenario.clone()
     });
-    let late = way.iter().find_map(|step| match step {
-        Step::Tick(late) => *late,
+    let lagging = trace.iter().find_map(|step| match step {
+        Step::Tick(lagging) => *lagging,
         _ => None,
     });
-    let mut clocks = vec![late.map(|node| (node, SPEEDS[0]))];
-    if late.is_none() {
+    let mut skews = vec![lagging.map(|node| (node, SKEWS[0]))];
+    if lagging.is_none() {
         let nodes = (0..protocol.size()).map(NodeId);
-        clocks.extend(nodes.flat_map(|node| SPEEDS.map(|speed| Some((node, speed)))));
+        skews.extend(nodes.flat_map(|node| SKEWS.map(|skew| Some((node, skew)))));
     }
-    let laid_out = |clock: Option<(NodeId, i16)>, apart| {
-        let mut layout = Layout {
-            world: world_at(protocol, &quiet, from.unwrap_or_default(), &mut Deaf),
-            apart,
-            unit: protocol.capabilities().time_unit,
-            clocks_matter: clock.is_some(),
-            plan: quiet.plan.clone(),
-            begun: Vec::new(),
-            times: Vec::new(),
-            asked: vec![0; clients.scripts.len()],
+    let scheduled = |clock_skew: Option<(NodeId, i16)>, interval| {
+        let mut builder = ScheduleBuilder {
+            world: world_at(protocol, &base, from.unwrap_or_default(), &mut NoopObserver),
+            interval,
+            tick: protocol.capabilities().time_unit,
+            has_skew: clock_skew.is_some(),
+            plan: base.plan.clone(),
+            setup_actions: Vec::new(),
+            step_times: Vec::new(),
+            requests_scheduled: vec![0; clients.scripts.len()],
         };
         if from.is_some() {
-            layout.freeze()?;
+            builder.stall_network()?;
         }
-        if let Some((node, permille)) = clock {
-            layout.begin(Action::Skew { node, permille })?;
-            layout.let_clocks_drift();
+        if let Some((node, permille)) = clock_skew {
+            builder.add_setup_action(Action::Skew { node, permille })?;
+            builder.let_clocks_drift();
         }
-        layout.all(clients, way)?;
+        builder.add_trace(clients, trace)?;
         let scenario = Scenario {
-            plan: layout.plan,
-            ..quiet.clone()
+            plan: builder.plan,
+            ..base.clone()
         };
-        let good = good_for(&scenario)?;
-        let laid_out = LaidOut {
+        let accepted = accept(&scenario)?;
+        let scheduled = ScheduledTrace {
             scenario,
-            begun: layout.begun,
-            times: layout.times,
+            setup_actions: builder.setup_actions,
+            step_times: builder.step_times,
         };
-        Some((laid_out, good))
+        Some((scheduled, accepted))
     };
-    let mut all = clocks
+    let mut candidates = skews
         .iter()
-        .flat_map(|&clock| APART.map(|apart| (clock, apart)));
-    all.find_map(|(clock, apart)| laid_out(clock, apart))
+        .flat_map(|&clock_skew| STEP_INTERVALS.map(|interval| (clock_skew, interval)));
+    candidates.find_map(|(clock_skew, interval)| scheduled(clock_skew, interval))
 }
 
-struct Layout<P: Protocol> {
+struct ScheduleBuilder<P: Protocol> {
     world: World<P>,
-    apart: Micros,
+    interval: Micros,
     /// The duration of a tick, for protocols that rely on clocks.
-    unit: Option<Micros>,
+    tick: Option<Micros>,
     /// One node's clock is skewed.
-    clocks_matter: bool,
-    plan: Vec<Intervention>,
-    begun: Vec<Intervention>,
-    times: Vec<Micros>,
+    has_skew: bool,
+    plan: Vec<TimedAction>,
+    setup_actions: Vec<TimedAction>,
+    step_times: Vec<Micros>,
     /// The number of requests scheduled so far for each client.
-    asked: Vec<usize>,
+    requests_scheduled: Vec<usize>,
 }
 
-impl<P: Protocol> Layout<P> {
+impl<P: Protocol> ScheduleBuilder<P> {
     /// Lets a skewed clock drift, unless an event is due in the meantime.
     fn let_clocks_drift(&mut self) {
-        let at = self.world.now().plus(DRIFT);
-        if self.unit.is_none() && self.world.next_at().is_none_or(|next| next > at) {
-            self.world.wait_until(at);
+        let at = self.world.now().saturating_add(DRIFT_TIME);
+        if self.tick.is_none() && self.world.next_event_time().is_none_or(|next| next > at) {
+            self.world.advance_to(at);
         }
     }
 
     /// Stalls all in-flight and future messages so that they only arrive when forced.
-    fn freeze(&mut self) -> Option<()> {
-        let nodes = (0..self.world.protocol.size()).map(|node| Peer::Node(NodeId(node)));
-        let clients = (0..self.world.clients.len() as u8).map(|c| Peer::Client(ClientId(c)));
-        let peers: Vec<Peer> = nodes.chain(clients).collect();
-        let trouble = LinkTrouble {
-            slow_percent: Some(SLOWEST),
+    fn stall_network(&mut self) -> Option<()> {
+        let nodes = (0..self.world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
+        let clients = (0..self.world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
+        let peers: Vec<Endpoint> = nodes.chain(clients).collect();
+        let link_override = LinkOverride {
+            slow_percent: Some(MAX_SLOW_PERCENT),
             loss_permille: Some(0),
         };
-        for (place, &a) in peers.iter().enumerate() {
-            let others = peers[place + 1..].iter();
-            for &b in others.filter(|b| matches!((a, b), (Peer::Node(_), _))) {
-                self.do_now(Action::Trouble { a, b, trouble })?;
+        for (index, &a) in peers.iter().enumerate() {
+            let others = peers[index + 1..].iter();
+            for &b in others.filter(|b| matches!((a, b), (Endpoint::Node(_), _))) {
+                self.apply_now(Action::Degrade {
+                    a,
+                    b,
+                    settings: link_override,
+                })?;
             }
         }
-        let under_way: Vec<MessageKey> = self.world.in_flight().map(|one| one.key).collect();
-        for message in under_way {
-            let by = DELAY_MAX;
-            self.do_now(Action::Delay { message, by })?;
+        let in_flight: Vec<MessageKey> = self.world.in_flight().map(|entry| entry.key).collect();
+        for message in in_flight {
+            let by = MAX_DELAY;
+            self.apply_now(Action::Delay { message, by })?;
         }
         Some(())
     }
 
-    fn do_now(&mut self, action: Action) -> Option<()> {
+    fn apply_now(&mut self, action: Action) -> Option<()> {
         let at = self.world.now();
-        self.world.act(action, &mut Deaf).ok()?;
-        self.plan.push(Intervention { at, action });
+        self.world.apply_action(action, &mut NoopObserver).ok()?;
+        self.plan.push(TimedAction { at, action });
         Some(())
     }
 
-    fn all(&mut self, clients: &Planned, way: &[Step<P>]) -> Option<()> {
-        if !clients.choose_when {
+    fn add_trace(&mut self, clients: &ScriptedClients, trace: &[Step<P>]) -> Option<()> {
+        if !clients.explicit_invocations {
             // All requests are queued before the first step.
             for client in (0..clients.count()).map(ClientId) {
-                while let Some(request) = self.request(clients, client) {
-                    self.begin(request)?;
+                while let Some(request) = self.next_request(clients, client) {
+                    self.add_setup_action(request)?;
                 }
             }
         }
-        for step in way {
+        for step in trace {
             match step {
-                Step::Begin(client) => {
-                    let request = self.request(clients, *client)?;
-                    self.act(request)?;
+                Step::Invoke(client) => {
+                    let request = self.next_request(clients, *client)?;
+                    self.add_action(request)?;
                 }
                 Step::Tick(_) => {
-                    let until = self.world.now().plus(self.unit?);
-                    run_until(&mut self.world, until, &mut Deaf);
+                    let until = self.world.now().saturating_add(self.tick?);
+                    run_until(&mut self.world, until, &mut NoopObserver);
                 }
-                Step::Ring(node, timer, persona) if self.has_rung(*node, timer, *persona) => {}
+                Step::FireTimer(node, timer, twin_index)
+                    if self.has_fired(*node, timer, *twin_index) => {}
                 step => {
-                    let action = self.action(step)?;
-                    self.act(action)?;
+                    let action = self.action_for(step)?;
+                    self.add_action(action)?;
                 }
             }
-            self.times.push(self.world.now());
+            self.step_times.push(self.world.now());
         }
         Some(())
     }
 
     /// Schedules an action that precedes the first step.
-    fn begin(&mut self, action: Action) -> Option<()> {
-        self.act(action)?;
+    fn add_setup_action(&mut self, action: Action) -> Option<()> {
+        self.add_action(action)?;
         let at = self.world.now();
-        self.begun.push(Intervention { at, action });
+        self.setup_actions.push(TimedAction { at, action });
         Some(())
     }
 
     /// Schedules an action one interval from now and processes its immediate effects. In an untimed
     /// model, fails if another event is due first.
-    fn act(&mut self, action: Action) -> Option<()> {
-        let at = self.world.now().plus(self.apart);
-        if self.unit.is_some() {
-            run_until(&mut self.world, at, &mut Deaf);
-        } else if self.world.next_at().is_some_and(|next| next <= at) {
+    fn add_action(&mut self, action: Action) -> Option<()> {
+        let at = self.world.now().saturating_add(self.interval);
+        if self.tick.is_some() {
+            run_until(&mut self.world, at, &mut NoopObserver);
+        } else if self.world.next_event_time().is_some_and(|next| next <= at) {
             return None;
         }
-        self.world.wait_until(at);
-        self.do_now(action)?;
-        run_until(&mut self.world, at, &mut Deaf);
+        self.world.advance_to(at);
+        self.apply_now(action)?;
+        run_until(&mut self.world, at, &mut NoopObserver);
         Some(())
     }
 
     /// Returns whether the timer has already fired by itself, which can happen in a timed model.
-    fn has_rung(&self, node: NodeId, timer: &P::Timer, persona: u8) -> bool {
+    fn has_fired(&self, node: NodeId, timer: &P::Timer, twin_index: u8) -> bool {
         let mut running = self.world.nodes[node.index()]
-            .persona(persona.into())
+            .twin(twin_index.into())
             .timers
             .iter();
-        self.unit.is_some() && running.all(|one| one.timer != *timer)
+        self.tick.is_some() && running.all(|entry| entry.timer != *timer)
     }
 
     /// Returns the client's next scripted request.
-    fn request(&mut self, clients: &Planned, client: ClientId) -> Option<Action> {
-        let place = &mut self.asked[client.index()];
-        let (command, node) = *clients.scripts[client.index()].get(*place)?;
-        *place += 1;
+    fn next_request(&mut self, clients: &ScriptedClients, client: ClientId) -> Option<Action> {
+        let index = &mut self.requests_scheduled[client.index()];
+        let (command, node) = *clients.scripts[client.index()].get(*index)?;
+        *index += 1;
         Some(Action::Request {
             client,
             node,
@@ -266,29 +271,29 @@ impl<P: Protocol> Layout<P> {
         })
     }
 
-    fn action(&self, step: &Step<P>) -> Option<Action> {
+    fn action_for(&self, step: &Step<P>) -> Option<Action> {
         Some(match step {
-            Step::Deliver(envelope) => Action::DeliverNow(self.key(envelope)?),
-            Step::Drop(envelope) => Action::Drop(self.key(envelope)?),
-            Step::Duplicate(envelope) => Action::Duplicate(self.key(envelope)?),
-            Step::Ring(node, timer, persona) => {
+            Step::Deliver(envelope) => Action::DeliverNow(self.find_message(envelope)?),
+            Step::Drop(envelope) => Action::Drop(self.find_message(envelope)?),
+            Step::Duplicate(envelope) => Action::Duplicate(self.find_message(envelope)?),
+            Step::FireTimer(node, timer, twin_index) => {
                 let slot = &self.world.nodes[node.index()];
-                let before =
-                    (0..usize::from(*persona)).map(|persona| slot.persona(persona).timers.len());
+                let before = (0..usize::from(*twin_index))
+                    .map(|twin_index| slot.twin(twin_index).timers.len());
                 let mut timers: Vec<P::Timer> = slot
-                    .persona((*persona).into())
+                    .twin((*twin_index).into())
                     .timers
                     .iter()
                     .map(|running| running.timer)
                     .collect();
                 timers.sort_unstable();
-                let place = timers.iter().position(|running| running == timer)?;
-                Action::Ring {
+                let index = timers.iter().position(|running| running == timer)?;
+                Action::FireTimer {
                     node: *node,
-                    timer: (before.sum::<usize>() + place) as u8,
+                    timer: (before.sum::<usize>() + index) as u8,
                 }
             }
-            Step::Lie(node, to) => Action::Lie {
+            Step::Equivocate(node, to) => Action::Equivocate {
                 node: *node,
                 to: *to,
             },
@@ -302,12 +307,12 @@ impl<P: Protocol> Layout<P> {
                 to: (*to).into(),
                 both: false,
             },
-            Step::Order(node, order) => Action::Order {
+            Step::Admin(node, order) => Action::Admin {
                 node: *node,
-                order: *order,
+                command: *order,
             },
             // A client timeout cannot be forced, and the caller handles the other two.
-            Step::Begin(_) | Step::Retry(_) | Step::Tick(_) => return None,
+            Step::Invoke(_) | Step::Retry(_) | Step::Tick(_) => return None,
         })
     }
 
@@ -315,14 +320,14 @@ impl<P: Protocol> Layout<P> {
     ///
     /// With a skewed clock, timestamps in messages differ from those in the search, so this falls
     /// back to the oldest message on the link.
-    fn key(&self, envelope: &Envelope<P>) -> Option<MessageKey> {
+    fn find_message(&self, envelope: &Envelope<P>) -> Option<MessageKey> {
         let flights = || {
             let ends = (envelope.from, envelope.to);
             let flights = self.world.in_flight();
             flights.filter(move |flight| (flight.key.from, flight.key.to) == ends)
         };
         let same = flights().filter(|flight| flight.body == envelope.body);
-        let any = flights().filter(|_| self.clocks_matter);
+        let any = flights().filter(|_| self.has_skew);
         let key = same.map(|flight| flight.key).min();
         key.or(any.map(|flight| flight.key).min())
     }

@@ -6,100 +6,118 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::Command;
-use quorate_sim::client::{Client, Wish};
+use quorate_sim::client::{Client, ClientAction};
 
-use super::clients::{Answer, Clientele, Said};
+use super::clients::{ClientModel, ClientOutput, Reply};
 
 /// Clients that each issue a fixed sequence of requests.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Planned {
+pub struct ScriptedClients {
     pub nodes: u8,
     /// The node that each client contacts by default.
-    pub contacts: Vec<NodeId>,
+    pub default_nodes: Vec<NodeId>,
     /// The number of matching responses that complete a request.
-    pub answers_needed: u8,
+    pub replies_needed: u8,
     /// A rejection proves that the request had no effect, even if it was sent more than once.
-    pub refuses_for_all: bool,
+    pub rejection_is_final: bool,
     /// The network may duplicate requests.
-    pub may_double: bool,
+    pub may_duplicate: bool,
     /// Each client's commands, with an optional target node.
     pub scripts: Vec<Vec<(Command, Option<NodeId>)>>,
     /// The model checker chooses when each request is invoked.
-    pub choose_when: bool,
+    pub explicit_invocations: bool,
 }
 
-impl Planned {
-    fn grant(&self, client: &mut Client, wish: Wish, first: bool, said: &mut Said) {
-        match wish {
-            Wish::Ask => {
-                let asking = client
-                    .asking
+impl ScriptedClients {
+    fn apply_output(
+        &self,
+        client: &mut Client,
+        action: ClientAction,
+        is_first_attempt: bool,
+        output: &mut ClientOutput,
+    ) {
+        match action {
+            ClientAction::Send => {
+                let pending = client
+                    .pending
                     .expect("a sending client has a pending request");
-                match first {
-                    true => said.ask(asking.node, asking.id, asking.command),
-                    false => said.ask_again(asking.node, asking.id, asking.command),
+                match is_first_attempt {
+                    true => output.send(pending.node, pending.id, pending.command),
+                    false => output.resend(pending.node, pending.id, pending.command),
                 }
             }
-            Wish::Settled(id, response) => {
-                said.settle(id, response);
-                if !self.choose_when {
-                    self.begin(client, said);
+            ClientAction::Complete(id, response) => {
+                output.complete(id, response);
+                if !self.explicit_invocations {
+                    self.invoke(client, output);
                 }
             }
-            Wish::Soon | Wish::Wait => {}
+            ClientAction::RetrySoon | ClientAction::Wait => {}
         }
     }
 }
 
-impl Clientele for Planned {
+impl ClientModel for ScriptedClients {
     type Client = Client;
 
     fn count(&self) -> u8 {
         self.scripts.len() as u8
     }
 
-    fn start(&self, me: ClientId, said: &mut Said) -> Client {
-        let mut client = Client::new(me, self.contacts[me.index()]).needing(self.answers_needed);
+    fn start(&self, me: ClientId, output: &mut ClientOutput) -> Client {
+        let mut client = Client::new(me, self.default_nodes[me.index()])
+            .with_replies_needed(self.replies_needed);
         for &(command, node) in &self.scripts[me.index()] {
-            client.want(command, node);
+            client.enqueue(command, node);
         }
-        if !self.choose_when {
-            self.begin(&mut client, said);
+        if !self.explicit_invocations {
+            self.invoke(&mut client, output);
         }
         client
     }
 
-    fn hear(&self, client: &mut Client, from: NodeId, answer: Answer, said: &mut Said) {
-        let response = match self.refuses_for_all {
-            true => answer.response,
-            false => client.doubt(answer.response),
+    fn on_response(
+        &self,
+        client: &mut Client,
+        from: NodeId,
+        reply: Reply,
+        output: &mut ClientOutput,
+    ) {
+        let response = match self.rejection_is_final {
+            true => reply.response,
+            false => client.qualify_rejection(reply.response),
         };
-        let wish = client.hear(from, answer.id, response);
-        self.grant(client, wish, false, said);
+        let action = client.on_response(from, reply.id, response);
+        self.apply_output(client, action, false, output);
     }
 
-    fn may_begin(&self, client: &Client) -> bool {
-        self.choose_when && client.asking.is_none() && !client.queued.is_empty()
+    fn can_invoke(&self, client: &Client) -> bool {
+        self.explicit_invocations && client.pending.is_none() && !client.queued.is_empty()
     }
 
-    fn begin(&self, client: &mut Client, said: &mut Said) {
-        let wish = client.begin();
-        if let (true, Some(asking)) = (self.may_double, client.asking) {
-            client.doubled(asking.id);
+    fn invoke(&self, client: &mut Client, output: &mut ClientOutput) {
+        let action = client.start_next();
+        if let (true, Some(pending)) = (self.may_duplicate, client.pending) {
+            client.mark_duplicated(pending.id);
         }
-        self.grant(client, wish, true, said);
+        self.apply_output(client, action, true, output);
     }
 
-    fn waits(&self, client: &Client) -> bool {
-        client.asking.is_some()
+    fn is_waiting(&self, client: &Client) -> bool {
+        client.pending.is_some()
     }
 
-    fn retry(&self, client: &mut Client, may_repeat: impl Fn(Command) -> bool, said: &mut Said) {
-        let asking = client.asking.expect("only a waiting client times out");
-        let wish = match may_repeat(asking.command) {
+    fn retry(
+        &self,
+        client: &mut Client,
+        is_retryable: impl Fn(Command) -> bool,
+        output: &mut ClientOutput,
+    ) {
+        let pending = client.pending.expect("only a waiting client times out");
+        let action = match is_retryable(pending.command) {
             true => client.retry(NodeSet::all(self.nodes)),
             false => client.give_up(self.nodes),
         };
-        self.grant(client, wish, false, said);
+        self.apply_output(client, action, false, output);
     }
 }

@@ -9,16 +9,16 @@ use std::hash::{Hash, Hasher};
 use super::fingerprint::{Fingerprint, Fingerprinter};
 
 /// Returns the fingerprint of a value with all `u32` fields ignored.
-pub fn of(thing: &impl Hash) -> Fingerprint {
-    let mut words = Words(Vec::new());
-    thing.hash(&mut words);
-    Fingerprinter::new(0).of(&words.0)
+pub fn fingerprint(value: &impl Hash) -> Fingerprint {
+    let mut writer = ShapeWriter(Vec::new());
+    value.hash(&mut writer);
+    Fingerprinter::new(0).fingerprint(&writer.0)
 }
 
 /// A hasher that records its input, replacing each `u32` by a constant.
-struct Words(Vec<u8>);
+struct ShapeWriter(Vec<u8>);
 
-impl Hasher for Words {
+impl Hasher for ShapeWriter {
     fn finish(&self) -> u64 {
         unreachable!("only the recorded bytes are used")
     }
@@ -39,10 +39,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_may_grow_and_nothing_else_may_change() {
-        assert_eq!(of(&(NodeId(1), 7u32)), of(&(NodeId(1), 8u32)));
-        assert_ne!(of(&(NodeId(1), 7u32)), of(&(NodeId(2), 7u32)));
-        assert_ne!(of(&vec![7u32]), of(&vec![7u32, 7]));
-        assert_ne!(of(&Some(7u32)), of(&None::<u32>));
+    fn only_u32_values_are_ignored() {
+        assert_eq!(
+            fingerprint(&(NodeId(1), 7u32)),
+            fingerprint(&(NodeId(1), 8u32))
+        );
+        assert_ne!(
+            fingerprint(&(NodeId(1), 7u32)),
+            fingerprint(&(NodeId(2), 7u32))
+        );
+        assert_ne!(fingerprint(&vec![7u32]), fingerprint(&vec![7u32, 7]));
+        assert_ne!(fingerprint(&Some(7u32)), fingerprint(&None::<u32>));
     }
 }

@@ -14,16 +14,16 @@ use foldhash::quality::FixedState;
 pub struct Fingerprint(pub u128);
 
 impl Fingerprint {
-    pub fn plus(self, other: Fingerprint) -> Fingerprint {
+    pub fn wrapping_add(self, other: Fingerprint) -> Fingerprint {
         Fingerprint(self.0.wrapping_add(other.0))
     }
 
-    pub fn minus(self, other: Fingerprint) -> Fingerprint {
+    pub fn wrapping_sub(self, other: Fingerprint) -> Fingerprint {
         Fingerprint(self.0.wrapping_sub(other.0))
     }
 
     /// Returns the sum of `count` copies of this fingerprint.
-    pub fn times(self, count: u32) -> Fingerprint {
+    pub fn wrapping_mul(self, count: u32) -> Fingerprint {
         Fingerprint(self.0.wrapping_mul(count.into()))
     }
 }
@@ -39,20 +39,20 @@ impl Fingerprinter {
     pub fn new(seed: u64) -> Fingerprinter {
         Fingerprinter {
             low: FixedState::with_seed(seed),
-            high: FixedState::with_seed(mixed(seed ^ 0x6a09_e667_f3bc_c908)),
+            high: FixedState::with_seed(avalanche(seed ^ 0x6a09_e667_f3bc_c908)),
         }
     }
 
-    pub fn of(&self, part: &impl Hash) -> Fingerprint {
-        let low = mixed(self.low.hash_one(part));
+    pub fn fingerprint(&self, part: &impl Hash) -> Fingerprint {
+        let low = avalanche(self.low.hash_one(part));
         // Mix the low half into the high half so that neither depends on a single weak hash.
-        let high = mixed(self.high.hash_one(part) ^ low.rotate_left(29));
+        let high = avalanche(self.high.hash_one(part) ^ low.rotate_left(29));
         Fingerprint(u128::from(high) << 64 | u128::from(low))
     }
 }
 
 /// A 64-bit avalanche function: every output bit depends on every input bit.
-fn mixed(word: u64) -> u64 {
+fn avalanche(word: u64) -> u64 {
     let z = (word ^ (word >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
     let z = (z ^ (z >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
     z ^ (z >> 32)
@@ -63,25 +63,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sums_know_neither_order_nor_way() {
-        let printer = Fingerprinter::new(7);
-        let (a, b) = (printer.of(&1u8), printer.of(&"two"));
-        assert_eq!(a.plus(b), b.plus(a));
-        assert_eq!(a.plus(b).minus(a), b);
-        assert_eq!(a.plus(a).plus(a), a.times(3));
+    fn addition_is_commutative_and_invertible() {
+        let fingerprinter = Fingerprinter::new(7);
+        let (a, b) = (
+            fingerprinter.fingerprint(&1u8),
+            fingerprinter.fingerprint(&"two"),
+        );
+        assert_eq!(a.wrapping_add(b), b.wrapping_add(a));
+        assert_eq!(a.wrapping_add(b).wrapping_sub(a), b);
+        assert_eq!(a.wrapping_add(a).wrapping_add(a), a.wrapping_mul(3));
         assert_ne!(
             a,
-            Fingerprinter::new(8).of(&1u8),
+            Fingerprinter::new(8).fingerprint(&1u8),
             "fingerprints depend on the seed"
         );
     }
 
     #[test]
-    fn small_things_that_differ_have_prints_that_differ_in_both_halves() {
-        let printer = Fingerprinter::new(0);
-        let mut lows: Vec<u64> = (0..100_000u32).map(|n| printer.of(&n).0 as u64).collect();
+    fn small_integers_do_not_collide_in_either_half() {
+        let fingerprinter = Fingerprinter::new(0);
+        let mut lows: Vec<u64> = (0..100_000u32)
+            .map(|n| fingerprinter.fingerprint(&n).0 as u64)
+            .collect();
         let mut highs: Vec<u64> = (0..100_000u32)
-            .map(|n| (printer.of(&n).0 >> 64) as u64)
+            .map(|n| (fingerprinter.fingerprint(&n).0 >> 64) as u64)
             .collect();
         for half in [&mut lows, &mut highs] {
             half.sort_unstable();

@@ -6,14 +6,14 @@ use std::hash::Hash;
 use super::fingerprint::{Fingerprint, Fingerprinter};
 
 /// Marks an empty slot.
-const NOBODY: u32 = u32::MAX;
+const EMPTY: u32 = u32::MAX;
 
 /// Assigns consecutive ids to distinct values, starting at 0, and stores each value with its
 /// fingerprint.
 #[derive(Clone, Debug)]
 pub struct Interner<T> {
-    things: Vec<T>,
-    prints: Vec<Fingerprint>,
+    values: Vec<T>,
+    fingerprints: Vec<Fingerprint>,
     /// An open-addressing table of ids. Its size is a power of two, and it is at most half full.
     slots: Vec<u32>,
 }
@@ -21,121 +21,120 @@ pub struct Interner<T> {
 impl<T> Default for Interner<T> {
     fn default() -> Self {
         Interner {
-            things: Vec::new(),
-            prints: Vec::new(),
-            slots: vec![NOBODY; 64],
+            values: Vec::new(),
+            fingerprints: Vec::new(),
+            slots: vec![EMPTY; 64],
         }
     }
 }
 
 impl<T: Eq + Hash> Interner<T> {
     /// Returns the id of the value, assigning a new one on first use.
-    pub fn number(&mut self, thing: T, printer: &Fingerprinter) -> u32 {
-        let print = printer.of(&thing);
-        let mut at = self.home(print);
-        while self.slots[at] != NOBODY {
-            let known = self.slots[at];
+    pub fn intern(&mut self, value: T, fingerprinter: &Fingerprinter) -> u32 {
+        let fingerprint = fingerprinter.fingerprint(&value);
+        let mut slot_index = self.home_slot(fingerprint);
+        while self.slots[slot_index] != EMPTY {
+            let candidate = self.slots[slot_index];
             // The values are available, so compare them instead of trusting the fingerprint.
-            if self.prints[known as usize] == print && self.things[known as usize] == thing {
-                return known;
+            if self.fingerprints[candidate as usize] == fingerprint
+                && self.values[candidate as usize] == value
+            {
+                return candidate;
             }
-            at = (at + 1) & (self.slots.len() - 1);
+            slot_index = (slot_index + 1) & (self.slots.len() - 1);
         }
-        let number = u32::try_from(self.things.len()).expect("the id fits in 32 bits");
-        assert!(
-            number < NOBODY >> 1,
-            "ids from 2^31 are reserved for events"
-        );
-        self.things.push(thing);
-        self.prints.push(print);
-        self.slots[at] = number;
-        if self.things.len() * 2 > self.slots.len() {
+        let id = u32::try_from(self.values.len()).expect("the id fits in 32 bits");
+        assert!(id < EMPTY >> 1, "ids from 2^31 are reserved for events");
+        self.values.push(value);
+        self.fingerprints.push(fingerprint);
+        self.slots[slot_index] = id;
+        if self.values.len() * 2 > self.slots.len() {
             self.grow();
         }
-        number
+        id
     }
 
-    pub fn thing(&self, number: u32) -> &T {
-        &self.things[number as usize]
+    pub fn resolve(&self, id: u32) -> &T {
+        &self.values[id as usize]
     }
 
-    pub fn print(&self, number: u32) -> Fingerprint {
-        self.prints[number as usize]
+    pub fn fingerprint(&self, id: u32) -> Fingerprint {
+        self.fingerprints[id as usize]
     }
 
-    fn home(&self, print: Fingerprint) -> usize {
-        print.0 as usize & (self.slots.len() - 1)
+    fn home_slot(&self, fingerprint: Fingerprint) -> usize {
+        fingerprint.0 as usize & (self.slots.len() - 1)
     }
 
     fn grow(&mut self) {
-        self.slots = vec![NOBODY; self.slots.len() * 2];
-        for number in 0..self.prints.len() {
-            let mut at = self.home(self.prints[number]);
-            while self.slots[at] != NOBODY {
-                at = (at + 1) & (self.slots.len() - 1);
+        self.slots = vec![EMPTY; self.slots.len() * 2];
+        for id in 0..self.fingerprints.len() {
+            let mut slot_index = self.home_slot(self.fingerprints[id]);
+            while self.slots[slot_index] != EMPTY {
+                slot_index = (slot_index + 1) & (self.slots.len() - 1);
             }
-            self.slots[at] = number as u32;
+            self.slots[slot_index] = id as u32;
         }
     }
 }
 
 /// A map from a pair of ids to an id.
 #[derive(Clone, Debug)]
-pub struct Memo {
+pub struct PairMap {
     /// An open-addressing table of `(a, b, value)`. Its size is a power of two, and it is at most
     /// half full.
     slots: Vec<(u32, u32, u32)>,
     count: usize,
 }
 
-impl Default for Memo {
+impl Default for PairMap {
     fn default() -> Self {
-        Memo {
-            slots: vec![(0, 0, NOBODY); 256],
+        PairMap {
+            slots: vec![(0, 0, EMPTY); 256],
             count: 0,
         }
     }
 }
 
-impl Memo {
+impl PairMap {
     pub fn get(&self, a: u32, b: u32) -> Option<u32> {
-        let mut at = self.home(a, b);
+        let mut slot_index = self.home_slot(a, b);
         loop {
-            let (x, y, number) = self.slots[at];
-            if number == NOBODY {
+            let (x, y, id) = self.slots[slot_index];
+            if id == EMPTY {
                 return None;
             }
             if (x, y) == (a, b) {
-                return Some(number);
+                return Some(id);
             }
-            at = (at + 1) & (self.slots.len() - 1);
+            slot_index = (slot_index + 1) & (self.slots.len() - 1);
         }
     }
 
     /// Inserts a value for a pair that is not in the map.
-    pub fn put(&mut self, a: u32, b: u32, number: u32) {
+    pub fn insert(&mut self, a: u32, b: u32, id: u32) {
         debug_assert!(self.get(a, b).is_none(), "the pair is already in the map");
-        assert!(number != NOBODY, "the value is reserved for empty slots");
+        assert!(id != EMPTY, "the value is reserved for empty slots");
         if (self.count + 1) * 2 > self.slots.len() {
             let old = std::mem::take(&mut self.slots);
-            self.slots = vec![(0, 0, NOBODY); old.len() * 2];
-            for (a, b, number) in old.into_iter().filter(|slot| slot.2 != NOBODY) {
-                self.place(a, b, number);
+            self.slots = vec![(0, 0, EMPTY); old.len() * 2];
+            for (a, b, id) in old.into_iter().filter(|slot| slot.2 != EMPTY) {
+                self.insert_unchecked(a, b, id);
             }
         }
-        self.place(a, b, number);
+        self.insert_unchecked(a, b, id);
         self.count += 1;
     }
 
-    fn place(&mut self, a: u32, b: u32, number: u32) {
-        let mut at = self.home(a, b);
-        while self.slots[at].2 != NOBODY {
-            at = (at + 1) & (self.slots.len() - 1);
+    fn insert_unchecked(&mut self, a: u32, b: u32, id: u32) {
+        let mut slot_index = self.home_slot(a, b);
+        while self.slots[slot_index].2 != EMPTY {
+            slot_index = (slot_index + 1) & (self.slots.len() - 1);
         }
-        self.slots[at] = (a, b, number);
+        self.slots[slot_index] = (a, b, id);
     }
 
-    fn home(&self, a: u32, b: u32) -> usize {
+    fn home_slot(&self, a: u32, b: u32) -> usize {
         let word = (u64::from(a) << 32 | u64::from(b)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         (word >> 32) as usize & (self.slots.len() - 1)
     }
@@ -146,31 +145,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn equal_things_have_one_number() {
-        let (mut interner, printer) = (Interner::default(), Fingerprinter::new(1));
+    fn equal_values_share_an_id() {
+        let (mut interner, fingerprinter) = (Interner::default(), Fingerprinter::new(1));
         for round in 0..2 {
             for n in 0..1_000u32 {
                 assert_eq!(
-                    interner.number(format!("{n}"), &printer),
+                    interner.intern(format!("{n}"), &fingerprinter),
                     n,
                     "round {round}"
                 );
             }
         }
-        assert_eq!(interner.things.len(), 1_000);
-        assert_eq!(interner.thing(17), "17");
+        assert_eq!(interner.values.len(), 1_000);
+        assert_eq!(interner.resolve(17), "17");
     }
 
     #[test]
-    fn pairs_are_told_apart() {
-        let mut memo = Memo::default();
+    fn pair_keys_are_ordered() {
+        let mut map = PairMap::default();
         for a in 0..100 {
             for b in 0..100 {
-                assert_eq!(memo.get(a, b), None);
-                memo.put(a, b, a * 1_000 + b);
+                assert_eq!(map.get(a, b), None);
+                map.insert(a, b, a * 1_000 + b);
             }
         }
-        assert_eq!(memo.get(3, 99), Some(3_099));
-        assert_eq!(memo.get(99, 3), Some(99_003));
+        assert_eq!(map.get(3, 99), Some(3_099));
+        assert_eq!(map.get(99, 3), Some(99_003));
     }
 }

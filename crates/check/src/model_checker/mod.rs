@@ -39,18 +39,18 @@ use std::fmt::Debug;
 use fingerprint::Fingerprint;
 use quorate_protocols::PropertyId;
 
-/// A bit for each property, in the order of [`Model::promises`], that is set if it holds.
+/// A bit for each property, in the order of [`Model::properties`], that is set if it holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Holding(pub u32);
+pub struct PropertyBits(pub u32);
 
-impl Holding {
+impl PropertyBits {
     /// Sets the bit of the given property if `holds` is true.
-    pub fn and(self, place: usize, holds: bool) -> Holding {
-        Holding(self.0 | u32::from(holds) << place)
+    pub fn with(self, index: usize, holds: bool) -> PropertyBits {
+        PropertyBits(self.0 | u32::from(holds) << index)
     }
 
-    pub fn has(self, place: usize) -> bool {
-        self.0 >> place & 1 == 1
+    pub fn holds(self, index: usize) -> bool {
+        self.0 >> index & 1 == 1
     }
 }
 
@@ -58,31 +58,31 @@ impl Holding {
 /// equal encodings.
 pub trait Model {
     /// A compact transition label that is only meaningful together with its source state.
-    type Choice: Copy + PartialEq + Debug;
+    type Transition: Copy + PartialEq + Debug;
 
     /// Returns the properties to check; at most 32.
-    fn promises(&self) -> Vec<PropertyId>;
+    fn properties(&self) -> Vec<PropertyId>;
 
     /// Returns the initial states with their fingerprints.
-    fn start(&mut self) -> Vec<(Fingerprint, Vec<u8>)>;
+    fn initial_states(&mut self) -> Vec<(Fingerprint, Vec<u8>)>;
 
     /// Decodes a state. The following methods refer to the state loaded last.
-    fn look(&mut self, state: &[u8]);
+    fn load(&mut self, state: &[u8]);
 
     /// Evaluates the safety and reachability properties. The bits of liveness properties are
     /// ignored.
-    fn holding(&mut self) -> Holding;
+    fn evaluate(&mut self) -> PropertyBits;
 
     /// Passes every successor of the loaded state to the sink.
-    fn expand(&mut self, take: &mut impl Take<Self::Choice>);
+    fn expand(&mut self, sink: &mut impl SuccessorSink<Self::Transition>);
 
     /// Evaluates the liveness properties, assuming a fair execution without further faults. Called
     /// for terminal states.
-    fn holding_in_the_end(&mut self) -> Holding;
+    fn evaluate_liveness(&mut self) -> PropertyBits;
 
     /// Returns whether liveness is checked in every state. This is needed to find livelocks, which
     /// may have no terminal state.
-    fn looks_ahead(&self) -> bool {
+    fn checks_liveness_in_all_states(&self) -> bool {
         false
     }
 
@@ -94,7 +94,7 @@ pub trait Model {
 }
 
 /// Receives the successors of a state.
-pub trait Take<C> {
+pub trait SuccessorSink<C> {
     /// Adds a successor. `state` encodes it and is only called if the encoding is needed.
-    fn take(&mut self, choice: C, print: Fingerprint, state: impl FnOnce(&mut Vec<u8>));
+    fn add(&mut self, transition: C, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>));
 }

@@ -4,19 +4,19 @@
 use super::fingerprint::Fingerprint;
 use super::shrink::shrink;
 use super::space::StateSpace;
-use super::visited::Index;
-use super::{Model, Take};
+use super::visited::StateIndex;
+use super::{Model, SuccessorSink};
 use quorate_protocols::{PropertyId, PropertyKind};
 
 /// The order in which states are expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Order {
+pub enum SearchStrategy {
     /// Breadth-first search, which yields shortest counterexamples.
-    Breadth,
+    BreadthFirst,
     /// Depth-first search, which keeps the frontier small in wide state spaces.
-    Depth,
+    DepthFirst,
     /// Random walks of bounded length. Not exhaustive.
-    Walks { seed: u64, walks: u32, length: u32 },
+    RandomWalks { seed: u64, walks: u32, length: u32 },
     /// Beam search: expands `width` random states per level, sampled evenly from all strata.
     /// Reaches deep states in large spaces. Not exhaustive.
     Beam { seed: u64, width: u32 },
@@ -30,34 +30,34 @@ pub struct Limits {
     /// States at this depth are not expanded. An initial state has depth 1.
     pub depth: u32,
     /// Stop at the first violation.
-    pub first: bool,
+    pub stop_at_first: bool,
 }
 
 impl Limits {
     pub const NONE: Limits = Limits {
-        states: Index::MAX - 2,
+        states: StateIndex::MAX - 2,
         depth: u32::MAX,
-        first: false,
+        stop_at_first: false,
     };
 }
 
 /// How much of the state space a finished search has covered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Covered {
+pub enum SearchCoverage {
     /// Every state reachable within the budgets.
-    All,
+    Exhaustive,
     /// The search stopped at the first violation, as requested.
-    ToFirst,
+    FirstViolation,
     /// The state limit excluded some states.
-    States,
+    StateLimit,
     /// The depth limit excluded some states.
-    Depth,
+    DepthLimit,
     /// The search was randomized and not exhaustive.
-    Chance,
+    Sampled,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Stats {
+pub struct SearchStats {
     /// The number of distinct states.
     pub unique: u32,
     /// The number of states generated, including duplicates and initial states.
@@ -70,53 +70,56 @@ pub struct Stats {
 
 /// A violated property.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Finding {
-    pub promise: PropertyId,
-    /// The violating state (see [`Explorer::way_to`]), or `None` for a reachability property that
+pub struct PropertyViolation {
+    pub property: PropertyId,
+    /// The violating state (see [`ModelChecker::way_to`]), or `None` for a reachability property that
     /// holds in no state.
-    pub state: Option<Index>,
+    pub state: Option<StateIndex>,
 }
 
 /// A resumable search of a model's state space.
 #[derive(Debug)]
-pub struct Explorer<M: Model> {
+pub struct ModelChecker<M: Model> {
     model: M,
-    promises: Vec<PropertyId>,
-    findings: Vec<Finding>,
+    properties: Vec<PropertyId>,
+    violations: Vec<PropertyViolation>,
     /// For each reachability property, whether a state that satisfies it was found.
     reached: Vec<bool>,
     limits: Limits,
     space: StateSpace,
     /// The encoding of the state being expanded.
-    here: Vec<u8>,
+    current: Vec<u8>,
     done: bool,
 }
 
-impl<M: Model> Explorer<M> {
-    pub fn new(mut model: M, order: Order, limits: Limits) -> Explorer<M> {
-        let promises = model.promises();
-        assert!(promises.len() <= 32, "at most 32 properties are supported");
+impl<M: Model> ModelChecker<M> {
+    pub fn new(mut model: M, strategy: SearchStrategy, limits: Limits) -> ModelChecker<M> {
+        let properties = model.properties();
+        assert!(
+            properties.len() <= 32,
+            "at most 32 properties are supported"
+        );
         assert!(
             limits.states > 0 && limits.depth > 0,
             "the limits must admit at least one state"
         );
-        let space = StateSpace::new(order, limits, model.start());
-        Explorer {
-            reached: vec![false; promises.len()],
-            findings: Vec::new(),
+        let space = StateSpace::new(strategy, limits, model.initial_states());
+        ModelChecker {
+            reached: vec![false; properties.len()],
+            violations: Vec::new(),
             model,
-            promises,
+            properties,
             limits,
             space,
-            here: Vec::new(),
+            current: Vec::new(),
             done: false,
         }
     }
 
     /// Expands up to `states` more states.
-    pub fn run(&mut self, states: u64) -> Stats {
+    pub fn run(&mut self, states: u64) -> SearchStats {
         for _ in 0..states {
-            if self.done || !self.look_at_next() {
+            if self.done || !self.expand_next() {
                 self.finish();
                 break;
             }
@@ -124,27 +127,27 @@ impl<M: Model> Explorer<M> {
         self.stats()
     }
 
-    pub fn stats(&self) -> Stats {
-        Stats {
-            unique: self.space.seen.len() as u32,
+    pub fn stats(&self) -> SearchStats {
+        SearchStats {
+            unique: self.space.visited.len() as u32,
             generated: self.space.generated,
             depth: self.space.depth,
             done: self.done,
-            complete: self.done && self.space.cut.is_none(),
+            complete: self.done && self.space.truncated_by.is_none(),
         }
     }
 
     /// Returns the coverage, or `None` if the search has not finished.
-    pub fn covered(&self) -> Option<Covered> {
-        self.done.then_some(match self.space.cut {
-            None => Covered::All,
-            Some(why) => why,
+    pub fn coverage(&self) -> Option<SearchCoverage> {
+        self.done.then_some(match self.space.truncated_by {
+            None => SearchCoverage::Exhaustive,
+            Some(reason) => reason,
         })
     }
 
     /// Returns the violations in order of discovery, at most one per property.
-    pub fn findings(&self) -> &[Finding] {
-        &self.findings
+    pub fn violations(&self) -> &[PropertyViolation] {
+        &self.violations
     }
 
     pub fn model(&self) -> &M {
@@ -153,114 +156,125 @@ impl<M: Model> Explorer<M> {
 
     /// Returns a fingerprint of the set of visited states, independent of the search order.
     pub fn digest(&self) -> Fingerprint {
-        self.space.seen.digest()
+        self.space.visited.digest()
     }
 
     /// Returns the peak memory use of the visited set and the frontier.
-    pub fn bytes(&self) -> usize {
-        self.space.bytes()
+    pub fn peak_bytes(&self) -> usize {
+        self.space.peak_bytes()
     }
 
     /// Returns the size of the frontier, or the number of remaining random walks.
-    pub fn waiting(&self) -> usize {
-        self.space.waiting()
+    pub fn frontier_len(&self) -> usize {
+        self.space.frontier_len()
     }
 
     /// Reconstructs the trace to a state by re-executing it, and leaves that state loaded in the
     /// model.
-    pub fn way_to(&mut self, state: Index) -> Vec<M::Choice> {
-        let way = self.space.seen.way_to(state);
-        let mut choices = Vec::with_capacity(way.len() - 1);
-        let mut here = Vec::new();
-        for (steps, &index) in way.iter().enumerate() {
-            let print = self.space.seen.print(index);
+    pub fn trace_to(&mut self, state: StateIndex) -> Vec<M::Transition> {
+        let path = self.space.visited.path_to(state);
+        let mut transitions = Vec::with_capacity(path.len() - 1);
+        let mut current = Vec::new();
+        for (steps, &index) in path.iter().enumerate() {
+            let fingerprint = self.space.visited.fingerprint(index);
             if steps == 0 {
-                let starts = self.model.start();
-                let start = starts.into_iter().find(|start| start.0 == print);
-                here = start.expect("the path begins at an initial state").1;
+                let starts = self.model.initial_states();
+                let start = starts.into_iter().find(|start| start.0 == fingerprint);
+                current = start.expect("the path begins at an initial state").1;
                 continue;
             }
-            let mut sought = Sought { print, found: None };
-            self.model.look(&here);
-            self.model.expand(&mut sought);
-            let (choice, state) = sought.found.expect("expansion is deterministic");
-            choices.push(choice);
-            here = state;
+            let mut finder = SuccessorByFingerprint {
+                fingerprint,
+                found: None,
+            };
+            self.model.load(&current);
+            self.model.expand(&mut finder);
+            let (transition, state) = finder.found.expect("expansion is deterministic");
+            transitions.push(transition);
+            current = state;
         }
         assert_eq!(
-            choices.len() + 1,
-            way.len(),
+            transitions.len() + 1,
+            path.len(),
             "one transition connects each pair of states"
         );
-        self.model.look(&here);
-        choices
+        self.model.load(&current);
+        transitions
     }
 
     /// Returns a minimized counterexample trace, or `None` if the violation has no state.
-    pub fn way_of(&mut self, finding: Finding) -> Option<Vec<M::Choice>> {
-        let way = self.way_to(finding.state?);
-        if finding.promise.kind() == PropertyKind::Sometimes {
-            return Some(way);
+    pub fn counterexample(&mut self, violation: PropertyViolation) -> Option<Vec<M::Transition>> {
+        let trace = self.trace_to(violation.state?);
+        if violation.property.kind() == PropertyKind::Sometimes {
+            return Some(trace);
         }
-        let place = self.promises.iter().position(|p| *p == finding.promise);
-        let place = place.expect("the property belongs to the model");
-        Some(shrink(&mut self.model, finding.promise.kind(), place, way))
+        let index = self
+            .properties
+            .iter()
+            .position(|p| *p == violation.property);
+        let index = index.expect("the property belongs to the model");
+        Some(shrink(
+            &mut self.model,
+            violation.property.kind(),
+            index,
+            trace,
+        ))
     }
 
     /// Checks and expands one state. Returns `false` if the search should stop.
-    fn look_at_next(&mut self) -> bool {
+    fn expand_next(&mut self) -> bool {
         let model = &self.model;
         let next = self
             .space
-            .next(&mut self.here, |state| model.stratum(state));
+            .next(&mut self.current, |state| model.stratum(state));
         let Some((index, depth)) = next else {
             return false;
         };
         self.space.depth = self.space.depth.max(depth);
-        self.model.look(&self.here);
-        self.judge(index);
-        if self.limits.first && !self.findings.is_empty() {
-            self.space.cut = Some(Covered::ToFirst);
+        self.model.load(&self.current);
+        self.check_state(index);
+        if self.limits.stop_at_first && !self.violations.is_empty() {
+            self.space.truncated_by = Some(SearchCoverage::FirstViolation);
             return false;
         }
-        (self.space.from, self.space.from_depth) = (index, depth);
+        (self.space.parent, self.space.parent_depth) = (index, depth);
         self.space.successors = 0;
-        self.space.closed = if depth >= self.limits.depth {
-            Some(Covered::Depth)
-        } else if self.space.seen.len() >= self.limits.states as usize {
-            Some(Covered::States)
+        self.space.active_limit = if depth >= self.limits.depth {
+            Some(SearchCoverage::DepthLimit)
+        } else if self.space.visited.len() >= self.limits.states as usize {
+            Some(SearchCoverage::StateLimit)
         } else {
             None
         };
         self.model.expand(&mut self.space);
-        if self.space.successors == 0 || self.model.looks_ahead() {
-            self.judge_the_end(index);
+        if self.space.successors == 0 || self.model.checks_liveness_in_all_states() {
+            self.check_liveness(index);
         }
         true
     }
 
-    fn judge(&mut self, state: Index) {
-        let holding = self.model.holding();
-        for (place, promise) in self.promises.iter().enumerate() {
-            match promise.kind() {
-                PropertyKind::Always if !holding.has(place) => {
-                    note(&mut self.findings, *promise, state);
+    fn check_state(&mut self, state: StateIndex) {
+        let bits = self.model.evaluate();
+        for (index, property) in self.properties.iter().enumerate() {
+            match property.kind() {
+                PropertyKind::Always if !bits.holds(index) => {
+                    record_violation(&mut self.violations, *property, state);
                 }
-                PropertyKind::Sometimes if holding.has(place) => self.reached[place] = true,
+                PropertyKind::Sometimes if bits.holds(index) => self.reached[index] = true,
                 _ => {}
             }
         }
     }
 
-    fn judge_the_end(&mut self, state: Index) {
-        let resting = |promise: &PropertyId| promise.kind() == PropertyKind::Eventually;
-        if !self.promises.iter().any(resting) {
+    fn check_liveness(&mut self, state: StateIndex) {
+        let is_liveness = |property: &PropertyId| property.kind() == PropertyKind::Eventually;
+        if !self.properties.iter().any(is_liveness) {
             return;
         }
-        let holding = self.model.holding_in_the_end();
-        for (place, promise) in self.promises.iter().enumerate() {
-            if resting(promise) && !holding.has(place) {
-                note(&mut self.findings, *promise, state);
+        let bits = self.model.evaluate_liveness();
+        for (index, property) in self.properties.iter().enumerate() {
+            if is_liveness(property) && !bits.holds(index) {
+                record_violation(&mut self.violations, *property, state);
             }
         }
     }
@@ -271,15 +285,17 @@ impl<M: Model> Explorer<M> {
             return;
         }
         self.done = true;
-        if self.space.is_by_chance() {
-            self.space.cut.get_or_insert(Covered::Chance);
+        if self.space.is_randomized() {
+            self.space
+                .truncated_by
+                .get_or_insert(SearchCoverage::Sampled);
         }
-        if self.space.cut.is_some() {
+        if self.space.truncated_by.is_some() {
             return;
         }
-        for promise in self.unreached() {
-            self.findings.push(Finding {
-                promise,
+        for property in self.unreached() {
+            self.violations.push(PropertyViolation {
+                property,
                 state: None,
             });
         }
@@ -287,36 +303,43 @@ impl<M: Model> Explorer<M> {
 
     /// Returns the reachability properties that no visited state satisfies.
     pub fn unreached(&self) -> Vec<PropertyId> {
-        let promises = self.promises.iter().zip(&self.reached);
-        promises
-            .filter(|(promise, reached)| promise.kind() == PropertyKind::Sometimes && !**reached)
-            .map(|(promise, _)| *promise)
+        let properties = self.properties.iter().zip(&self.reached);
+        properties
+            .filter(|(property, reached)| property.kind() == PropertyKind::Sometimes && !**reached)
+            .map(|(property, _)| *property)
             .collect()
     }
 }
 
 /// Records a violation unless the property already has one.
-fn note(findings: &mut Vec<Finding>, promise: PropertyId, state: Index) {
-    if findings.iter().all(|finding| finding.promise != promise) {
-        findings.push(Finding {
-            promise,
+fn record_violation(
+    findings: &mut Vec<PropertyViolation>,
+    property: PropertyId,
+    state: StateIndex,
+) {
+    if findings
+        .iter()
+        .all(|violation| violation.property != property)
+    {
+        findings.push(PropertyViolation {
+            property,
             state: Some(state),
         });
     }
 }
 
 /// A sink that captures the first successor with a given fingerprint.
-struct Sought<C> {
-    print: Fingerprint,
+struct SuccessorByFingerprint<C> {
+    fingerprint: Fingerprint,
     found: Option<(C, Vec<u8>)>,
 }
 
-impl<C> Take<C> for Sought<C> {
-    fn take(&mut self, choice: C, print: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
-        if print == self.print && self.found.is_none() {
+impl<C> SuccessorSink<C> for SuccessorByFingerprint<C> {
+    fn add(&mut self, transition: C, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+        if fingerprint == self.fingerprint && self.found.is_none() {
             let mut bytes = Vec::new();
             state(&mut bytes);
-            self.found = Some((choice, bytes));
+            self.found = Some((transition, bytes));
         }
     }
 }

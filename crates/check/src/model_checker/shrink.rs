@@ -2,7 +2,7 @@
 //! random ones contain irrelevant steps.
 
 use super::fingerprint::Fingerprint;
-use super::{Model, Take};
+use super::{Model, SuccessorSink};
 use quorate_protocols::PropertyKind;
 
 /// Removes steps from a trace as long as it still violates the safety or liveness property with the
@@ -10,27 +10,27 @@ use quorate_protocols::PropertyKind;
 pub(super) fn shrink<M: Model>(
     model: &mut M,
     kind: PropertyKind,
-    promise: usize,
-    way: Vec<M::Choice>,
-) -> Vec<M::Choice> {
-    let mut shortest = match walk(model, kind, promise, &way) {
-        Some(walked) => walked,
-        None => return way,
+    property_index: usize,
+    trace: Vec<M::Transition>,
+) -> Vec<M::Transition> {
+    let mut shortest = match replay(model, kind, property_index, &trace) {
+        Some(replayed) => replayed,
+        None => return trace,
     };
     // Removing a step can make earlier ones removable, so restart after each removal.
-    let mut at = 0;
-    while at < shortest.len() {
+    let mut index = 0;
+    while index < shortest.len() {
         let mut shorter = shortest.clone();
-        shorter.remove(at);
-        match walk(model, kind, promise, &shorter) {
-            Some(walked) => {
+        shorter.remove(index);
+        match replay(model, kind, property_index, &shorter) {
+            Some(replayed) => {
                 debug_assert!(
-                    walked.len() < shortest.len(),
+                    replayed.len() < shortest.len(),
                     "the trace shrinks with every removal"
                 );
-                (shortest, at) = (walked, 0);
+                (shortest, index) = (replayed, 0);
             }
-            None => at += 1,
+            None => index += 1,
         }
     }
     shortest
@@ -38,33 +38,33 @@ pub(super) fn shrink<M: Model>(
 
 /// Replays a trace, skipping disabled transitions. Returns the transitions taken up to the first
 /// violation, or `None` if there is none.
-fn walk<M: Model>(
+fn replay<M: Model>(
     model: &mut M,
     kind: PropertyKind,
-    promise: usize,
-    way: &[M::Choice],
-) -> Option<Vec<M::Choice>> {
-    let (_, mut here) = model.start().swap_remove(0);
-    let mut done = Vec::with_capacity(way.len());
-    let mut rest = way.iter();
+    property_index: usize,
+    trace: &[M::Transition],
+) -> Option<Vec<M::Transition>> {
+    let (_, mut current) = model.initial_states().swap_remove(0);
+    let mut taken = Vec::with_capacity(trace.len());
+    let mut rest = trace.iter();
     loop {
-        model.look(&here);
-        let holding = match kind {
-            PropertyKind::Eventually => model.holding_in_the_end(),
-            PropertyKind::Always | PropertyKind::Sometimes => model.holding(),
+        model.load(&current);
+        let bits = match kind {
+            PropertyKind::Eventually => model.evaluate_liveness(),
+            PropertyKind::Always | PropertyKind::Sometimes => model.evaluate(),
         };
-        if !holding.has(promise) {
-            return Some(done);
+        if !bits.holds(property_index) {
+            return Some(taken);
         }
         loop {
-            let mut wanted = Wanted {
-                choice: *rest.next()?,
+            let mut finder = SuccessorByTransition {
+                transition: *rest.next()?,
                 state: None,
             };
-            model.expand(&mut wanted);
-            if let Some(state) = wanted.state {
-                here = state;
-                done.push(wanted.choice);
+            model.expand(&mut finder);
+            if let Some(state) = finder.state {
+                current = state;
+                taken.push(finder.transition);
                 break;
             }
         }
@@ -72,14 +72,14 @@ fn walk<M: Model>(
 }
 
 /// A sink that captures the successor reached by a given transition.
-struct Wanted<C> {
-    choice: C,
+struct SuccessorByTransition<C> {
+    transition: C,
     state: Option<Vec<u8>>,
 }
 
-impl<C: PartialEq> Take<C> for Wanted<C> {
-    fn take(&mut self, choice: C, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
-        if choice == self.choice {
+impl<C: PartialEq> SuccessorSink<C> for SuccessorByTransition<C> {
+    fn add(&mut self, transition: C, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+        if transition == self.transition {
             let mut bytes = Vec::new();
             state(&mut bytes);
             self.state = Some(bytes);

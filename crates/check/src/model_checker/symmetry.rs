@@ -16,70 +16,70 @@
 //! commute.
 
 use super::fingerprint::Fingerprint;
-use super::{Holding, Model, Take};
+use super::{Model, PropertyBits, SuccessorSink};
 use quorate_protocols::PropertyId;
 
 /// A model whose components can be permuted without changing its behavior.
 pub trait Symmetric: Model {
     /// Encodes the canonical representative of the state's orbit and returns its fingerprint.
-    fn representative(&mut self, state: &[u8], to: &mut Vec<u8>) -> Fingerprint;
+    fn representative(&mut self, state: &[u8], out: &mut Vec<u8>) -> Fingerprint;
 }
 
 /// Wraps a model so that each state is replaced by its representative.
 #[derive(Clone, Debug)]
-pub struct Folded<M>(pub M);
+pub struct SymmetryReduced<M>(pub M);
 
 /// A sink that stores all successors.
-struct Collected<C>(Vec<(C, Vec<u8>)>);
+struct SuccessorList<C>(Vec<(C, Vec<u8>)>);
 
-impl<C> Take<C> for Collected<C> {
-    fn take(&mut self, choice: C, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+impl<C> SuccessorSink<C> for SuccessorList<C> {
+    fn add(&mut self, transition: C, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
         let mut bytes = Vec::new();
         state(&mut bytes);
-        self.0.push((choice, bytes));
+        self.0.push((transition, bytes));
     }
 }
 
-impl<M: Symmetric> Model for Folded<M> {
-    type Choice = M::Choice;
+impl<M: Symmetric> Model for SymmetryReduced<M> {
+    type Transition = M::Transition;
 
-    fn promises(&self) -> Vec<PropertyId> {
-        self.0.promises()
+    fn properties(&self) -> Vec<PropertyId> {
+        self.0.properties()
     }
 
-    fn start(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
-        let starts = self.0.start().into_iter();
-        let folded = starts.map(|(_, state)| {
+    fn initial_states(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
+        let starts = self.0.initial_states().into_iter();
+        let representatives = starts.map(|(_, state)| {
             let mut bytes = Vec::new();
             (self.0.representative(&state, &mut bytes), bytes)
         });
-        folded.collect()
+        representatives.collect()
     }
 
-    fn look(&mut self, state: &[u8]) {
-        self.0.look(state);
+    fn load(&mut self, state: &[u8]) {
+        self.0.load(state);
     }
 
-    fn holding(&mut self) -> Holding {
-        self.0.holding()
+    fn evaluate(&mut self) -> PropertyBits {
+        self.0.evaluate()
     }
 
-    fn expand(&mut self, take: &mut impl Take<M::Choice>) {
-        let mut successors = Collected(Vec::new());
+    fn expand(&mut self, sink: &mut impl SuccessorSink<M::Transition>) {
+        let mut successors = SuccessorList(Vec::new());
         self.0.expand(&mut successors);
-        for (choice, state) in successors.0 {
+        for (transition, state) in successors.0 {
             let mut bytes = Vec::new();
-            let print = self.0.representative(&state, &mut bytes);
-            take.take(choice, print, |to| to.extend_from_slice(&bytes));
+            let fingerprint = self.0.representative(&state, &mut bytes);
+            sink.add(transition, fingerprint, |out| out.extend_from_slice(&bytes));
         }
     }
 
-    fn holding_in_the_end(&mut self) -> Holding {
-        self.0.holding_in_the_end()
+    fn evaluate_liveness(&mut self) -> PropertyBits {
+        self.0.evaluate_liveness()
     }
 
-    fn looks_ahead(&self) -> bool {
-        self.0.looks_ahead()
+    fn checks_liveness_in_all_states(&self) -> bool {
+        self.0.checks_liveness_in_all_states()
     }
 
     fn stratum(&self, state: &[u8]) -> u32 {

@@ -4,18 +4,18 @@
 use super::fingerprint::Fingerprint;
 
 /// Entries per allocation. Chunks never move, so growing needs no temporary copy.
-const CHUNK: usize = 1 << 14;
+const CHUNK_LEN: usize = 1 << 14;
 
 /// The index of a visited state, in order of discovery.
-pub type Index = u32;
+pub type StateIndex = u32;
 
 /// The parent of an initial state.
-pub const NO_PARENT: Index = Index::MAX;
+pub const NO_PARENT: StateIndex = StateIndex::MAX;
 
 /// A hash set of state fingerprints with parent links for trace reconstruction.
 #[derive(Debug)]
-pub struct Seen {
-    states: Vec<Vec<Entry>>,
+pub struct VisitedSet {
+    states: Vec<Vec<VisitedState>>,
     /// An open-addressing table whose size is a power of two, at most three quarters full. A slot's
     /// upper half is a tag from the fingerprint, which avoids most entry lookups. Its lower half is
     /// the index plus one.
@@ -24,15 +24,15 @@ pub struct Seen {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Entry {
+struct VisitedState {
     /// Split into words so that alignment does not pad the entry from 20 to 32 bytes.
-    print: [u32; 4],
-    parent: Index,
+    fingerprint: [u32; 4],
+    parent: StateIndex,
 }
 
-impl Default for Seen {
+impl Default for VisitedSet {
     fn default() -> Self {
-        Seen {
+        VisitedSet {
             states: Vec::new(),
             slots: vec![0; 1 << 10],
             count: 0,
@@ -40,7 +40,7 @@ impl Default for Seen {
     }
 }
 
-impl Seen {
+impl VisitedSet {
     pub fn len(&self) -> usize {
         self.count
     }
@@ -50,28 +50,28 @@ impl Seen {
     }
 
     /// Inserts a state and returns its index, or `None` if it was already visited.
-    pub fn insert(&mut self, print: Fingerprint, parent: Index) -> Option<Index> {
+    pub fn insert(&mut self, fingerprint: Fingerprint, parent: StateIndex) -> Option<StateIndex> {
         let mask = self.slots.len() - 1;
-        let (mut at, tag) = home(print, mask);
-        while self.slots[at] != 0 {
-            let slot = self.slots[at];
-            if slot & TAG == tag && self.print((slot as Index) - 1) == print {
+        let (mut position, tag) = slot_and_tag(fingerprint, mask);
+        while self.slots[position] != 0 {
+            let slot = self.slots[position];
+            if slot & TAG_MASK == tag && self.fingerprint((slot as StateIndex) - 1) == fingerprint {
                 return None;
             }
-            at = (at + 1) & mask;
+            position = (position + 1) & mask;
         }
-        let index = Index::try_from(self.count).expect("the index fits in 32 bits");
+        let index = StateIndex::try_from(self.count).expect("the index fits in 32 bits");
         assert!(
             index < NO_PARENT - 1,
             "the two highest indices are reserved"
         );
-        self.slots[at] = tag | u64::from(index + 1);
-        if self.count.is_multiple_of(CHUNK) {
-            self.states.push(Vec::with_capacity(CHUNK));
+        self.slots[position] = tag | u64::from(index + 1);
+        if self.count.is_multiple_of(CHUNK_LEN) {
+            self.states.push(Vec::with_capacity(CHUNK_LEN));
         }
         let chunk = self.states.last_mut().expect("a chunk was just ensured");
-        chunk.push(Entry {
-            print: words(print),
+        chunk.push(VisitedState {
+            fingerprint: words(fingerprint),
             parent,
         });
         self.count += 1;
@@ -81,49 +81,50 @@ impl Seen {
         Some(index)
     }
 
-    pub fn print(&self, index: Index) -> Fingerprint {
-        unwords(self.entry(index).print)
+    pub fn fingerprint(&self, index: StateIndex) -> Fingerprint {
+        from_words(self.entry(index).fingerprint)
     }
 
-    pub fn find(&self, print: Fingerprint) -> Option<Index> {
+    pub fn find(&self, fingerprint: Fingerprint) -> Option<StateIndex> {
         let mask = self.slots.len() - 1;
-        let (mut at, tag) = home(print, mask);
-        while self.slots[at] != 0 {
-            let slot = self.slots[at];
-            if slot & TAG == tag && self.print((slot as Index) - 1) == print {
-                return Some((slot as Index) - 1);
+        let (mut position, tag) = slot_and_tag(fingerprint, mask);
+        while self.slots[position] != 0 {
+            let slot = self.slots[position];
+            if slot & TAG_MASK == tag && self.fingerprint((slot as StateIndex) - 1) == fingerprint {
+                return Some((slot as StateIndex) - 1);
             }
-            at = (at + 1) & mask;
+            position = (position + 1) & mask;
         }
         None
     }
 
     /// Returns the states on the path from an initial state to this one, inclusive.
-    pub fn way_to(&self, index: Index) -> Vec<Index> {
-        let mut way = vec![index];
+    pub fn path_to(&self, index: StateIndex) -> Vec<StateIndex> {
+        let mut path = vec![index];
         let mut parent = self.entry(index).parent;
         while parent != NO_PARENT {
-            assert!(way.len() < self.count, "parent links contain a cycle");
-            way.push(parent);
+            assert!(path.len() < self.count, "parent links contain a cycle");
+            path.push(parent);
             parent = self.entry(parent).parent;
         }
-        way.reverse();
-        way
+        path.reverse();
+        path
     }
 
     /// Returns a fingerprint of the whole set, independent of insertion order.
     pub fn digest(&self) -> Fingerprint {
-        let prints = (0..self.count as Index).map(|index| self.print(index));
-        prints.fold(Fingerprint::default(), Fingerprint::plus)
+        let fingerprints = (0..self.count as StateIndex).map(|index| self.fingerprint(index));
+        fingerprints.fold(Fingerprint::default(), Fingerprint::wrapping_add)
     }
 
     /// Returns the allocated memory.
-    pub fn bytes(&self) -> usize {
-        self.slots.len() * size_of::<u64>() + self.states.len() * CHUNK * size_of::<Entry>()
+    pub fn allocated_bytes(&self) -> usize {
+        self.slots.len() * size_of::<u64>()
+            + self.states.len() * CHUNK_LEN * size_of::<VisitedState>()
     }
 
-    fn entry(&self, index: Index) -> Entry {
-        self.states[index as usize / CHUNK][index as usize % CHUNK]
+    fn entry(&self, index: StateIndex) -> VisitedState {
+        self.states[index as usize / CHUNK_LEN][index as usize % CHUNK_LEN]
     }
 
     fn grow(&mut self) {
@@ -131,28 +132,28 @@ impl Seen {
         let size = self.slots.len() * 2;
         self.slots = Vec::new();
         self.slots = vec![0; size];
-        for index in 0..self.count as Index {
-            let (mut at, tag) = home(self.print(index), size - 1);
-            while self.slots[at] != 0 {
-                at = (at + 1) & (size - 1);
+        for index in 0..self.count as StateIndex {
+            let (mut position, tag) = slot_and_tag(self.fingerprint(index), size - 1);
+            while self.slots[position] != 0 {
+                position = (position + 1) & (size - 1);
             }
-            self.slots[at] = tag | u64::from(index + 1);
+            self.slots[position] = tag | u64::from(index + 1);
         }
     }
 }
 
-const TAG: u64 = 0xffff_ffff_0000_0000;
+const TAG_MASK: u64 = 0xffff_ffff_0000_0000;
 
 /// Returns the first slot to probe and the tag, taken from different halves of the fingerprint.
-fn home(print: Fingerprint, mask: usize) -> (usize, u64) {
+fn slot_and_tag(fingerprint: Fingerprint, mask: usize) -> (usize, u64) {
     (
-        (print.0 as u64) as usize & mask,
-        (print.0 >> 64) as u64 & TAG,
+        (fingerprint.0 as u64) as usize & mask,
+        (fingerprint.0 >> 64) as u64 & TAG_MASK,
     )
 }
 
-fn words(print: Fingerprint) -> [u32; 4] {
-    let n = print.0;
+fn words(fingerprint: Fingerprint) -> [u32; 4] {
+    let n = fingerprint.0;
     [
         n as u32,
         (n >> 32) as u32,
@@ -161,7 +162,7 @@ fn words(print: Fingerprint) -> [u32; 4] {
     ]
 }
 
-fn unwords(words: [u32; 4]) -> Fingerprint {
+fn from_words(words: [u32; 4]) -> Fingerprint {
     let [a, b, c, d] = words.map(u128::from);
     Fingerprint(a | b << 32 | c << 64 | d << 96)
 }
@@ -172,18 +173,21 @@ mod tests {
     use crate::model_checker::fingerprint::Fingerprinter;
 
     #[test]
-    fn each_state_is_new_once() {
-        let (mut seen, printer) = (Seen::default(), Fingerprinter::new(3));
+    fn duplicate_states_are_not_inserted() {
+        let (mut visited, fingerprinter) = (VisitedSet::default(), Fingerprinter::new(3));
         for n in 0..50_000u32 {
-            assert_eq!(seen.insert(printer.of(&n), n.wrapping_sub(1)), Some(n));
+            assert_eq!(
+                visited.insert(fingerprinter.fingerprint(&n), n.wrapping_sub(1)),
+                Some(n)
+            );
         }
         for n in 0..50_000u32 {
-            assert_eq!(seen.insert(printer.of(&n), 0), None);
-            assert_eq!(seen.print(n), printer.of(&n));
+            assert_eq!(visited.insert(fingerprinter.fingerprint(&n), 0), None);
+            assert_eq!(visited.fingerprint(n), fingerprinter.fingerprint(&n));
         }
-        assert_eq!(seen.way_to(3), [0, 1, 2, 3]);
-        assert_eq!(seen.find(printer.of(&17u32)), Some(17));
-        assert_eq!(seen.find(printer.of(&50_000u32)), None);
-        assert!(seen.bytes() < 50_000 * 64);
+        assert_eq!(visited.path_to(3), [0, 1, 2, 3]);
+        assert_eq!(visited.find(fingerprinter.fingerprint(&17u32)), Some(17));
+        assert_eq!(visited.find(fingerprinter.fingerprint(&50_000u32)), None);
+        assert!(visited.allocated_bytes() < 50_000 * 64);
     }
 }

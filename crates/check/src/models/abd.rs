@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_protocols::common::quorum::majority;
-use quorate_protocols::{Held, Input, Outbox, Protocol, Slot, State};
+use quorate_protocols::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
-use super::register::put;
+use super::register::put_value;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Abd {
@@ -25,7 +25,7 @@ pub struct Abd {
 type Seq = (u32, NodeId);
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Copy {
+pub struct Replica {
     seq: Seq,
     value: Option<u32>,
 }
@@ -34,16 +34,16 @@ pub struct Copy {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Phase {
     /// Querying a majority for the latest value.
-    Asking {
+    Querying {
         id: RequestId,
         put: Option<u32>,
-        heard: BTreeMap<NodeId, (Seq, Option<u32>)>,
+        replies: BTreeMap<NodeId, (Seq, Option<u32>)>,
     },
-    /// Storing a value on a majority. `got` is the result of a get, and `None` for a put.
+    /// Storing a value on a majority. `read_result` is the result of a get, and `None` for a put.
     Recording {
         id: RequestId,
-        got: Option<Option<u32>>,
-        by: NodeSet,
+        read_result: Option<Option<u32>>,
+        acks: NodeSet,
     },
 }
 
@@ -51,13 +51,13 @@ pub enum Phase {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Message {
     Query(u32),
-    QueryAnswer(u32, Seq, Option<u32>),
+    QueryReply(u32, Seq, Option<u32>),
     Record(u32, Seq, Option<u32>),
-    Recorded(u32),
+    RecordAck(u32),
 }
 
 impl Protocol for Abd {
-    type Durable = Copy;
+    type Durable = Replica;
     type Volatile = Option<Phase>;
     type Message = Message;
     type Timer = ();
@@ -66,8 +66,8 @@ impl Protocol for Abd {
         self.servers
     }
 
-    fn blank(&self) -> Copy {
-        Copy {
+    fn initial_durable(&self) -> Replica {
+        Replica {
             seq: (0, NodeId(0)),
             value: None,
         }
@@ -76,12 +76,12 @@ impl Protocol for Abd {
     fn start(
         &self,
         me: NodeId,
-        copy: &mut Copy,
-        again: bool,
+        replica: &mut Replica,
+        is_restart: bool,
         _: &mut Outbox<Self>,
     ) -> Option<Phase> {
-        if !again {
-            copy.seq = (0, me);
+        if !is_restart {
+            replica.seq = (0, me);
         }
         None
     }
@@ -92,42 +92,42 @@ impl Protocol for Abd {
         } = state;
         match input {
             Input::Request { id, command } if volatile.is_none() => {
-                let heard = BTreeMap::from([(me, (durable.seq, durable.value))]);
-                *volatile = Some(Phase::Asking {
+                let replies = BTreeMap::from([(me, (durable.seq, durable.value))]);
+                *volatile = Some(Phase::Querying {
                     id,
-                    put: put(command),
-                    heard,
+                    put: put_value(command),
+                    replies,
                 });
                 out.broadcast(me, self.servers, &Message::Query(id.number));
             }
-            Input::Request { .. } | Input::Timeout(()) | Input::Order(_) => {}
+            Input::Request { .. } | Input::Timeout(()) | Input::Admin(_) => {}
             Input::Message { from, message } => match message {
                 Message::Query(number) => {
-                    let answer = Message::QueryAnswer(number, durable.seq, durable.value);
-                    out.send(from, answer);
+                    let reply = Message::QueryReply(number, durable.seq, durable.value);
+                    out.send(from, reply);
                 }
-                Message::QueryAnswer(number, seq, value) => {
-                    self.on_answer(me, durable, volatile, (from, number, seq, value), out);
+                Message::QueryReply(number, seq, value) => {
+                    self.on_query_reply(me, durable, volatile, (from, number, seq, value), out);
                 }
                 Message::Record(number, seq, value) => {
-                    out.send(from, Message::Recorded(number));
+                    out.send(from, Message::RecordAck(number));
                     durable.record(seq, value);
                 }
-                Message::Recorded(number) => self.on_recorded(volatile, from, number, out),
+                Message::RecordAck(number) => self.on_record_ack(volatile, from, number, out),
             },
         }
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.servers)
     }
 
-    fn held(&self, _: &Copy, _: Slot) -> Held {
-        Held::Nothing
+    fn slot_content(&self, _: &Replica, _: Slot) -> SlotContent {
+        SlotContent::Empty
     }
 }
 
-impl Copy {
+impl Replica {
     fn record(&mut self, seq: Seq, value: Option<u32>) {
         if seq > self.seq {
             (self.seq, self.value) = (seq, value);
@@ -136,55 +136,60 @@ impl Copy {
 }
 
 impl Abd {
-    fn on_answer(
+    fn on_query_reply(
         &self,
         me: NodeId,
-        copy: &mut Copy,
+        replica: &mut Replica,
         phase: &mut Option<Phase>,
         (from, number, seq, value): (NodeId, u32, Seq, Option<u32>),
         out: &mut Outbox<Self>,
     ) {
-        let Some(Phase::Asking { id, put, heard }) = phase else {
+        let Some(Phase::Querying { id, put, replies }) = phase else {
             return;
         };
         if id.number != number {
             return;
         }
-        heard.insert(from, (seq, value));
-        if heard.len() != usize::from(majority(self.servers)) {
+        replies.insert(from, (seq, value));
+        if replies.len() != usize::from(majority(self.servers)) {
             return;
         }
-        let latest = heard.values().max_by_key(|(seq, _)| *seq);
-        let (latest, there) = *latest.expect("a majority is not empty");
-        let (seq, value, got) = match *put {
+        let latest = replies.values().max_by_key(|(seq, _)| *seq);
+        let (latest, latest_value) = *latest.expect("a majority is not empty");
+        let (seq, value, read_result) = match *put {
             Some(value) => ((latest.0 + 1, me), Some(value), None),
-            None => (latest, there, Some(there)),
+            None => (latest, latest_value, Some(latest_value)),
         };
         out.broadcast(me, self.servers, &Message::Record(number, seq, value));
         // The coordinator stores and acknowledges locally, without a message.
-        copy.record(seq, value);
+        replica.record(seq, value);
         *phase = Some(Phase::Recording {
             id: *id,
-            got,
-            by: NodeSet::EMPTY.with(me),
+            read_result,
+            acks: NodeSet::EMPTY.with(me),
         });
     }
 
-    fn on_recorded(
+    fn on_record_ack(
         &self,
         phase: &mut Option<Phase>,
         from: NodeId,
         number: u32,
         out: &mut Outbox<Self>,
     ) {
-        let Some(Phase::Recording { id, got, by }) = phase else {
+        let Some(Phase::Recording {
+            id,
+            read_result,
+            acks,
+        }) = phase
+        else {
             return;
         };
-        if id.number != number || !by.insert(from) || by.len() != majority(self.servers) {
+        if id.number != number || !acks.insert(from) || acks.len() != majority(self.servers) {
             return;
         }
-        let value = got.flatten();
-        out.answer(*id, Response::Done { value });
+        let value = read_result.flatten();
+        out.respond(*id, Response::Done { value });
         *phase = None;
     }
 }

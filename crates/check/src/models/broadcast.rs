@@ -2,46 +2,54 @@
 //! node in any order. All properties hold with four nodes, but not with three.
 
 use quorate_core::ids::{ClientId, NodeId};
-use quorate_core::op::{Command, Decree, Key, RequestId};
-use quorate_protocols::bracha::{Broadcast, Broken, Message, Word};
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
+use quorate_protocols::bracha::{Bracha, DisabledRules, Message, VoteKind};
 use quorate_protocols::{PropertyId, Protocol};
 
 use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
-use crate::cluster::scripted_clients::Planned;
+use crate::cluster::scripted_clients::ScriptedClients;
 
 /// Returns the model with four nodes, or three if the rule on cluster size is disabled. Node 0 is
 /// the sender.
-pub fn model(broken: Broken, liar: NodeId) -> Cluster<Broadcast, Planned> {
-    let (f, lies) = (1, false);
-    let protocol = Broadcast { f, broken, lies };
+pub fn model(
+    disabled_rules: DisabledRules,
+    byzantine_node: NodeId,
+) -> Cluster<Bracha, ScriptedClients> {
+    let (f, byzantine) = (1, false);
+    let protocol = Bracha {
+        f,
+        disabled: disabled_rules,
+        byzantine,
+    };
     let sender = protocol.sender(0);
     let client = ClientId(0);
     let write = |value| Command::Write { key: Key(0), value };
-    let clients = Planned {
+    let clients = ScriptedClients {
         nodes: protocol.size(),
-        contacts: vec![sender],
-        answers_needed: protocol.capabilities().replies_needed,
-        refuses_for_all: protocol.capabilities().rejection_is_final,
-        may_double: false,
+        default_nodes: vec![sender],
+        replies_needed: protocol.capabilities().replies_needed,
+        rejection_is_final: protocol.capabilities().rejection_is_final,
+        may_duplicate: false,
         scripts: vec![vec![(write(1), None)]],
-        choose_when: false,
+        explicit_invocations: false,
     };
-    let first = protocol.first_word(liar, 0);
-    let mut says = Vec::new();
+    let first_kind = protocol.first_vote_kind(byzantine_node, 0);
+    let mut messages = Vec::new();
     for command in [write(1), write(2)] {
         let request = Some(RequestId { client, number: 1 });
-        let decree = Decree { request, command };
-        says.extend([first, Word::Ready].map(|word| Message::Says {
-            word,
+        let decree = LogCommand { request, command };
+        messages.extend([first_kind, VoteKind::Ready].map(|kind| Message::Vote {
+            kind,
             slot: 0,
             decree,
         }));
     }
-    let promises = [
+    let properties = [
         PropertyId::Agreement,
         PropertyId::Converges,
         PropertyId::Commits,
     ];
-    Cluster::new(protocol, clients, Budgets::NONE, &promises).with_liar(liar, &says)
+    Cluster::new(protocol, clients, Budgets::NONE, &properties)
+        .with_byzantine_node(byzantine_node, &messages)
 }

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
 use quorate_protocols::common::quorum::majority;
-use quorate_protocols::{Held, Input, Outbox, Protocol, Slot, State};
+use quorate_protocols::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
-use super::register::put;
+use super::register::put_value;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Paxos {
@@ -58,7 +58,7 @@ pub enum Message {
 }
 
 /// The context for handling one input.
-struct Turn<'a> {
+struct StepContext<'a> {
     me: NodeId,
     servers: u8,
     acceptor: &'a mut Acceptor,
@@ -76,7 +76,7 @@ impl Protocol for Paxos {
         self.servers
     }
 
-    fn blank(&self) -> Acceptor {
+    fn initial_durable(&self) -> Acceptor {
         Acceptor {
             ballot: (0, NodeId(0)),
             accepted: None,
@@ -89,7 +89,7 @@ impl Protocol for Paxos {
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn {
+        let mut context = StepContext {
             me,
             servers: self.servers,
             acceptor: state.durable,
@@ -97,37 +97,37 @@ impl Protocol for Paxos {
             out,
         };
         match input {
-            Input::Request { id, command } => match put(command) {
-                Some(value) => turn.on_put(id, value),
-                None => turn.on_get(id),
+            Input::Request { id, command } => match put_value(command) {
+                Some(value) => context.on_put(id, value),
+                None => context.on_get(id),
             },
             // A server that has learned the decision ignores further messages.
-            Input::Message { .. } if turn.acceptor.decided => {}
+            Input::Message { .. } if context.acceptor.decided => {}
             Input::Message { from, message } => match message {
-                Message::Prepare(ballot) => turn.on_prepare(from, ballot),
-                Message::Promise(ballot, accepted) => turn.on_promise(from, ballot, accepted),
-                Message::Accept(ballot, proposal) => turn.on_accept(from, ballot, proposal),
-                Message::Accepted(ballot) => turn.on_accepted(from, ballot),
-                Message::Decided(ballot, proposal) => turn.on_decided(ballot, proposal),
+                Message::Prepare(ballot) => context.on_prepare(from, ballot),
+                Message::Promise(ballot, accepted) => context.on_promise(from, ballot, accepted),
+                Message::Accept(ballot, proposal) => context.on_accept(from, ballot, proposal),
+                Message::Accepted(ballot) => context.on_accepted(from, ballot),
+                Message::Decided(ballot, proposal) => context.on_decided(ballot, proposal),
             },
-            Input::Timeout(()) | Input::Order(_) => {}
+            Input::Timeout(()) | Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.servers)
     }
 
-    fn held(&self, _: &Acceptor, _: Slot) -> Held {
-        Held::Nothing
+    fn slot_content(&self, _: &Acceptor, _: Slot) -> SlotContent {
+        SlotContent::Empty
     }
 }
 
-impl Turn<'_> {
+impl StepContext<'_> {
     fn on_get(&mut self, id: RequestId) {
         if let (true, Some((_, proposal))) = (self.acceptor.decided, self.acceptor.accepted) {
             let value = Some(proposal.value);
-            self.out.answer(id, Response::Done { value });
+            self.out.respond(id, Response::Done { value });
         }
     }
 
@@ -145,7 +145,7 @@ impl Turn<'_> {
         self.acceptor.ballot = ballot;
         let accepted = self.acceptor.accepted;
         self.proposer.promises.insert(self.me, accepted);
-        self.tell_all(Message::Prepare(ballot));
+        self.broadcast(Message::Prepare(ballot));
     }
 
     fn on_prepare(&mut self, from: NodeId, ballot: Ballot) {
@@ -174,7 +174,7 @@ impl Turn<'_> {
         // The server accepts its own proposal without a message.
         self.acceptor.accepted = Some((ballot, proposal));
         self.proposer.accepts.insert(self.me);
-        self.tell_all(Message::Accept(ballot, proposal));
+        self.broadcast(Message::Accept(ballot, proposal));
     }
 
     fn on_accept(&mut self, from: NodeId, ballot: Ballot, proposal: Proposal) {
@@ -196,12 +196,12 @@ impl Turn<'_> {
         self.acceptor.decided = true;
         let proposal = self.proposer.proposal;
         let proposal = proposal.expect("an accepted ballot has a proposal");
-        self.tell_all(Message::Decided(ballot, proposal));
+        self.broadcast(Message::Decided(ballot, proposal));
         let id = RequestId {
             client: proposal.client,
             number: proposal.number,
         };
-        self.out.answer(id, Response::Done { value: None });
+        self.out.respond(id, Response::Done { value: None });
     }
 
     fn on_decided(&mut self, ballot: Ballot, proposal: Proposal) {
@@ -210,7 +210,7 @@ impl Turn<'_> {
         self.acceptor.decided = true;
     }
 
-    fn tell_all(&mut self, message: Message) {
+    fn broadcast(&mut self, message: Message) {
         self.out.broadcast(self.me, self.servers, &message);
     }
 }

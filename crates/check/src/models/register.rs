@@ -6,7 +6,7 @@ use quorate_protocols::{PropertyId, Protocol};
 
 use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
-use crate::cluster::clients::{Answer, Clientele, Said};
+use crate::cluster::clients::{ClientModel, ClientOutput, Reply};
 
 /// Clients that each put one value at a server and then get from the next server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -17,7 +17,7 @@ pub struct PutThenGet {
 
 /// The state of one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Asker {
+pub struct RegisterClient {
     me: ClientId,
     /// 1 during the put, 2 during the get, and 3 afterwards.
     request: u32,
@@ -29,84 +29,95 @@ impl PutThenGet {
     /// The request number is the step times the client's actor index, so requests of different
     /// clients can share a number and a server may confuse them. The reference state counts depend
     /// on this.
-    fn ask(&self, asker: Asker, said: &mut Said) {
-        let client = u32::from(self.servers) + u32::from(asker.me.0);
+    fn send_request(&self, state: RegisterClient, output: &mut ClientOutput) {
+        let client = u32::from(self.servers) + u32::from(state.me.0);
         let id = RequestId {
-            client: asker.me,
-            number: asker.request * client,
+            client: state.me,
+            number: state.request * client,
         };
-        let node = NodeId(((client + asker.request - 1) % u32::from(self.servers)) as u8);
+        let node = NodeId(((client + state.request - 1) % u32::from(self.servers)) as u8);
         let key = Key(0);
-        let command = match asker.request {
+        let command = match state.request {
             1 => Command::Write {
                 key,
-                value: u32::from(asker.me.0) + 1,
+                value: u32::from(state.me.0) + 1,
             },
             _ => Command::Read { key },
         };
-        said.ask(node, id, command);
+        output.send(node, id, command);
     }
 }
 
-impl Clientele for PutThenGet {
-    type Client = Asker;
+impl ClientModel for PutThenGet {
+    type Client = RegisterClient;
 
     fn count(&self) -> u8 {
         self.clients
     }
 
-    fn start(&self, me: ClientId, said: &mut Said) -> Asker {
-        let asker = Asker { me, request: 1 };
-        self.ask(asker, said);
-        asker
+    fn start(&self, me: ClientId, output: &mut ClientOutput) -> RegisterClient {
+        let state = RegisterClient { me, request: 1 };
+        self.send_request(state, output);
+        state
     }
 
-    fn hear(&self, asker: &mut Asker, _: NodeId, answer: Answer, said: &mut Said) {
-        let client = u32::from(self.servers) + u32::from(asker.me.0);
-        if !self.waits(asker) || answer.id.number != asker.request * client {
+    fn on_response(
+        &self,
+        state: &mut RegisterClient,
+        _: NodeId,
+        reply: Reply,
+        output: &mut ClientOutput,
+    ) {
+        let client = u32::from(self.servers) + u32::from(state.me.0);
+        if !self.is_waiting(state) || reply.id.number != state.request * client {
             return;
         }
-        let Response::Done { .. } = answer.response else {
+        let Response::Done { .. } = reply.response else {
             return;
         };
-        said.settle(answer.id, answer.response);
-        asker.request += 1;
-        if self.waits(asker) {
-            self.ask(*asker, said);
+        output.complete(reply.id, reply.response);
+        state.request += 1;
+        if self.is_waiting(state) {
+            self.send_request(*state, output);
         }
     }
 
-    fn may_begin(&self, _: &Asker) -> bool {
+    fn can_invoke(&self, _: &RegisterClient) -> bool {
         false
     }
 
-    fn begin(&self, _: &mut Asker, _: &mut Said) {
+    fn invoke(&self, _: &mut RegisterClient, _: &mut ClientOutput) {
         unreachable!("these clients invoke requests immediately");
     }
 
-    fn waits(&self, asker: &Asker) -> bool {
-        asker.request <= 2
+    fn is_waiting(&self, state: &RegisterClient) -> bool {
+        state.request <= 2
     }
 
     /// Resends the request to the same server, without recording another invocation.
-    fn retry(&self, asker: &mut Asker, _: impl Fn(Command) -> bool, said: &mut Said) {
-        self.ask(*asker, said);
-        said.facts.clear();
+    fn retry(
+        &self,
+        state: &mut RegisterClient,
+        _: impl Fn(Command) -> bool,
+        output: &mut ClientOutput,
+    ) {
+        self.send_request(*state, output);
+        output.events.clear();
     }
 }
 
 /// Returns a model that checks the servers for linearizability under these clients.
 pub fn model<P: Protocol>(servers: P, clients: u8, budgets: Budgets) -> Cluster<P, PutThenGet> {
-    let clientele = PutThenGet {
+    let client_model = PutThenGet {
         servers: servers.size(),
         clients,
     };
-    let promises = [PropertyId::Linearizable, PropertyId::ValueSeen];
-    Cluster::new(servers, clientele, budgets, &promises)
+    let properties = [PropertyId::Linearizable, PropertyId::ValueSeen];
+    Cluster::new(servers, client_model, budgets, &properties)
 }
 
 /// Returns the value of a put, or `None` for a get.
-pub fn put(command: Command) -> Option<u32> {
+pub fn put_value(command: Command) -> Option<u32> {
     match command {
         Command::Write { value, .. } => Some(value),
         _ => None,

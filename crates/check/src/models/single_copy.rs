@@ -3,9 +3,9 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Response;
-use quorate_protocols::{Held, Input, Outbox, Protocol, Slot, State};
+use quorate_protocols::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
-use super::register::put;
+use super::register::put_value;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SingleCopy {
@@ -23,7 +23,7 @@ impl Protocol for SingleCopy {
         self.servers
     }
 
-    fn blank(&self) -> Option<u32> {
+    fn initial_durable(&self) -> Option<u32> {
         None
     }
 
@@ -33,21 +33,21 @@ impl Protocol for SingleCopy {
         let Input::Request { id, command } = input else {
             return;
         };
-        let value = match put(command) {
+        let value = match put_value(command) {
             Some(value) => {
                 *state.durable = Some(value);
                 None
             }
             None => *state.durable,
         };
-        out.answer(id, Response::Done { value });
+        out.respond(id, Response::Done { value });
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.servers)
     }
 
-    fn held(&self, _: &Option<u32>, _: Slot) -> Held {
-        Held::Nothing
+    fn slot_content(&self, _: &Option<u32>, _: Slot) -> SlotContent {
+        SlotContent::Empty
     }
 }

@@ -6,21 +6,21 @@
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::symmetry::Symmetric;
-use crate::model_checker::{Holding, Model, Take};
+use crate::model_checker::{Model, PropertyBits, SuccessorSink};
 use quorate_protocols::PropertyId;
 
 /// The maximum number of resource managers, so that a set of them fits in a `u32`.
-pub const RMS_MAX: u8 = 30;
+pub const MAX_RMS: u8 = 30;
 
 #[derive(Clone, Debug)]
 pub struct TwoPhase {
     rms: u8,
-    printer: Fingerprinter,
-    here: State,
+    fingerprinter: Fingerprinter,
+    current: State,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-enum Manager {
+enum RmState {
     #[default]
     Working,
     Prepared,
@@ -29,7 +29,7 @@ enum Manager {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-enum Decision {
+enum TmDecision {
     #[default]
     None,
     Commit,
@@ -38,93 +38,104 @@ enum Decision {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct State {
-    managers: [Manager; RMS_MAX as usize],
+    managers: [RmState; MAX_RMS as usize],
     /// Also represents the Commit and Abort messages, which are sent exactly when the TM decides.
-    decision: Decision,
+    decision: TmDecision,
     /// A bit for each RM that has sent Prepared.
-    said: u32,
+    sent_prepared: u32,
     /// A bit for each RM whose Prepared message the TM has received.
-    heard: u32,
+    tm_prepared: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Choice {
+pub enum TwoPhaseAction {
     /// The actions of the specification. The argument is the RM's index.
-    Commit,
-    Abort,
-    HearPrepared(u8),
-    Prepare(u8),
-    ChooseToAbort(u8),
-    HearCommit(u8),
-    HearAbort(u8),
+    TmCommit,
+    TmAbort,
+    TmRcvPrepared(u8),
+    RmPrepare(u8),
+    RmChooseToAbort(u8),
+    RmRcvCommitMsg(u8),
+    RmRcvAbortMsg(u8),
 }
 
 impl TwoPhase {
     pub fn new(rms: u8) -> TwoPhase {
         assert!(
-            (1..=RMS_MAX).contains(&rms),
-            "1 to {RMS_MAX} resource managers"
+            (1..=MAX_RMS).contains(&rms),
+            "1 to {MAX_RMS} resource managers"
         );
         TwoPhase {
             rms,
-            printer: Fingerprinter::new(0),
-            here: State::default(),
+            fingerprinter: Fingerprinter::new(0),
+            current: State::default(),
         }
     }
 
-    fn offer(&self, choice: Choice, next: State, take: &mut impl Take<Choice>) {
-        let print = self.printer.of(&next);
-        take.take(choice, print, |bytes| self.write(&next, bytes));
+    fn emit(
+        &self,
+        action: TwoPhaseAction,
+        next: State,
+        sink: &mut impl SuccessorSink<TwoPhaseAction>,
+    ) {
+        let fingerprint = self.fingerprinter.fingerprint(&next);
+        sink.add(action, fingerprint, |bytes| self.write(&next, bytes));
     }
 
     fn write(&self, state: &State, bytes: &mut Vec<u8>) {
-        bytes.extend_from_slice(&state.said.to_le_bytes());
-        bytes.extend_from_slice(&state.heard.to_le_bytes());
+        bytes.extend_from_slice(&state.sent_prepared.to_le_bytes());
+        bytes.extend_from_slice(&state.tm_prepared.to_le_bytes());
         bytes.push(match state.decision {
-            Decision::None => 0,
-            Decision::Commit => 1,
-            Decision::Abort => 2,
+            TmDecision::None => 0,
+            TmDecision::Commit => 1,
+            TmDecision::Abort => 2,
         });
         let managers = &state.managers[..usize::from(self.rms)];
         bytes.extend(managers.iter().map(|manager| *manager as u8));
     }
 
-    fn every(&self, wanted: Manager) -> bool {
-        let mut managers = self.here.managers[..usize::from(self.rms)].iter();
-        managers.all(|manager| *manager == wanted)
+    fn all_rms_are(&self, expected: RmState) -> bool {
+        let mut managers = self.current.managers[..usize::from(self.rms)].iter();
+        managers.all(|manager| *manager == expected)
     }
 }
 
 /// Resource managers are interchangeable, so sorting them yields a canonical state.
 impl Symmetric for TwoPhase {
-    fn representative(&mut self, state: &[u8], to: &mut Vec<u8>) -> Fingerprint {
-        self.look(state);
-        let here = self.here;
-        let mut managers: Vec<(Manager, bool, bool)> = (0..usize::from(self.rms))
+    fn representative(&mut self, state: &[u8], out: &mut Vec<u8>) -> Fingerprint {
+        self.load(state);
+        let current = self.current;
+        let mut managers: Vec<(RmState, bool, bool)> = (0..usize::from(self.rms))
             .map(|rm| {
                 let bit = |word: u32| word >> rm & 1 == 1;
-                (here.managers[rm], bit(here.said), bit(here.heard))
+                (
+                    current.managers[rm],
+                    bit(current.sent_prepared),
+                    bit(current.tm_prepared),
+                )
             })
             .collect();
-        managers.sort_unstable_by_key(|(manager, said, heard)| (*manager as u8, *said, *heard));
+        managers.sort_unstable_by_key(|(manager, sent_prepared, tm_prepared)| {
+            (*manager as u8, *sent_prepared, *tm_prepared)
+        });
         let mut next = State {
-            decision: here.decision,
+            decision: current.decision,
             ..State::default()
         };
-        for (rm, (manager, said, heard)) in managers.into_iter().enumerate() {
+        for (rm, (manager, sent_prepared, tm_prepared)) in managers.into_iter().enumerate() {
             next.managers[rm] = manager;
-            next.said |= u32::from(said) << rm;
-            next.heard |= u32::from(heard) << rm;
+            next.sent_prepared |= u32::from(sent_prepared) << rm;
+            next.tm_prepared |= u32::from(tm_prepared) << rm;
         }
-        self.write(&next, to);
-        self.printer.of(&next)
+        self.write(&next, out);
+        self.fingerprinter.fingerprint(&next)
     }
 }
 
 impl Model for TwoPhase {
-    type Choice = Choice;
+    type Transition = TwoPhaseAction;
 
-    fn promises(&self) -> Vec<PropertyId> {
+    fn properties(&self) -> Vec<PropertyId> {
         vec![
             PropertyId::Consistent,
             PropertyId::AllAbort,
@@ -132,89 +143,124 @@ impl Model for TwoPhase {
         ]
     }
 
-    fn start(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
+    fn initial_states(&mut self) -> Vec<(Fingerprint, Vec<u8>)> {
         let (start, mut bytes) = (State::default(), Vec::new());
         self.write(&start, &mut bytes);
-        vec![(self.printer.of(&start), bytes)]
+        vec![(self.fingerprinter.fingerprint(&start), bytes)]
     }
 
-    fn look(&mut self, state: &[u8]) {
+    fn load(&mut self, state: &[u8]) {
         let word = |from: usize| {
             let bytes: [u8; 4] = state[from..from + 4]
                 .try_into()
                 .expect("the slice has four bytes");
             u32::from_le_bytes(bytes)
         };
-        let mut here = State {
-            said: word(0),
-            heard: word(4),
-            decision: [Decision::None, Decision::Commit, Decision::Abort][usize::from(state[8])],
+        let mut current = State {
+            sent_prepared: word(0),
+            tm_prepared: word(4),
+            decision: [TmDecision::None, TmDecision::Commit, TmDecision::Abort]
+                [usize::from(state[8])],
             ..State::default()
         };
-        for (manager, byte) in here.managers.iter_mut().zip(&state[9..]) {
+        for (manager, byte) in current.managers.iter_mut().zip(&state[9..]) {
             *manager = [
-                Manager::Working,
-                Manager::Prepared,
-                Manager::Committed,
-                Manager::Aborted,
+                RmState::Working,
+                RmState::Prepared,
+                RmState::Committed,
+                RmState::Aborted,
             ][usize::from(*byte)];
         }
-        self.here = here;
+        self.current = current;
     }
 
-    fn holding(&mut self) -> Holding {
-        let managers = &self.here.managers[..usize::from(self.rms)];
-        let split = managers.contains(&Manager::Aborted) && managers.contains(&Manager::Committed);
-        Holding::default()
-            .and(0, !split)
-            .and(1, self.every(Manager::Aborted))
-            .and(2, self.every(Manager::Committed))
+    fn evaluate(&mut self) -> PropertyBits {
+        let managers = &self.current.managers[..usize::from(self.rms)];
+        let inconsistent =
+            managers.contains(&RmState::Aborted) && managers.contains(&RmState::Committed);
+        PropertyBits::default()
+            .with(0, !inconsistent)
+            .with(1, self.all_rms_are(RmState::Aborted))
+            .with(2, self.all_rms_are(RmState::Committed))
     }
 
-    fn expand(&mut self, take: &mut impl Take<Choice>) {
-        let here = self.here;
-        let undecided = here.decision == Decision::None;
-        let everybody = (1u32 << self.rms) - 1;
-        if undecided && here.heard == everybody {
-            let decision = Decision::Commit;
-            self.offer(Choice::Commit, State { decision, ..here }, take);
+    fn expand(&mut self, sink: &mut impl SuccessorSink<TwoPhaseAction>) {
+        let current = self.current;
+        let undecided = current.decision == TmDecision::None;
+        let all_rms = (1u32 << self.rms) - 1;
+        if undecided && current.tm_prepared == all_rms {
+            let decision = TmDecision::Commit;
+            self.emit(
+                TwoPhaseAction::TmCommit,
+                State {
+                    decision,
+                    ..current
+                },
+                sink,
+            );
         }
         if undecided {
-            let decision = Decision::Abort;
-            self.offer(Choice::Abort, State { decision, ..here }, take);
+            let decision = TmDecision::Abort;
+            self.emit(
+                TwoPhaseAction::TmAbort,
+                State {
+                    decision,
+                    ..current
+                },
+                sink,
+            );
         }
         for rm in 0..self.rms {
-            let becomes = |manager: Manager| {
-                let mut next = here;
+            let with_rm_state = |manager: RmState| {
+                let mut next = current;
                 next.managers[usize::from(rm)] = manager;
                 next
             };
-            if undecided && here.said >> rm & 1 == 1 {
-                let heard = here.heard | 1 << rm;
-                self.offer(Choice::HearPrepared(rm), State { heard, ..here }, take);
+            if undecided && current.sent_prepared >> rm & 1 == 1 {
+                let tm_prepared = current.tm_prepared | 1 << rm;
+                self.emit(
+                    TwoPhaseAction::TmRcvPrepared(rm),
+                    State {
+                        tm_prepared,
+                        ..current
+                    },
+                    sink,
+                );
             }
-            if here.managers[usize::from(rm)] == Manager::Working {
-                let said = here.said | 1 << rm;
+            if current.managers[usize::from(rm)] == RmState::Working {
+                let sent_prepared = current.sent_prepared | 1 << rm;
                 let next = State {
-                    said,
-                    ..becomes(Manager::Prepared)
+                    sent_prepared,
+                    ..with_rm_state(RmState::Prepared)
                 };
-                self.offer(Choice::Prepare(rm), next, take);
-                self.offer(Choice::ChooseToAbort(rm), becomes(Manager::Aborted), take);
+                self.emit(TwoPhaseAction::RmPrepare(rm), next, sink);
+                self.emit(
+                    TwoPhaseAction::RmChooseToAbort(rm),
+                    with_rm_state(RmState::Aborted),
+                    sink,
+                );
             }
-            match here.decision {
-                Decision::Commit => {
-                    self.offer(Choice::HearCommit(rm), becomes(Manager::Committed), take);
+            match current.decision {
+                TmDecision::Commit => {
+                    self.emit(
+                        TwoPhaseAction::RmRcvCommitMsg(rm),
+                        with_rm_state(RmState::Committed),
+                        sink,
+                    );
                 }
-                Decision::Abort => {
-                    self.offer(Choice::HearAbort(rm), becomes(Manager::Aborted), take);
+                TmDecision::Abort => {
+                    self.emit(
+                        TwoPhaseAction::RmRcvAbortMsg(rm),
+                        with_rm_state(RmState::Aborted),
+                        sink,
+                    );
                 }
-                Decision::None => {}
+                TmDecision::None => {}
             }
         }
     }
 
-    fn holding_in_the_end(&mut self) -> Holding {
-        Holding::default()
+    fn evaluate_liveness(&mut self) -> PropertyBits {
+        PropertyBits::default()
     }
 }

@@ -1,15 +1,15 @@
 //! Model checks single-decree Paxos on three nodes, over all message orders.
 
 use quorate_check::cluster::Cluster;
-use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_check::cluster::scripted_clients::Planned;
-use quorate_check::model_checker::search::{Explorer, Limits, Order, Stats};
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::scripted_clients::ScriptedClients;
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStats, SearchStrategy};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
-use quorate_protocols::paxos::quorums::{Quorums, System};
+use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
-use quorate_protocols::paxos::{Broken, Config};
+use quorate_protocols::paxos::{Config, DisabledRules};
 use quorate_test_support::tier;
 
 const X: Key = Key(0);
@@ -22,7 +22,7 @@ fn max_safe_states() -> u32 {
 }
 
 /// Only the soak tier explores safe configurations to the end.
-fn assert_exhaustive_in_soak(stats: Stats) {
+fn assert_exhaustive_in_soak(stats: SearchStats) {
     assert!(stats.complete || !tier::is_soak(), "{stats:?}");
 }
 
@@ -30,12 +30,12 @@ fn config(q1: u8, q2: u8) -> Config {
     Config {
         quorums: Quorums {
             nodes: 3,
-            system: System::Sizes { q1, q2 },
-            apart: false,
+            system: QuorumSystem::Sizes { q1, q2 },
+            allow_disjoint: false,
         },
         back_off: true,
-        broken: Broken::default(),
-        patience: Micros::from_millis(250),
+        disabled: DisabledRules::default(),
+        timeout: Micros::from_millis(250),
     }
 }
 
@@ -53,42 +53,45 @@ fn explore(
     config: Config,
     scripts: Vec<Vec<(Command, Option<NodeId>)>>,
     budgets: Budgets,
-    promises: &[PropertyId],
+    properties: &[PropertyId],
     max_states: u32,
-) -> (Stats, Vec<PropertyId>) {
-    let clients = Planned {
-        answers_needed: 1,
-        refuses_for_all: true,
-        may_double: false,
+) -> (SearchStats, Vec<PropertyId>) {
+    let clients = ScriptedClients {
+        replies_needed: 1,
+        rejection_is_final: true,
+        may_duplicate: false,
         nodes: 3,
-        contacts: vec![NodeId(0); scripts.len()],
+        default_nodes: vec![NodeId(0); scripts.len()],
         scripts,
-        choose_when: promises.contains(&PropertyId::Linearizable),
+        explicit_invocations: properties.contains(&PropertyId::Linearizable),
     };
-    let model = Cluster::new(SinglePaxos(config), clients, budgets, promises);
+    let model = Cluster::new(SinglePaxos(config), clients, budgets, properties);
     let limits = Limits {
         states: max_states,
         ..Limits::NONE
     };
-    let mut explorer = Explorer::new(model, Order::Breadth, limits);
-    let mut progress = explorer.stats();
-    while !progress.done && explorer.findings().len() < 2 {
-        progress = explorer.run(1_000);
+    let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, limits);
+    let mut stats = checker.stats();
+    while !stats.done && checker.violations().len() < 2 {
+        stats = checker.run(1_000);
     }
-    let broken = explorer.findings().iter().map(|found| found.promise);
-    let mut broken: Vec<_> = broken.collect();
-    broken.sort_unstable();
-    (progress, broken)
+    let violated = checker
+        .violations()
+        .iter()
+        .map(|counterexample| counterexample.property);
+    let mut violated: Vec<_> = violated.collect();
+    violated.sort_unstable();
+    (stats, violated)
 }
 
 /// Checks the Flexible Paxos theorem (Howard, Malkhi and Spiegelman) and its converse for all
 /// quorum sizes, with two proposers that use one ballot each.
 #[test]
-fn one_value_is_chosen_exactly_when_the_quorums_meet() {
+fn agreement_holds_iff_quorums_intersect() {
     for q1 in 1..=3 {
         for q2 in 1..=3 {
-            let rivals = vec![vec![write(1, 0)], vec![write(2, 1)]];
-            let promises = [
+            let competing_writes = vec![vec![write(1, 0)], vec![write(2, 1)]];
+            let properties = [
                 PropertyId::Agreement,
                 PropertyId::Survival,
                 PropertyId::Commits,
@@ -99,19 +102,24 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
             } else {
                 MAX_STATES
             };
-            let (progress, broken) =
-                explore(config(q1, q2), rivals, Budgets::NONE, &promises, max_states);
-            println!(
-                "Q1 {q1}, Q2 {q2}: {} states, violated {broken:?}",
-                progress.unique
+            let (stats, violated) = explore(
+                config(q1, q2),
+                competing_writes,
+                Budgets::NONE,
+                &properties,
+                max_states,
             );
-            let name = format!("Q1 {q1}, Q2 {q2}: {progress:?}");
+            println!(
+                "Q1 {q1}, Q2 {q2}: {} states, violated {violated:?}",
+                stats.unique
+            );
+            let name = format!("Q1 {q1}, Q2 {q2}: {stats:?}");
             if quorums_intersect {
-                assert_eq!(broken, [], "{name}");
-                assert_exhaustive_in_soak(progress);
+                assert_eq!(violated, [], "{name}");
+                assert_exhaustive_in_soak(stats);
             } else {
                 assert_eq!(
-                    broken,
+                    violated,
                     [PropertyId::Agreement, PropertyId::Survival],
                     "{name}"
                 );
@@ -124,31 +132,33 @@ fn one_value_is_chosen_exactly_when_the_quorums_meet() {
 #[test]
 #[ignore = "soak"]
 fn only_disabled_rules_violate_safety() {
-    let budgets = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Restart, 1);
+    let budgets = Budgets::NONE
+        .with(BudgetKind::Kill, 1)
+        .with(BudgetKind::Restart, 1);
     let table = [
-        (Broken::default(), vec![]),
+        (DisabledRules::default(), vec![]),
         (
-            Broken {
+            DisabledRules {
                 forget_promise: true,
-                ..Broken::default()
+                ..DisabledRules::default()
             },
             vec![PropertyId::Agreement, PropertyId::Survival],
         ),
         (
-            Broken {
-                ignore_learnt: true,
-                ..Broken::default()
+            DisabledRules {
+                ignore_accepted: true,
+                ..DisabledRules::default()
             },
             vec![PropertyId::Agreement, PropertyId::Survival],
         ),
     ];
-    for (broken_rules, expected) in table {
+    for (disabled_rules, expected) in table {
         let config = Config {
-            broken: broken_rules,
+            disabled: disabled_rules,
             ..config(2, 2)
         };
-        let rivals = vec![vec![write(1, 0)], vec![write(2, 1)]];
-        let promises = [
+        let competing_writes = vec![vec![write(1, 0)], vec![write(2, 1)]];
+        let properties = [
             PropertyId::Agreement,
             PropertyId::Survival,
             PropertyId::Commits,
@@ -158,20 +168,20 @@ fn only_disabled_rules_violate_safety() {
         } else {
             MAX_STATES
         };
-        let (progress, broken) = explore(config, rivals, budgets, &promises, max_states);
+        let (stats, violated) = explore(config, competing_writes, budgets, &properties, max_states);
         println!(
-            "{broken_rules:?}: {} states, violated {broken:?}",
-            progress.unique
+            "{disabled_rules:?}: {} states, violated {violated:?}",
+            stats.unique
         );
-        assert_eq!(broken, expected, "{broken_rules:?}: {progress:?}");
-        if broken.is_empty() {
-            assert_exhaustive_in_soak(progress);
+        assert_eq!(violated, expected, "{disabled_rules:?}: {stats:?}");
+        if violated.is_empty() {
+            assert_exhaustive_in_soak(stats);
         }
     }
 }
 
 #[test]
-fn reads_of_a_single_decree_are_linearizable() {
+fn single_decree_reads_are_linearizable() {
     let table = [
         (vec![vec![write(1, 0), read(1)]], true),
         (vec![vec![write(1, 0)], vec![read(1)]], true),
@@ -180,18 +190,18 @@ fn reads_of_a_single_decree_are_linearizable() {
     ];
     for (scripts, complete) in table {
         let name = format!("{scripts:?}");
-        let promises = [PropertyId::Linearizable];
-        let (progress, broken) = explore(
+        let properties = [PropertyId::Linearizable];
+        let (stats, violated) = explore(
             config(2, 2),
             scripts,
             Budgets::NONE,
-            &promises,
+            &properties,
             max_safe_states(),
         );
-        println!("{name}: {} states", progress.unique);
-        assert_eq!(broken, [], "{name}: {progress:?}");
+        println!("{name}: {} states", stats.unique);
+        assert_eq!(violated, [], "{name}: {stats:?}");
         if complete {
-            assert_exhaustive_in_soak(progress);
+            assert_exhaustive_in_soak(stats);
         }
     }
 }

@@ -8,61 +8,61 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use quorate_check::consistency::{Consistency, Judge};
+use quorate_check::consistency::{Consistency, ConsistencyMonitor};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_protocols::register::{Choice, Durable, Message, Register, Volatile};
+use quorate_protocols::register::{Durable, Message, Register, ReplicaSelection, Volatile};
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
 const X: Key = Key(0);
 
 /// An operation of the workload.
 #[derive(Clone, Copy)]
-struct Planned {
+struct Operation {
     /// The node that receives the request.
-    at: NodeId,
+    node: NodeId,
     command: Command,
     /// The index of an operation that must return before this one is invoked.
     after: Option<usize>,
 }
 
-const fn write(at: u8, value: u32, after: Option<usize>) -> Planned {
+const fn write(node: u8, value: u32, after: Option<usize>) -> Operation {
     let command = Command::Write { key: X, value };
-    Planned {
-        at: NodeId(at),
+    Operation {
+        node: NodeId(node),
         command,
         after,
     }
 }
 
-const fn read(at: u8, after: Option<usize>) -> Planned {
-    Planned {
-        at: NodeId(at),
+const fn read(node: u8, after: Option<usize>) -> Operation {
+    Operation {
+        node: NodeId(node),
         command: Command::Read { key: X },
         after,
     }
 }
 
 /// One write, concurrent with two sequential reads.
-const WRITE_AND_TWO_READS: [Planned; 3] = [write(0, 7, None), read(1, None), read(2, Some(1))];
+const WRITE_AND_TWO_READS: [Operation; 3] = [write(0, 7, None), read(1, None), read(2, Some(1))];
 
 /// Two sequential writes at different nodes, then a read. The second write goes to the node with
 /// the lower ID, which loses the tie if the version counters are equal.
-const TWO_WRITES_AND_A_READ: [Planned; 3] =
+const TWO_WRITES_AND_A_READ: [Operation; 3] =
     [write(1, 4, None), write(0, 7, Some(0)), read(2, Some(1))];
 
 /// The global state. Time is not modeled and timers never fire.
 #[derive(Clone, Hash)]
-struct Small {
+struct GlobalState {
     nodes: Vec<(Durable, Volatile)>,
-    flights: Vec<(NodeId, NodeId, Message)>,
+    in_flight: Vec<(NodeId, NodeId, Message)>,
     /// Invocations (`None`) and responses in order, each with the index of its operation.
     history: Vec<(usize, Option<Response>)>,
 }
 
-fn hash(what: &impl Hash) -> u64 {
+fn hash(value: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
-    what.hash(&mut hasher);
+    value.hash(&mut hasher);
     hasher.finish()
 }
 
@@ -73,16 +73,16 @@ fn id(op: usize) -> RequestId {
     }
 }
 
-impl Small {
-    fn new(register: &Register) -> Small {
+impl GlobalState {
+    fn new(register: &Register) -> GlobalState {
         let node = |me: u8| {
-            let mut durable = register.blank();
+            let mut durable = register.initial_durable();
             let volatile = register.start(NodeId(me), &mut durable, false, &mut Outbox::default());
             (durable, volatile)
         };
-        Small {
+        GlobalState {
             nodes: (0..register.size()).map(node).collect(),
-            flights: Vec::new(),
+            in_flight: Vec::new(),
             history: Vec::new(),
         }
     }
@@ -98,8 +98,8 @@ impl Small {
         register.step(me, state, input, &mut out);
         for output in out.outputs {
             match output {
-                Output::Send { to, message } => self.flights.push((me, to, message)),
-                Output::Answer { id, response } => {
+                Output::Send { to, message } => self.in_flight.push((me, to, message)),
+                Output::Respond { id, response } => {
                     self.history.push((id.client.index(), Some(response)));
                 }
                 _ => {}
@@ -110,133 +110,157 @@ impl Small {
             let operations = &self.nodes[node.index()].1.operations;
             operations.values().any(|op| op.id == id)
         };
-        self.flights.retain(|(from, to, message)| match message {
-            Message::Ask { id, .. } => awaits(*from, *id),
-            Message::Tell { id, .. } | Message::Stored { id, .. } => awaits(*to, *id),
+        self.in_flight.retain(|(from, to, message)| match message {
+            Message::Query { id, .. } => awaits(*from, *id),
+            Message::QueryReply { id, .. } | Message::StoreAck { id, .. } => awaits(*to, *id),
             _ => true,
         });
-        self.flights.sort_by_cached_key(hash);
+        self.in_flight.sort_by_cached_key(hash);
     }
 
     /// Returns the states reachable by invoking one operation or delivering one message.
-    fn next(&self, register: &Register, plan: &[Planned]) -> Vec<Small> {
-        let has = |op: usize, answered: bool| {
+    fn successors(&self, register: &Register, workload: &[Operation]) -> Vec<GlobalState> {
+        let has_event = |op: usize, answered: bool| {
             let mut events = self.history.iter();
-            events.any(|(other, response)| *other == op && response.is_some() == answered)
+            events.any(|(event_op, response)| *event_op == op && response.is_some() == answered)
         };
         let mut next = Vec::new();
-        for (op, planned) in plan.iter().enumerate() {
-            if has(op, false) || planned.after.is_some_and(|before| !has(before, true)) {
+        for (op, operation) in workload.iter().enumerate() {
+            if has_event(op, false)
+                || operation
+                    .after
+                    .is_some_and(|before| !has_event(before, true))
+            {
                 continue;
             }
-            let mut small = self.clone();
-            small.history.push((op, None));
-            let command = planned.command;
-            small.step(
+            let mut state = self.clone();
+            state.history.push((op, None));
+            let command = operation.command;
+            state.step(
                 register,
-                planned.at,
+                operation.node,
                 Input::Request {
                     id: id(op),
                     command,
                 },
             );
-            next.push(small);
+            next.push(state);
         }
-        for at in 0..self.flights.len() {
-            let mut small = self.clone();
-            let (from, to, message) = small.flights.remove(at);
-            small.step(register, to, Input::Message { from, message });
-            next.push(small);
+        for index in 0..self.in_flight.len() {
+            let mut state = self.clone();
+            let (from, to, message) = state.in_flight.remove(index);
+            state.step(register, to, Input::Message { from, message });
+            next.push(state);
         }
         next
     }
 
-    fn verdict(&self, plan: &[Planned]) -> Consistency {
-        let mut judge = Judge::default();
+    fn verdict(&self, workload: &[Operation]) -> Consistency {
+        let mut monitor = ConsistencyMonitor::default();
         for &(op, response) in &self.history {
             match response {
-                None => judge.asked(id(op), plan[op].command),
-                Some(response) => judge.settled(id(op), response, 0, Micros::ZERO),
+                None => monitor.on_invoke(id(op), workload[op].command),
+                Some(response) => monitor.on_response(id(op), response, 0, Micros::ZERO),
             }
         }
-        judge.verdict()
+        monitor.verdict()
     }
 }
 
 /// Searches the state space depth-first. Returns whether all histories are linearizable, and the
 /// number of states visited.
-fn is_safe(register: Register, plan: &[Planned]) -> (bool, usize) {
-    let mut seen = BTreeSet::new();
-    let mut open = vec![Small::new(&register)];
-    while let Some(small) = open.pop() {
-        for next in small.next(&register, plan) {
-            if next.history.len() > small.history.len()
-                && next.verdict(plan) != Consistency::Consistent
+fn check_linearizable(register: Register, workload: &[Operation]) -> (bool, usize) {
+    let mut visited = BTreeSet::new();
+    let mut stack = vec![GlobalState::new(&register)];
+    while let Some(state) = stack.pop() {
+        for next in state.successors(&register, workload) {
+            if next.history.len() > state.history.len()
+                && next.verdict(workload) != Consistency::Consistent
             {
-                return (false, seen.len());
+                return (false, visited.len());
             }
-            if seen.insert(hash(&next)) {
-                open.push(next);
+            if visited.insert(hash(&next)) {
+                stack.push(next);
             }
         }
         assert!(
-            seen.len() < 2_000_000,
+            visited.len() < 2_000_000,
             "the state space is unexpectedly large"
         );
     }
-    (true, seen.len())
+    (true, visited.len())
 }
 
 #[test]
-fn one_write_and_two_reads_for_every_r_and_w() {
-    for read in 1..=3 {
-        for write in 1..=3 {
+fn reads_need_intersecting_quorums_and_write_back() {
+    for read_quorum in 1..=3 {
+        for write_quorum in 1..=3 {
             for write_back in [true, false] {
                 let config = Register {
-                    read,
-                    write,
+                    read_quorum,
+                    write_quorum,
                     write_back,
                     ..Register::atomic(3)
                 };
-                let (safe, states) = is_safe(config, &WRITE_AND_TWO_READS);
-                println!("R={read} W={write} write-back {write_back}: {safe}, {states} states");
+                let (safe, states) = check_linearizable(config, &WRITE_AND_TWO_READS);
+                println!(
+                    "R={read_quorum} W={write_quorum} write-back {write_back}: {safe}, {states} states"
+                );
                 // With R = N a read sees everything that an earlier read saw, even without
                 // write-back.
-                let expected = read + write > 3 && (write_back || read == 3);
-                assert_eq!(safe, expected, "R={read} W={write} write-back {write_back}");
+                let expected = read_quorum + write_quorum > 3 && (write_back || read_quorum == 3);
+                assert_eq!(
+                    safe, expected,
+                    "R={read_quorum} W={write_quorum} write-back {write_back}"
+                );
             }
         }
     }
 }
 
 #[test]
-fn two_writes_and_a_read_with_and_without_asking_first() {
-    for ask_first in [true, false] {
-        for (read, write) in [(2, 2), (3, 1), (1, 3), (1, 2)] {
+fn writes_need_intersecting_quorums_and_query_phase() {
+    for query_phase in [true, false] {
+        for (read_quorum, write_quorum) in [(2, 2), (3, 1), (1, 3), (1, 2)] {
             let config = Register {
-                read,
-                write,
-                ask_first,
+                read_quorum,
+                write_quorum,
+                query_before_write: query_phase,
                 ..Register::atomic(3)
             };
-            let (safe, states) = is_safe(config, &TWO_WRITES_AND_A_READ);
-            println!("R={read} W={write} query phase {ask_first}: {safe}, {states} states");
+            let (safe, states) = check_linearizable(config, &TWO_WRITES_AND_A_READ);
+            println!(
+                "R={read_quorum} W={write_quorum} query phase {query_phase}: {safe}, {states} states"
+            );
             // With W = N the coordinator's own replica is always current, so no query phase is
             // needed.
-            let expected = read + write > 3 && (ask_first || write == 3);
-            assert_eq!(safe, expected, "R={read} W={write} query phase {ask_first}");
+            let expected = read_quorum + write_quorum > 3 && (query_phase || write_quorum == 3);
+            assert_eq!(
+                safe, expected,
+                "R={read_quorum} W={write_quorum} query phase {query_phase}"
+            );
         }
     }
 }
 
 #[test]
-fn choosing_nodes_does_not_change_what_is_safe() {
-    for choice in [Choice::Random, Choice::LeastLoaded, Choice::Nearest] {
+fn replica_selection_preserves_linearizability() {
+    for selection in [
+        ReplicaSelection::Random,
+        ReplicaSelection::LeastLoaded,
+        ReplicaSelection::Nearest,
+    ] {
         let config = Register {
-            choice,
+            selection,
             ..Register::atomic(3)
         };
-        assert!(is_safe(config, &WRITE_AND_TWO_READS).0, "{choice:?}");
-        assert!(is_safe(config, &TWO_WRITES_AND_A_READ).0, "{choice:?}");
+        assert!(
+            check_linearizable(config, &WRITE_AND_TWO_READS).0,
+            "{selection:?}"
+        );
+        assert!(
+            check_linearizable(config, &TWO_WRITES_AND_A_READ).0,
+            "{selection:?}"
+        );
     }
 }

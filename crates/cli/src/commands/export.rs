@@ -5,19 +5,19 @@ use std::path::PathBuf;
 
 use anyhow::{Result, ensure};
 use quorate_core::ids::Micros;
-use quorate_render::export::{FORMATS, Format, Options, Span, export};
+use quorate_render::export::{ExportFormat, FORMATS, RenderOptions, TimeSpan, export};
 use quorate_render::picture::Theme;
-use quorate_sim::scenario::file::Layout;
+use quorate_sim::scenario::file::LayoutName;
 
 use crate::args::{LangOption, UntilOption, millis, one_of};
 use crate::input::Input;
 use crate::{Status, output};
 
 const THEMES: [(&str, Theme); 2] = [("light", Theme::Light), ("dark", Theme::Dark)];
-const LAYOUTS: [(&str, Layout); 3] = [
-    ("ring", Layout::Ring),
-    ("chart", Layout::Chart),
-    ("logs", Layout::Logs),
+const LAYOUTS: [(&str, LayoutName); 3] = [
+    ("ring", LayoutName::Ring),
+    ("chart", LayoutName::Chart),
+    ("logs", LayoutName::Logs),
 ];
 
 /// Export a run as a diagram, a picture or data
@@ -35,7 +35,7 @@ pub struct Args {
     scenario: Input,
     /// Output format
     #[arg(long, value_parser = one_of(FORMATS.map(|(format, name, _)| (name, format))))]
-    format: Format,
+    format: ExportFormat,
     /// Simulated time to start at, in milliseconds
     #[arg(long, value_name = "MS", default_value = "0", value_parser = millis())]
     from: Micros,
@@ -48,7 +48,7 @@ pub struct Args {
     theme: Theme,
     /// Arrangement of the nodes in the `stage` format [default: the file's `layout`]
     #[arg(long, value_parser = one_of(LAYOUTS))]
-    layout: Option<Layout>,
+    layout: Option<LayoutName>,
     /// Draw every heartbeat instead of summarizing them in notes
     #[arg(long)]
     all_messages: bool,
@@ -63,15 +63,15 @@ pub struct Args {
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let lang = args.lang.lang;
     let (file, run) = args.scenario.simulate(args.until.until, lang)?;
-    let (from, to) = (args.from, run.moment().at);
+    let (from, to) = (args.from, run.position().at);
     ensure!(from <= to, "--from is after the end of the run");
-    let options = Options {
-        span: Span { from, to },
+    let options = RenderOptions {
+        span: TimeSpan { from, to },
         lang,
         theme: args.theme,
         layout: args.layout.or(file.layout).unwrap_or_default(),
-        folded: !args.all_messages,
-        asks: None,
+        collapse_background: !args.all_messages,
+        pending_quiz_at: None,
     };
     let text = export(&run, args.format, options);
     match &args.out {

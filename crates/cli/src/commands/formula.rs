@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use anyhow::{Error, Result, anyhow};
 use quorate_core::i18n::{Lang, t};
-use quorate_course::formulas::{FORMULAS, Formula, Setting, Wrong};
+use quorate_course::formulas::{FORMULAS, Formula, FormulaError, FormulaParam};
 use serde_json::{Value, json};
 
 use crate::Status;
@@ -50,64 +50,67 @@ fn evaluate(name: &str, assignments: &[(String, String)]) -> Result<f64> {
     assignments
         .iter()
         .map(|(id, text)| Ok((id.clone(), parse_value(formula, id, text)?)))
-        .collect::<Result<Vec<_>, Wrong>>()
-        .and_then(|values| formula.value(&values))
+        .collect::<Result<Vec<_>, FormulaError>>()
+        .and_then(|values| formula.evaluate(&values))
         .map_err(|error| explain(formula, error))
 }
 
-fn find_parameter<'a>(formula: &'a Formula, id: &str) -> Option<&'a Setting> {
-    formula.settings.iter().find(|parameter| parameter.id == id)
+fn find_parameter<'a>(formula: &'a Formula, id: &str) -> Option<&'a FormulaParam> {
+    formula.params.iter().find(|parameter| parameter.id == id)
 }
 
 /// Parses a number, or the name of a choice as its index.
-fn parse_value(formula: &Formula, id: &str, text: &str) -> Result<f64, Wrong> {
-    let parameter = find_parameter(formula, id).ok_or_else(|| Wrong::Unknown(id.to_owned()))?;
+fn parse_value(formula: &Formula, id: &str, text: &str) -> Result<f64, FormulaError> {
+    let parameter =
+        find_parameter(formula, id).ok_or_else(|| FormulaError::UnknownParam(id.to_owned()))?;
     match parameter.choices.iter().position(|choice| *choice == text) {
         Some(index) => Ok(index as f64),
-        None => text.parse().map_err(|_| Wrong::Range(parameter.id)),
+        None => text
+            .parse()
+            .map_err(|_| FormulaError::OutOfRange(parameter.id)),
     }
 }
 
-fn explain(formula: &Formula, error: Wrong) -> Error {
+fn explain(formula: &Formula, error: FormulaError) -> Error {
     match error {
-        Wrong::Unknown(id) => {
-            unknown_name("parameter", &id, formula.settings.iter().map(|it| it.id))
+        FormulaError::UnknownParam(id) => {
+            unknown_name("parameter", &id, formula.params.iter().map(|it| it.id))
         }
-        Wrong::Range(id) => {
+        FormulaError::OutOfRange(id) => {
             let allowed = find_parameter(formula, id).map(allowed_values);
             anyhow!("{id} must be {}", allowed.unwrap_or_default())
         }
-        Wrong::TooMany(id) => anyhow!("{id} cannot exceed the number of nodes"),
+        FormulaError::ExceedsNodeCount(id) => anyhow!("{id} cannot exceed the number of nodes"),
     }
 }
 
-fn allowed_values(parameter: &Setting) -> String {
+fn allowed_values(parameter: &FormulaParam) -> String {
     if !parameter.choices.is_empty() {
         return parameter.choices.join(" or ");
     }
-    let kind = if parameter.whole {
+    let kind = if parameter.is_integer {
         "an integer"
     } else {
         "a number"
     };
-    format!("{kind} from {} to {}", parameter.from, parameter.to)
+    format!("{kind} from {} to {}", parameter.min, parameter.max)
 }
 
 fn to_json(formula: &Formula) -> Value {
-    let parameters = formula.settings.iter().map(|parameter| {
+    let parameters = formula.params.iter().map(|parameter| {
         json!({
             "name": parameter.id,
-            "from": parameter.from,
-            "to": parameter.to,
-            "default": parameter.usual,
-            "whole": parameter.whole,
+            "from": parameter.min,
+            "to": parameter.max,
+            "default": parameter.default,
+            "whole": parameter.is_integer,
             "choices": parameter.choices,
         })
     });
     json!({
         "formula": formula.id,
-        "says": t(Lang::En, formula.says),
-        "assumes": t(Lang::En, formula.assumes),
+        "says": t(Lang::En, formula.description),
+        "assumes": t(Lang::En, formula.assumptions),
         "source": formula.source,
         "settings": Value::from_iter(parameters),
     })
@@ -115,13 +118,13 @@ fn to_json(formula: &Formula) -> Value {
 
 fn write_list(out: &mut dyn Write) -> io::Result<()> {
     for formula in &FORMULAS {
-        writeln!(out, "{}: {}", formula.id, t(Lang::En, formula.says))?;
-        writeln!(out, "  {}", t(Lang::En, formula.assumes))?;
+        writeln!(out, "{}: {}", formula.id, t(Lang::En, formula.description))?;
+        writeln!(out, "  {}", t(Lang::En, formula.assumptions))?;
         writeln!(out, "  Source: {}", formula.source)?;
-        for parameter in formula.settings {
+        for parameter in formula.params {
             let default = match parameter.choices.first() {
                 Some(choice) => (*choice).to_owned(),
-                None => parameter.usual.to_string(),
+                None => parameter.default.to_string(),
             };
             let allowed = allowed_values(parameter);
             writeln!(out, "  --set {}={default}: {allowed}", parameter.id)?;

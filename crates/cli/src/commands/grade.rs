@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use quorate_core::i18n::{Lang, render};
-use quorate_course::exercise::coding::{self, Outcome, ProgramTask};
+use quorate_course::exercise::coding::{self, CodingTask, Grade};
 use serde_json::{Value, json};
 
 use crate::args::{JobsOption, LangOption, unknown_name};
@@ -46,14 +46,14 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let pool = args.jobs.thread_pool()?;
     interrupt::install_handler()?;
     let grades = progress::map_until_interrupted(&pool, &submissions, "programs", |submission| {
-        task.judge(&submission.source)
+        task.grade(&submission.source)
     });
 
     let names = submissions.iter().map(|submission| &submission.file_name);
     let width = names.clone().map(|name| name.chars().count()).max();
     let width = width.unwrap_or_default();
     for (name, grade) in names.zip(&grades) {
-        let reason = grade.why().map(|reason| render(&reason, lang));
+        let reason = grade.reason().map(|reason| render(&reason, lang));
         if args.json {
             writeln!(out, "{}", to_json(name, grade, reason))?;
         } else {
@@ -67,13 +67,13 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
             "interrupted: graded {graded} of {total} programs"
         ));
     }
-    let all_solved = grades.iter().all(|grade| *grade == Outcome::Solved);
+    let all_solved = grades.iter().all(|grade| *grade == Grade::Solved);
     Ok(Status::from_passed(all_solved))
 }
 
-fn load_task(input: &Input, lang: Lang) -> Result<ProgramTask> {
+fn load_task(input: &Input, lang: Lang) -> Result<CodingTask> {
     if let Some(name) = input.bare_name() {
-        if let Some(task) = coding::named(name) {
+        if let Some(task) = coding::find(name) {
             return Ok(task.clone());
         }
         if !Path::new(name).exists() {
@@ -107,20 +107,22 @@ fn read_submissions(directory: &Path) -> Result<Vec<Submission>> {
         .collect()
 }
 
-fn to_json(file_name: &str, grade: &Outcome, reason: Option<String>) -> Value {
-    let mut report = json!({ "file": file_name, "solved": *grade == Outcome::Solved });
+fn to_json(file_name: &str, grade: &Grade, reason: Option<String>) -> Value {
+    let mut report = json!({ "file": file_name, "solved": *grade == Grade::Solved });
     if let Some(reason) = reason {
         report["why"] = reason.into();
     }
     match grade {
-        Outcome::Solved => {}
-        Outcome::Mistake { line, .. } => report["line"] = json!(line),
-        Outcome::Fails { promise, .. } => report["promise"] = json!(promise),
-        Outcome::Breaks {
-            search, finding, ..
+        Grade::Solved => {}
+        Grade::Invalid { line, .. } => report["line"] = json!(line),
+        Grade::ScenarioFailed { property, .. } => report["promise"] = json!(property),
+        Grade::CounterexampleFound {
+            search,
+            counterexample,
+            ..
         } => {
             report["search"] = json!(search + 1);
-            report["promise"] = json!(finding.promise);
+            report["promise"] = json!(counterexample.property);
         }
     }
     report

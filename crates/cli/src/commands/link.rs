@@ -4,7 +4,7 @@ use std::io::Write;
 
 use anyhow::Result;
 use quorate_sim::scenario::permalink;
-use quorate_sim::scenario::quiz::Story;
+use quorate_sim::scenario::quiz::Narration;
 
 use crate::Status;
 use crate::args::LangOption;
@@ -28,7 +28,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let file = args.scenario.read_scenario(args.lang.lang)?;
     let page = args.page.as_deref().unwrap_or_default();
     write!(out, "{page}#s={}", permalink::encode(&file.scenario()))?;
-    if let Some(narration) = permalink::encode_story(&Story::of(&file)) {
+    if let Some(narration) = permalink::encode_narration(&Narration::from_file(&file)) {
         write!(out, "&say={narration}")?;
     }
     writeln!(out)?;

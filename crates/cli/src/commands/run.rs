@@ -3,13 +3,13 @@
 use std::io::{self, Write};
 
 use anyhow::{Context, Result};
-use quorate_core::i18n::{Lang, either, render};
-use quorate_core::localized::Say;
-use quorate_render::status_line::summary;
+use quorate_core::i18n::{Lang, render, with_fallback};
+use quorate_core::localized::LocalizedMsg;
+use quorate_render::status_line::merge_status;
 use quorate_run::Run;
-use quorate_run::expect::unmet;
-use quorate_run::probe::advice_on;
-use quorate_run::view_model::Standing;
+use quorate_run::expect::check_expectations;
+use quorate_run::probe::diagnose;
+use quorate_run::view_model::PropertyStatus;
 use quorate_sim::scenario::file::Caption;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -53,12 +53,14 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
             .expect
             .as_ref()
             .with_context(|| format!("{}: --check needs an `expect` section", args.scenario))?;
-        let unmet = unmet(&mut run, expect);
+        let unmet = check_expectations(&mut run, expect);
         report.unmet = Some(unmet.iter().map(|message| render(message, lang)).collect());
         unmet.is_empty()
     } else {
-        let properties = run.promises();
-        properties.iter().all(|it| it.standing != Standing::Broken)
+        let properties = run.properties();
+        properties
+            .iter()
+            .all(|it| it.status != PropertyStatus::Violated)
     };
     if args.json {
         writeln!(out, "{}", json!(report))?;
@@ -127,16 +129,16 @@ struct TimedText {
 
 impl Report {
     fn new(run: &Run, captions: &[Caption], lang: Lang) -> Report {
-        let localize = |message: &Say| render(message, lang);
-        let end = run.moment();
-        let advice = advice_on(run);
-        let properties = run.promises();
-        let verdict = summary(&run.stage().scene, Some(&advice), &properties).verdict;
+        let localize = |message: &LocalizedMsg| render(message, lang);
+        let end = run.position();
+        let advice = diagnose(run);
+        let properties = run.properties();
+        let verdict = merge_status(&run.cluster_view().summary, Some(&advice), &properties).status;
         let properties = properties.iter().map(|state| Property {
-            id: state.promise.id.to_string(),
-            status: state.standing.word(),
-            explanation: localize(&state.why),
-            violated_at_us: state.broken_at.map(|moment| moment.at.0),
+            id: state.property.id.to_string(),
+            status: state.status.as_str(),
+            explanation: localize(&state.reason),
+            violated_at_us: state.violated_at.map(|moment| moment.at.0),
         });
         let history = run.history(MAX_OPERATIONS).into_iter().map(|operation| {
             let (outcome, value) = operation.outcome();
@@ -144,7 +146,7 @@ impl Report {
                 client: operation.client.letter(),
                 number: operation.number,
                 command: json!(operation.command),
-                called_at_us: operation.asked.0,
+                called_at_us: operation.invoked_at.0,
                 returned_at_us: operation.answered.map(|(at, _)| at.0),
                 outcome,
                 value,
@@ -155,15 +157,19 @@ impl Report {
             .take_while(|caption| caption.at <= end.at)
             .map(|caption| TimedText {
                 at_us: caption.at.0,
-                text: either(lang, &caption.en, &caption.zh).0.to_owned(),
+                text: with_fallback(lang, &caption.en, &caption.zh).0.to_owned(),
             });
         Report {
             at_us: end.at.0,
             events: end.step,
             verdict: Verdict {
                 kind: format!("{:?}", verdict.kind).to_lowercase(),
-                text: format!("{} {}", localize(&verdict.head), localize(&verdict.body)),
-                detail: verdict.more.as_ref().map(localize),
+                text: format!(
+                    "{} {}",
+                    localize(&verdict.headline),
+                    localize(&verdict.body)
+                ),
+                detail: verdict.detail.as_ref().map(localize),
             },
             advice: json!(advice),
             properties: properties.collect(),

@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use predicates::str::contains;
 use quorate_core::ids::Micros;
 use quorate_course::exercise::coding;
-use quorate_course::lesson::Place;
+use quorate_course::lesson::StepIndex;
 use quorate_run::open;
 use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::quiz::Story;
+use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use serde::Deserialize;
 
@@ -135,10 +135,10 @@ fn links_produce_frozen_hashes() {
 #[test]
 fn say_parameter_decodes_to_the_narration_of_its_file() {
     for frozen in links_with("say") {
-        let narration = permalink::decode_story(frozen.parameter("say").unwrap()).unwrap();
+        let narration = permalink::decode_narration(frozen.parameter("say").unwrap()).unwrap();
         assert_eq!(
             narration,
-            Story::of(&scenario_file(&frozen.scenario.unwrap()))
+            Narration::from_file(&scenario_file(&frozen.scenario.unwrap()))
         );
     }
 }
@@ -147,7 +147,9 @@ fn say_parameter_decodes_to_the_narration_of_its_file() {
 fn ask_parameter_names_the_lesson_step_with_that_run() {
     for frozen in links_with("ask") {
         let name = frozen.parameter("ask").unwrap();
-        let step = Place::named(name).and_then(Place::beat).expect(name);
+        let step = StepIndex::from_name(name)
+            .and_then(StepIndex::step)
+            .expect(name);
         assert_eq!(step.run, frozen.decode_scenario(), "{name}");
     }
 }
@@ -156,10 +158,10 @@ fn ask_parameter_names_the_lesson_step_with_that_run() {
 fn task_parameter_names_or_contains_its_task() {
     for frozen in links_with("task") {
         let parameter = frozen.parameter("task").unwrap();
-        let id = match coding::named(parameter) {
+        let id = match coding::find(parameter) {
             Some(built_in) => built_in.id.clone(),
             None => {
-                coding::parse(&permalink::decode_words(parameter).unwrap())
+                coding::parse(&permalink::decode_json(parameter).unwrap())
                     .unwrap()
                     .id
             }

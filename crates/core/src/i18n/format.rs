@@ -12,62 +12,62 @@
 
 /// A segment of a message template.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Piece<'a> {
-    Plain(&'a str),
-    Gap(&'a str),
+pub enum Segment<'a> {
+    Literal(&'a str),
+    Placeholder(&'a str),
     Plural {
-        gap: &'a str,
+        name: &'a str,
         one: &'a str,
         other: &'a str,
     },
 }
 
 /// Splits a message template into literal text and placeholders.
-pub fn pieces(text: &str) -> Result<Vec<Piece<'_>>, &'static str> {
-    let mut pieces = Vec::new();
+pub fn parse_template(text: &str) -> Result<Vec<Segment<'_>>, &'static str> {
+    let mut segments = Vec::new();
     let mut rest = text;
     while let Some(open) = rest.find('{') {
         let close = rest[open..]
             .find('}')
-            .map(|at| open + at)
+            .map(|offset| open + offset)
             .ok_or("unclosed `{`")?;
         if open > 0 {
-            pieces.push(Piece::Plain(&rest[..open]));
+            segments.push(Segment::Literal(&rest[..open]));
         }
-        pieces.push(parse_placeholder(&rest[open + 1..close])?);
+        segments.push(parse_placeholder(&rest[open + 1..close])?);
         rest = &rest[close + 1..];
     }
     if rest.contains('}') {
         return Err("unmatched `}`");
     }
     if !rest.is_empty() {
-        pieces.push(Piece::Plain(rest));
+        segments.push(Segment::Literal(rest));
     }
-    Ok(pieces)
+    Ok(segments)
 }
 
 /// Parses the text between a placeholder's braces.
-fn parse_placeholder(inside: &str) -> Result<Piece<'_>, &'static str> {
+fn parse_placeholder(inside: &str) -> Result<Segment<'_>, &'static str> {
     let parts: Vec<&str> = inside.split('|').collect();
-    let name_is_good = !parts[0].is_empty()
+    let name_is_valid = !parts[0].is_empty()
         && parts[0]
             .bytes()
             .all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'_');
     match parts[..] {
-        _ if !name_is_good => Err("invalid placeholder name"),
-        [name] => Ok(Piece::Gap(name)),
-        [gap, one, other] => Ok(Piece::Plural { gap, one, other }),
+        _ if !name_is_valid => Err("invalid placeholder name"),
+        [name] => Ok(Segment::Placeholder(name)),
+        [name, one, other] => Ok(Segment::Plural { name, one, other }),
         _ => Err("a plural placeholder needs exactly two forms"),
     }
 }
 
 /// Returns the names of a template's placeholders, sorted and deduplicated.
 pub fn placeholders(text: &str) -> Result<Vec<&str>, &'static str> {
-    let mut names: Vec<&str> = pieces(text)?
+    let mut names: Vec<&str> = parse_template(text)?
         .into_iter()
-        .filter_map(|piece| match piece {
-            Piece::Plain(_) => None,
-            Piece::Gap(name) | Piece::Plural { gap: name, .. } => Some(name),
+        .filter_map(|segment| match segment {
+            Segment::Literal(_) => None,
+            Segment::Placeholder(name) | Segment::Plural { name: name, .. } => Some(name),
         })
         .collect();
     names.sort_unstable();
@@ -78,23 +78,23 @@ pub fn placeholders(text: &str) -> Result<Vec<&str>, &'static str> {
 /// Parses a locale file into `(key, template)` pairs, sorted by key.
 pub fn parse_locale(file: &str) -> Result<Vec<(String, String)>, String> {
     let mut entries: Vec<(String, String)> = Vec::new();
-    for (number, line) in file.lines().enumerate() {
-        let at = |what: &str| format!("line {}: {what}", number + 1);
+    for (index, line) in file.lines().enumerate() {
+        let at = |problem: &str| format!("line {}: {problem}", index + 1);
         if line.trim().is_empty() || line.starts_with('#') {
             continue;
         }
-        if let Some(more) = line.strip_prefix("  ") {
+        if let Some(continuation) = line.strip_prefix("  ") {
             let (_, text) = entries
                 .last_mut()
                 .ok_or_else(|| at("continuation line without a preceding message"))?;
-            join(text, more);
+            append_line(text, continuation);
             continue;
         }
         let (key, text) = line
             .split_once(" = ")
             .ok_or_else(|| at("expected `key = text`"))?;
         let key = key.trim();
-        if !is_key(key) {
+        if !is_valid_key(key) {
             return Err(at("expected a key of the form `part.name`"));
         }
         entries.push((key.to_owned(), text.trim().to_owned()));
@@ -106,26 +106,26 @@ pub fn parse_locale(file: &str) -> Result<Vec<(String, String)>, String> {
         }
     }
     for (key, text) in &entries {
-        placeholders(text).map_err(|why| format!("{key}: {why} in {text:?}"))?;
+        placeholders(text).map_err(|error| format!("{key}: {error} in {text:?}"))?;
     }
     Ok(entries)
 }
 
 /// Appends a continuation line to a template.
-fn join(text: &mut String, more: &str) {
+fn append_line(text: &mut String, continuation: &str) {
     // Chinese has no spaces between words, so its lines are joined without one.
     if text.ends_with(|c: char| c.is_ascii()) {
         text.push(' ');
     }
-    text.push_str(more.trim());
+    text.push_str(continuation.trim());
 }
 
-/// Returns whether `word` is a valid message key: two or more dot-separated segments of lowercase
+/// Returns whether `name` is a valid message key: two or more dot-separated segments of lowercase
 /// letters, digits and `_`, starting with a letter.
-pub fn is_key(word: &str) -> bool {
-    word.contains('.')
-        && word.starts_with(|c: char| c.is_ascii_lowercase())
-        && word.split('.').all(|part| {
+pub fn is_valid_key(name: &str) -> bool {
+    name.contains('.')
+        && name.starts_with(|c: char| c.is_ascii_lowercase())
+        && name.split('.').all(|part| {
             !part.is_empty()
                 && part
                     .bytes()

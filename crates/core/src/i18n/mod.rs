@@ -9,11 +9,11 @@ pub mod format;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{Micros, NodeSet};
-use crate::localized::{Arg, Say, Words};
+use crate::localized::{LocalizedMsg, LocalizedString, MsgArg};
 use crate::op::{Command, Key};
 use crate::{key, say};
 pub use catalog::TextKey;
-use format::Piece;
+use format::Segment;
 
 /// A supported UI language.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -46,7 +46,7 @@ impl Lang {
     }
 
     /// Returns the name of the locale file, without its extension.
-    pub fn file(self) -> &'static str {
+    pub fn file_stem(self) -> &'static str {
         match self {
             Lang::En => "en",
             Lang::Zh => "zh",
@@ -61,7 +61,7 @@ impl Lang {
     }
 
     /// Returns the language's name in that language.
-    pub fn name(self) -> &'static str {
+    pub fn native_name(self) -> &'static str {
         match self {
             Lang::En => "English",
             Lang::Zh => "中文",
@@ -76,39 +76,40 @@ pub fn t(lang: Lang, key: TextKey) -> &'static str {
 
 /// Returns the text in `lang`, or the other language's text if that is empty, along with the
 /// language used.
-pub fn either<'a>(lang: Lang, en: &'a str, zh: &'a str) -> (&'a str, Lang) {
-    let (words, others) = match lang {
+pub fn with_fallback<'a>(lang: Lang, en: &'a str, zh: &'a str) -> (&'a str, Lang) {
+    let (preferred, fallback) = match lang {
         Lang::En => (en, zh),
         Lang::Zh => (zh, en),
     };
-    if words.is_empty() {
-        (others, lang.other())
+    if preferred.is_empty() {
+        (fallback, lang.other())
     } else {
-        (words, lang)
+        (preferred, lang)
     }
 }
 
-impl Words {
+impl LocalizedString {
     /// Returns the text in `lang`, falling back to the other language if it is empty.
     pub fn in_lang(&self, lang: Lang) -> &str {
-        either(lang, &self.en, &self.zh).0
+        with_fallback(lang, &self.en, &self.zh).0
     }
 }
 
 /// Renders a message in `lang`, filling in its placeholders.
-pub fn render(say: &Say, lang: Lang) -> String {
-    let text = t(lang, say.key);
-    let pieces = format::pieces(text).expect("the build script validates every message");
-    let mut out = String::with_capacity(text.len() + 16);
+pub fn render(message: &LocalizedMsg, lang: Lang) -> String {
+    let template = t(lang, message.key);
+    let pieces =
+        format::parse_template(template).expect("the build script validates every message");
+    let mut out = String::with_capacity(template.len() + 16);
     for piece in pieces {
         match piece {
-            Piece::Plain(plain) => out.push_str(plain),
-            Piece::Gap(name) => match arg(say, name) {
+            Segment::Literal(literal) => out.push_str(literal),
+            Segment::Placeholder(name) => match arg(message, name) {
                 Some(arg) => push_arg(&mut out, arg, lang),
                 None => out.push('…'),
             },
-            Piece::Plural { gap, one, other } => {
-                let is_one = arg(say, gap).is_some_and(|arg| count(arg) == 1);
+            Segment::Plural { name, one, other } => {
+                let is_one = arg(message, name).is_some_and(|arg| plural_count(arg) == 1);
                 out.push_str(if is_one { one } else { other });
             }
         }
@@ -116,67 +117,70 @@ pub fn render(say: &Say, lang: Lang) -> String {
     out
 }
 
-fn arg<'a>(say: &'a Say, name: &str) -> Option<&'a Arg> {
-    let (_, arg) = say.args.iter().find(|(known, _)| *known == name)?;
+fn arg<'a>(message: &'a LocalizedMsg, name: &str) -> Option<&'a MsgArg> {
+    let (_, arg) = message
+        .args
+        .iter()
+        .find(|(arg_name, _)| *arg_name == name)?;
     Some(arg)
 }
 
 /// Returns the quantity that selects between singular and plural.
-fn count(arg: &Arg) -> i64 {
+fn plural_count(arg: &MsgArg) -> i64 {
     match arg {
-        Arg::Number(number) => *number,
-        Arg::Nodes(nodes) | Arg::Letters(nodes) => i64::from(nodes.len()),
-        Arg::Node(_)
-        | Arg::Client(_)
-        | Arg::Command(_)
-        | Arg::Span(_)
-        | Arg::Say(_)
-        | Arg::Word(_) => 1,
+        MsgArg::Number(number) => *number,
+        MsgArg::Nodes(nodes) | MsgArg::NodeLetters(nodes) => i64::from(nodes.len()),
+        MsgArg::Node(_)
+        | MsgArg::Client(_)
+        | MsgArg::Command(_)
+        | MsgArg::Duration(_)
+        | MsgArg::Message(_)
+        | MsgArg::Verbatim(_) => 1,
     }
 }
 
-fn push_arg(out: &mut String, arg: &Arg, lang: Lang) {
+fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
     match arg {
-        Arg::Number(number) => out.push_str(&number.to_string()),
-        Arg::Node(node) => out.push_str(&node.label().to_string()),
-        Arg::Nodes(nodes) => out.push_str(&node_list(*nodes, lang)),
-        Arg::Letters(nodes) => {
+        MsgArg::Number(number) => out.push_str(&number.to_string()),
+        MsgArg::Node(node) => out.push_str(&node.label().to_string()),
+        MsgArg::Nodes(nodes) => out.push_str(&format_node_list(*nodes, lang)),
+        MsgArg::NodeLetters(nodes) => {
             let letters = nodes.iter().map(|node| node.letter().to_string());
-            out.push_str(&list(&letters.collect::<Vec<_>>(), lang));
+            out.push_str(&join_list(&letters.collect::<Vec<_>>(), lang));
         }
-        Arg::Client(client) => out.push(client.letter()),
-        Arg::Command(command) => out.push_str(&self::command(*command, lang)),
-        Arg::Span(span) => out.push_str(&self::span(*span, lang)),
-        Arg::Say(say) => out.push_str(&render(say, lang)),
-        Arg::Word(word) => out.push_str(word),
+        MsgArg::Client(client) => out.push(client.letter()),
+        MsgArg::Command(command) => out.push_str(&self::format_command(*command, lang)),
+        MsgArg::Duration(duration) => out.push_str(&self::format_duration(*duration, lang)),
+        MsgArg::Message(message) => out.push_str(&render(message, lang)),
+        MsgArg::Verbatim(text) => out.push_str(text),
     }
 }
 
 /// Renders a message with its first letter capitalized, unless it starts with a key, as in "x = 7".
-pub fn headline(say: &Say, lang: Lang) -> String {
-    let text = render(say, lang);
+pub fn render_capitalized(message: &LocalizedMsg, lang: Lang) -> String {
+    let text = render(message, lang);
     if text.get(1..).is_some_and(|rest| rest.starts_with(" = ")) {
         return text;
     }
-    let mut letters = text.chars();
-    match letters.next() {
-        Some(first) => first.to_uppercase().chain(letters).collect(),
+    let mut chars = text.chars();
+    match chars.next() {
+        Some(first) => first.to_uppercase().chain(chars).collect(),
         None => text,
     }
 }
 
 /// Formats a client command, such as "x = 7" or "read x".
-pub fn command(command: Command, lang: Lang) -> String {
+pub fn format_command(command: Command, lang: Lang) -> String {
     match command {
-        Command::Nothing => t(lang, key!("op.nothing")).to_owned(),
-        Command::Members { .. } => match command.new_voters() {
+        Command::Noop => t(lang, key!("op.nothing")).to_owned(),
+        Command::Reconfigure { .. } => match command.new_voters() {
             Some(nodes) => render(&say!("op.voters", nodes = nodes), lang),
             None => t(lang, key!("op.members")).to_owned(),
         },
-        Command::Write { key, value } => written(key, value),
+        Command::Write { key, value } => format_assignment(key, value),
         Command::Read { key } => render(&say!("op.read", key = key.letter().to_string()), lang),
         Command::Append { key, digit } => format!("{} ‖ {digit}", key.letter()),
-        Command::Swap { key, from, to } => {
+        Command::CompareAndSwap { key, from, to } => {
             let from = from.map_or("∅".to_owned(), |from| from.to_string());
             format!("{}: {from} → {to}", key.letter())
         }
@@ -184,48 +188,48 @@ pub fn command(command: Command, lang: Lang) -> String {
 }
 
 /// Formats a key and its value as "x = 7", which is the same in every language.
-pub fn written(key: Key, value: u32) -> String {
+pub fn format_assignment(key: Key, value: u32) -> String {
     format!("{} = {value}", key.letter())
 }
 
 /// Formats a duration as whole milliseconds, with one decimal below 10 ms if needed, and as seconds
 /// from 10 s on.
-pub fn span(span: Micros, lang: Lang) -> String {
+pub fn format_duration(duration: Micros, lang: Lang) -> String {
     // Formats the duration in the given unit, rounded to one decimal with integer arithmetic.
-    let tenths = |whole: u64| {
-        let all = (span.0 + whole / 20) / (whole / 10);
-        format!("{}.{}", all / 10, all % 10)
+    let with_one_decimal = |unit_micros: u64| {
+        let total_tenths = (duration.0 + unit_micros / 20) / (unit_micros / 10);
+        format!("{}.{}", total_tenths / 10, total_tenths % 10)
     };
     let (ms, s) = match lang {
         Lang::En => ("ms", "s"),
         Lang::Zh => ("毫秒", "秒"),
     };
-    if !span.0.is_multiple_of(1_000) && span.0 < 10_000 {
-        format!("{} {ms}", tenths(1_000))
-    } else if span.0 < 10_000_000 {
-        format!("{} {ms}", (span.0 + 500) / 1_000)
+    if !duration.0.is_multiple_of(1_000) && duration.0 < 10_000 {
+        format!("{} {ms}", with_one_decimal(1_000))
+    } else if duration.0 < 10_000_000 {
+        format!("{} {ms}", (duration.0 + 500) / 1_000)
     } else {
-        format!("{} {s}", tenths(1_000_000))
+        format!("{} {s}", with_one_decimal(1_000_000))
     }
 }
 
 /// Formats a node set as "1, 2 and 4". Sets of more than six nodes use ranges: "1–16 and 20".
-pub fn node_list(nodes: NodeSet, lang: Lang) -> String {
+pub fn format_node_list(nodes: NodeSet, lang: Lang) -> String {
     let labels: Vec<u32> = nodes.iter().map(|node| node.label()).collect();
-    let words = if labels.len() > 6 {
-        ranges(&labels)
+    let items = if labels.len() > 6 {
+        collapse_ranges(&labels)
     } else {
         labels.iter().map(u32::to_string).collect()
     };
-    list(&words, lang)
+    join_list(&items, lang)
 }
 
-fn list(words: &[String], lang: Lang) -> String {
+fn join_list(items: &[String], lang: Lang) -> String {
     let (comma, and) = match lang {
         Lang::En => (", ", " and "),
         Lang::Zh => ("、", " 和 "),
     };
-    match words.split_last() {
+    match items.split_last() {
         None => t(lang, key!("say.none")).to_owned(),
         Some((only, [])) => only.clone(),
         Some((last, first)) => format!("{}{and}{last}", first.join(comma)),
@@ -233,7 +237,7 @@ fn list(words: &[String], lang: Lang) -> String {
 }
 
 /// Collapses each run of three or more consecutive numbers into a range.
-fn ranges(labels: &[u32]) -> Vec<String> {
+fn collapse_ranges(labels: &[u32]) -> Vec<String> {
     labels
         .chunk_by(|a, b| a + 1 == *b)
         .flat_map(|run| match run {
@@ -248,37 +252,40 @@ mod tests {
     use super::*;
     use crate::ids::NodeId;
 
-    fn set(labels: &[u8]) -> NodeSet {
+    fn node_set(labels: &[u8]) -> NodeSet {
         labels.iter().map(|label| NodeId(label - 1)).collect()
     }
 
     #[test]
-    fn arguments_are_told_in_the_language() {
-        let say = say!("faults.down", nodes = set(&[4, 5]));
-        assert_eq!(render(&say, Lang::En), "Nodes 4 and 5 are down.");
-        assert_eq!(render(&say, Lang::Zh), "节点 4 和 5 宕机。");
-        let say = say!("faults.down", nodes = set(&[4]));
-        assert_eq!(render(&say, Lang::En), "Node 4 is down.");
+    fn arguments_are_localized() {
+        let message = say!("faults.down", nodes = node_set(&[4, 5]));
+        assert_eq!(render(&message, Lang::En), "Nodes 4 and 5 are down.");
+        assert_eq!(render(&message, Lang::Zh), "节点 4 和 5 宕机。");
+        let message = say!("faults.down", nodes = node_set(&[4]));
+        assert_eq!(render(&message, Lang::En), "Node 4 is down.");
     }
 
     #[test]
-    fn lists_are_as_short_as_they_can_be() {
-        let all: Vec<u8> = (1..=16).chain([20]).collect();
-        assert_eq!(node_list(set(&all), Lang::En), "1–16 and 20");
-        assert_eq!(node_list(set(&[1, 2, 4]), Lang::Zh), "1、2 和 4");
-        assert_eq!(node_list(set(&[3]), Lang::En), "3");
-        assert_eq!(node_list(NodeSet::EMPTY, Lang::En), "none");
+    fn long_node_lists_use_ranges() {
+        let labels: Vec<u8> = (1..=16).chain([20]).collect();
+        assert_eq!(format_node_list(node_set(&labels), Lang::En), "1–16 and 20");
+        assert_eq!(
+            format_node_list(node_set(&[1, 2, 4]), Lang::Zh),
+            "1、2 和 4"
+        );
+        assert_eq!(format_node_list(node_set(&[3]), Lang::En), "3");
+        assert_eq!(format_node_list(NodeSet::EMPTY, Lang::En), "none");
     }
 
     #[test]
-    fn spans_are_as_exact_as_is_useful() {
-        assert_eq!(span(Micros(140_400), Lang::En), "140 ms");
-        assert_eq!(span(Micros(400), Lang::En), "0.4 ms");
-        assert_eq!(span(Micros(12_340_000), Lang::Zh), "12.3 秒");
+    fn duration_precision_depends_on_magnitude() {
+        assert_eq!(format_duration(Micros(140_400), Lang::En), "140 ms");
+        assert_eq!(format_duration(Micros(400), Lang::En), "0.4 ms");
+        assert_eq!(format_duration(Micros(12_340_000), Lang::Zh), "12.3 秒");
     }
 
     #[test]
-    fn the_first_known_tag_counts() {
+    fn first_supported_language_tag_wins() {
         assert_eq!(Lang::from_tags(["fr", "zh-Hant-TW", "en"]), Lang::Zh);
         assert_eq!(Lang::from_tags(["fr-CA"]), Lang::En);
         assert_eq!(Lang::from_tags([""]), Lang::En);

@@ -1,21 +1,22 @@
 //! Classification exercises: the learner assigns each item to a category.
 
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Sort {
-    pub text: Words,
+pub struct ClassifyExercise {
+    pub text: LocalizedString,
     /// The categories, which are the same for every item.
-    pub kinds: Vec<Words>,
-    pub things: Vec<Thing>,
+    pub kinds: Vec<LocalizedString>,
+    #[serde(rename = "things")]
+    pub items: Vec<ClassifyItem>,
 }
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Thing {
-    pub name: Words,
+pub struct ClassifyItem {
+    pub name: LocalizedString,
     /// The one-based index of the correct category.
     pub kind: usize,
 }

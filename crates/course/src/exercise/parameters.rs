@@ -4,23 +4,23 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use quorate_protocols::params::ParamValue;
-use quorate_run::expect::untrue_now;
+use quorate_run::expect::check_assertions;
 use quorate_run::open;
-use quorate_sim::action::{Action, Intervention};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::assertions::Facts;
+use quorate_sim::scenario::assertions::Assertions;
 use serde::{Deserialize, Serialize};
 
-use crate::formulas::quorums::exactly;
+use crate::formulas::quorums::probability_exactly_up;
 
 /// The parameters to choose and the trials that the choice must pass.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Choose {
-    pub text: Words,
-    pub settings: Vec<Setting>,
+pub struct ParameterExercise {
+    pub text: LocalizedString,
+    pub settings: Vec<ParamRange>,
     pub trials: Vec<Trial>,
     /// The lexicographically smallest values that pass every trial.
     pub best: Vec<u32>,
@@ -29,9 +29,9 @@ pub struct Choose {
 /// A protocol parameter and its inclusive range.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Setting {
+pub struct ParamRange {
     pub param: String,
-    pub name: Words,
+    pub name: LocalizedString,
     pub min: u32,
     pub max: u32,
 }
@@ -41,19 +41,20 @@ pub struct Setting {
 #[serde(deny_unknown_fields)]
 pub struct Trial {
     /// The requirement, as shown to the learner.
-    pub text: Words,
+    pub text: LocalizedString,
     pub run: Scenario,
     pub until: Micros,
-    pub goal: Facts,
+    pub goal: Assertions,
     /// If set, nodes fail at random, and the goal must hold with the given probability.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub up: Option<Up>,
+    #[serde(rename = "up")]
+    pub availability: Option<AvailabilityTarget>,
 }
 
 /// An availability requirement, in thousandths.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Up {
+pub struct AvailabilityTarget {
     /// The probability that a node is up, independently of the others.
     pub node: u32,
     /// The required probability that the goal holds.
@@ -61,79 +62,84 @@ pub struct Up {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct Tried {
+pub struct TrialResult {
     /// A scenario that demonstrates the result.
     pub passed: bool,
-    pub run: Rc<Scenario>,
+    pub scenario: Rc<Scenario>,
     /// The cluster's availability in hundredths of a percent, if the trial measures it.
-    pub up: Option<u32>,
+    pub availability: Option<u32>,
 }
 
 /// The maximum cluster size. An availability trial simulates one run for each number of failed
 /// nodes.
-pub const NODES_MAX: u32 = 9;
+pub const MAX_TRIAL_NODES: u32 = 9;
 
-impl Choose {
+impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.
-    pub fn tried(&self, values: &[u32]) -> Vec<Tried> {
+    pub fn run_trials(&self, values: &[u32]) -> Vec<TrialResult> {
         let trial = |trial: &Trial| {
-            let mut run = trial.run.clone();
+            let mut scenario = trial.run.clone();
             for (setting, value) in self.settings.iter().zip(values) {
                 let value = ParamValue::Number(*value);
-                run.params.insert(setting.param.clone(), value);
+                scenario.params.insert(setting.param.clone(), value);
             }
-            trial.tried(run)
+            trial.evaluate(scenario)
         };
         self.trials.iter().map(trial).collect()
     }
 }
 
 impl Trial {
-    fn tried(&self, run: Scenario) -> Tried {
-        match self.up {
-            Some(up) => self.weighed(&run, up),
-            None => Tried {
-                passed: self.holds(&run),
-                run: Rc::new(run),
-                up: None,
+    fn evaluate(&self, scenario: Scenario) -> TrialResult {
+        match self.availability {
+            Some(target) => self.evaluate_availability(&scenario, target),
+            None => TrialResult {
+                passed: self.reaches_goal(&scenario),
+                scenario: Rc::new(scenario),
+                availability: None,
             },
         }
     }
 
-    fn holds(&self, run: &Scenario) -> bool {
-        let Ok(mut player) = open(run) else {
+    fn reaches_goal(&self, scenario: &Scenario) -> bool {
+        let Ok(mut run) = open(scenario) else {
             return false;
         };
-        player.run_on(self.until) && untrue_now(&player, &self.goal).is_empty()
+        run.advance_bounded(self.until) && check_assertions(&run, &self.goal).is_empty()
     }
 
     /// Simulates the scenario with 0, 1, 2, ... nodes down and sums the binomial probabilities of
     /// the cases in which the goal holds.
-    fn weighed(&self, run: &Scenario, up: Up) -> Tried {
-        let nodes = match run.params.get("nodes") {
-            Some(ParamValue::Number(nodes)) => (*nodes).min(NODES_MAX),
+    fn evaluate_availability(
+        &self,
+        scenario: &Scenario,
+        target: AvailabilityTarget,
+    ) -> TrialResult {
+        let nodes = match scenario.params.get("nodes") {
+            Some(ParamValue::Number(nodes)) => (*nodes).min(MAX_TRIAL_NODES),
             _ => 1,
         };
-        let share = |permille: u32| f64::from(permille) / 1_000.0;
-        let mut works = 0.0;
-        let mut stops = None;
+        let probability = |permille: u32| f64::from(permille) / 1_000.0;
+        let mut availability = 0.0;
+        let mut first_failing = None;
         for down in 0..=nodes {
-            let mut run = run.clone();
-            let kills = (nodes - down..nodes).map(|last| Intervention {
+            let mut scenario = scenario.clone();
+            let kills = (nodes - down..nodes).map(|node| TimedAction {
                 at: Micros::ZERO,
-                action: Action::Kill(NodeId(last as u8)),
+                action: Action::Kill(NodeId(node as u8)),
             });
-            run.plan.splice(0..0, kills);
-            if self.holds(&run) {
-                works += exactly(nodes, nodes - down, share(up.node));
+            scenario.plan.splice(0..0, kills);
+            if self.reaches_goal(&scenario) {
+                availability +=
+                    probability_exactly_up(nodes, nodes - down, probability(target.node));
             } else {
-                stops.get_or_insert(run);
+                first_failing.get_or_insert(scenario);
             }
         }
-        Tried {
-            passed: works >= share(up.cluster),
-            run: Rc::new(stops.unwrap_or_else(|| run.clone())),
-            up: Some((works * 10_000.0) as u32),
+        TrialResult {
+            passed: availability >= probability(target.cluster),
+            scenario: Rc::new(first_failing.unwrap_or_else(|| scenario.clone())),
+            availability: Some((availability * 10_000.0) as u32),
         }
     }
 }

@@ -7,47 +7,49 @@
 /// binomial distribution. The attacker must then get one block ahead, and recovers each block of
 /// the deficit with probability `share / (1 - share)`.
 pub fn double_spend(share: f64, depth: u32, lead: u32) -> f64 {
-    let rest = 1.0 - share;
-    if share >= rest {
+    let honest_share = 1.0 - share;
+    if share >= honest_share {
         return 1.0;
     }
-    let mut finds = libm::pow(rest, depth.into());
-    let mut fails = 0.0;
-    for found in 0..=(depth - lead) {
-        let behind = depth + 1 - lead - found;
-        fails += finds * (1.0 - libm::pow(share / rest, behind.into()));
-        finds *= share * f64::from(found + depth) / f64::from(found + 1);
+    let mut probability = libm::pow(honest_share, depth.into());
+    let mut failure_probability = 0.0;
+    for attacker_blocks in 0..=(depth - lead) {
+        let deficit = depth + 1 - lead - attacker_blocks;
+        failure_probability +=
+            probability * (1.0 - libm::pow(share / honest_share, deficit.into()));
+        probability *= share * f64::from(attacker_blocks + depth) / f64::from(attacker_blocks + 1);
     }
-    (1.0 - fails).max(0.0)
+    (1.0 - failure_probability).max(0.0)
 }
 
 /// Returns the double-spend probability as approximated in the Bitcoin white paper (Nakamoto,
 /// 2008), which assumes that the honest blocks take exactly their expected time.
-pub fn double_spend_by_poisson(share: f64, depth: u32) -> f64 {
-    let rest = 1.0 - share;
-    if share >= rest {
+pub fn double_spend_poisson(share: f64, depth: u32) -> f64 {
+    let honest_share = 1.0 - share;
+    if share >= honest_share {
         return 1.0;
     }
-    let expected = f64::from(depth) * share / rest;
-    let mut finds = libm::exp(-expected);
-    let mut fails = 0.0;
-    for found in 0..=depth {
-        let behind = depth - found;
-        fails += finds * (1.0 - libm::pow(share / rest, behind.into()));
-        finds *= expected / f64::from(found + 1);
+    let expected = f64::from(depth) * share / honest_share;
+    let mut probability = libm::exp(-expected);
+    let mut failure_probability = 0.0;
+    for attacker_blocks in 0..=depth {
+        let deficit = depth - attacker_blocks;
+        failure_probability +=
+            probability * (1.0 - libm::pow(share / honest_share, deficit.into()));
+        probability *= expected / f64::from(attacker_blocks + 1);
     }
-    (1.0 - fails).max(0.0)
+    (1.0 - failure_probability).max(0.0)
 }
 
 /// Returns a selfish miner's share of the main chain's blocks (Eyal and Sirer, 2014).
 ///
-/// `connected` is the fraction of honest miners that build on the attacker's block during a tie.
-pub fn selfish_mining(share: f64, connected: f64) -> f64 {
-    let rest = 1.0 - share;
-    if share >= rest {
+/// `gamma` is the fraction of honest miners that build on the attacker's block during a tie.
+pub fn selfish_mining(share: f64, gamma: f64) -> f64 {
+    let honest_share = 1.0 - share;
+    if share >= honest_share {
         return 1.0;
     }
-    let won = share * rest * rest * (4.0 * share + connected * (1.0 - 2.0 * share));
-    let lost = share * share * share;
-    (won - lost) / (1.0 - share * (1.0 + (2.0 - share) * share))
+    let gain = share * honest_share * honest_share * (4.0 * share + gamma * (1.0 - 2.0 * share));
+    let loss = share * share * share;
+    (gain - loss) / (1.0 - share * (1.0 + (2.0 - share) * share))
 }

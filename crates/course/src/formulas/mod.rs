@@ -14,172 +14,181 @@ pub mod quorums;
 pub struct Formula {
     pub id: &'static str,
     /// Describes the quantity computed.
-    pub says: TextKey,
+    pub description: TextKey,
     /// Describes the assumptions and where they stop holding.
-    pub assumes: TextKey,
+    pub assumptions: TextKey,
     pub source: &'static str,
-    pub settings: &'static [Setting],
-    /// Computes the result from values in the order of `settings`.
-    of: fn(&[f64]) -> f64,
+    pub params: &'static [FormulaParam],
+    /// Computes the result from values in the order of `params`.
+    compute: fn(&[f64]) -> f64,
 }
 
 /// A formula parameter. The bounds are inclusive.
-pub struct Setting {
+pub struct FormulaParam {
     pub id: &'static str,
-    pub from: f64,
-    pub to: f64,
-    pub usual: f64,
-    pub whole: bool,
+    pub min: f64,
+    pub max: f64,
+    pub default: f64,
+    pub is_integer: bool,
     /// For an enumerated parameter, the names of the values 0, 1, and so on. Otherwise empty.
     pub choices: &'static [&'static str],
 }
 
 /// An invalid argument to a formula.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Wrong {
+pub enum FormulaError {
     /// The formula has no parameter with this id.
-    Unknown(String),
+    UnknownParam(String),
     /// The parameter is out of range, or is not an integer where one is required.
-    Range(&'static str),
+    OutOfRange(&'static str),
     /// The parameter exceeds the number of nodes.
-    TooMany(&'static str),
+    ExceedsNodeCount(&'static str),
 }
 
-const fn whole(id: &'static str, from: u32, to: u32, usual: u32) -> Setting {
-    Setting {
+const fn integer(id: &'static str, min: u32, max: u32, default: u32) -> FormulaParam {
+    FormulaParam {
         id,
-        from: from as f64,
-        to: to as f64,
-        usual: usual as f64,
-        whole: true,
+        min: min as f64,
+        max: max as f64,
+        default: default as f64,
+        is_integer: true,
         choices: &[],
     }
 }
 
 /// Defines an enumerated parameter that defaults to its first choice.
-const fn choice(id: &'static str, choices: &'static [&'static str]) -> Setting {
-    Setting {
+const fn choice(id: &'static str, choices: &'static [&'static str]) -> FormulaParam {
+    FormulaParam {
         choices,
-        ..whole(id, 0, choices.len() as u32 - 1, 0)
+        ..integer(id, 0, choices.len() as u32 - 1, 0)
     }
 }
 
-const fn part(id: &'static str, usual: f64) -> Setting {
-    Setting {
+const fn fraction(id: &'static str, default: f64) -> FormulaParam {
+    FormulaParam {
         id,
-        from: 0.0,
-        to: 1.0,
-        usual,
-        whole: false,
+        min: 0.0,
+        max: 1.0,
+        default,
+        is_integer: false,
         choices: &[],
     }
 }
 
-const NODES_MAX: u32 = quorate_core::ids::NODES_MAX as u32;
-const NODES: Setting = whole("nodes", 1, NODES_MAX, 5);
+const MAX_NODES: u32 = quorate_core::ids::MAX_NODES as u32;
+const NODES: FormulaParam = integer("nodes", 1, MAX_NODES, 5);
 /// The quorum size, where 0 means a majority.
-const NEED: Setting = whole("need", 0, NODES_MAX, 0);
+const QUORUM: FormulaParam = integer("need", 0, MAX_NODES, 0);
 
 pub const FORMULAS: [Formula; 9] = [
     Formula {
         id: "availability",
-        says: key!("formula.availability"),
-        assumes: key!("formula.availability.assumes"),
+        description: key!("formula.availability"),
+        assumptions: key!("formula.availability.assumes"),
         source: "Barbara and Garcia-Molina, The reliability of voting mechanisms, 1987",
-        settings: &[NODES, NEED, part("up", 0.9)],
-        of: |of| quorums::availability(number(of[0]), needed(of[0], of[1]), of[2]),
+        params: &[NODES, QUORUM, fraction("up", 0.9)],
+        compute: |args| {
+            quorums::availability(as_u32(args[0]), quorum_size(args[0], args[1]), args[2])
+        },
     },
     Formula {
         id: "weighted",
-        says: key!("formula.weighted"),
-        assumes: key!("formula.weighted.assumes"),
+        description: key!("formula.weighted"),
+        assumptions: key!("formula.weighted.assumes"),
         source: "Gifford, Weighted voting for replicated data, 1979",
-        settings: &[NODES, whole("heavy", 1, 100, 2), part("up", 0.9)],
-        of: |of| quorums::weighted(number(of[0]), number(of[1]), of[2]),
+        params: &[NODES, integer("heavy", 1, 100, 2), fraction("up", 0.9)],
+        compute: |args| quorums::weighted_availability(as_u32(args[0]), as_u32(args[1]), args[2]),
     },
     Formula {
         id: "grid",
-        says: key!("formula.grid"),
-        assumes: key!("formula.grid.assumes"),
+        description: key!("formula.grid"),
+        assumptions: key!("formula.grid.assumes"),
         source: "Cheung and others, The grid protocol, 1992",
-        settings: &[
-            whole("rows", 1, 30, 3),
-            whole("columns", 1, 30, 3),
-            part("up", 0.9),
+        params: &[
+            integer("rows", 1, 30, 3),
+            integer("columns", 1, 30, 3),
+            fraction("up", 0.9),
         ],
-        of: |of| quorums::grid(number(of[0]), number(of[1]), of[2]),
+        compute: |args| quorums::grid_availability(as_u32(args[0]), as_u32(args[1]), args[2]),
     },
     Formula {
         id: "wait",
-        says: key!("formula.wait"),
-        assumes: key!("formula.wait.assumes"),
+        description: key!("formula.wait"),
+        assumptions: key!("formula.wait.assumes"),
         source: "Rényi, On the theory of order statistics, 1953",
-        settings: &[NODES, NEED],
-        of: |of| quorums::wait(number(of[0]), needed(of[0], of[1])),
+        params: &[NODES, QUORUM],
+        compute: |args| quorums::expected_wait(as_u32(args[0]), quorum_size(args[0], args[1])),
     },
     Formula {
         id: "staleness",
-        says: key!("formula.staleness"),
-        assumes: key!("formula.staleness.assumes"),
+        description: key!("formula.staleness"),
+        assumptions: key!("formula.staleness.assumes"),
         source: "Bailis and others, Probabilistically bounded staleness, 2012",
-        settings: &[
-            whole("nodes", 1, NODES_MAX, 3),
-            whole("read", 1, NODES_MAX, 1),
-            whole("write", 1, NODES_MAX, 1),
-            whole("versions", 1, 1_000, 1),
+        params: &[
+            integer("nodes", 1, MAX_NODES, 3),
+            integer("read", 1, MAX_NODES, 1),
+            integer("write", 1, MAX_NODES, 1),
+            integer("versions", 1, 1_000, 1),
         ],
-        of: |of| quorums::staleness(number(of[0]), number(of[1]), number(of[2]), number(of[3])),
+        compute: |args| {
+            quorums::probability_within_versions(
+                as_u32(args[0]),
+                as_u32(args[1]),
+                as_u32(args[2]),
+                as_u32(args[3]),
+            )
+        },
     },
     Formula {
         id: "double-spend",
-        says: key!("formula.double_spend"),
-        assumes: key!("formula.double_spend.assumes"),
+        description: key!("formula.double_spend"),
+        assumptions: key!("formula.double_spend.assumes"),
         source: "Rosenfeld, Analysis of hashrate-based double-spending, 2014; poisson: Nakamoto, 2008",
-        settings: &[
-            part("share", 0.1),
-            whole("depth", 1, 1_000, 6),
-            whole("lead", 0, 1, 1),
+        params: &[
+            fraction("share", 0.1),
+            integer("depth", 1, 1_000, 6),
+            integer("lead", 0, 1, 1),
             choice("poisson", &["false", "true"]),
         ],
-        of: |of| match of[3] > 0.0 {
-            true => chains::double_spend_by_poisson(of[0], number(of[1])),
-            false => chains::double_spend(of[0], number(of[1]), number(of[2])),
+        compute: |args| match args[3] > 0.0 {
+            true => chains::double_spend_poisson(args[0], as_u32(args[1])),
+            false => chains::double_spend(args[0], as_u32(args[1]), as_u32(args[2])),
         },
     },
     Formula {
         id: "selfish-mining",
-        says: key!("formula.selfish_mining"),
-        assumes: key!("formula.selfish_mining.assumes"),
+        description: key!("formula.selfish_mining"),
+        assumptions: key!("formula.selfish_mining.assumes"),
         source: "Eyal and Sirer, Majority is not enough, 2014",
-        settings: &[part("share", 0.3), part("connected", 0.0)],
-        of: |of| chains::selfish_mining(of[0], of[1]),
+        params: &[fraction("share", 0.3), fraction("connected", 0.0)],
+        compute: |args| chains::selfish_mining(args[0], args[1]),
     },
     Formula {
         id: "split-vote",
-        says: key!("formula.split_vote"),
-        assumes: key!("formula.split_vote.assumes"),
+        description: key!("formula.split_vote"),
+        assumptions: key!("formula.split_vote.assumes"),
         source: "worked out from the rules of Ongaro and Ousterhout, In search of an understandable consensus algorithm, 2014",
-        settings: &[
+        params: &[
             NODES,
-            whole("down", 0, NODES_MAX, 1),
-            Setting {
-                from: 0.0,
-                to: 1_000_000.0,
-                ..part("spread", 15.0)
+            integer("down", 0, MAX_NODES, 1),
+            FormulaParam {
+                min: 0.0,
+                max: 1_000_000.0,
+                ..fraction("spread", 15.0)
             },
         ],
-        of: |of| quorums::split_vote(number(of[0]), number(of[1]), of[2]),
+        compute: |args| quorums::split_vote(as_u32(args[0]), as_u32(args[1]), args[2]),
     },
     Formula {
         id: "messages",
-        says: key!("formula.messages"),
-        assumes: key!("formula.messages.assumes"),
+        description: key!("formula.messages"),
+        assumptions: key!("formula.messages.assumes"),
         source: "counted",
-        settings: &[choice("protocol", &["leader", "peers"]), NODES],
-        of: |of| {
-            match of[0] > 0.0 {
-                true => quorums::messages_among_peers(number(of[1])),
-                false => quorums::messages_with_leader(number(of[1])),
+        params: &[choice("protocol", &["leader", "peers"]), NODES],
+        compute: |args| {
+            match args[0] > 0.0 {
+                true => quorums::messages_among_peers(as_u32(args[1])),
+                false => quorums::messages_with_leader(as_u32(args[1])),
             }
             .into()
         },
@@ -187,14 +196,14 @@ pub const FORMULAS: [Formula; 9] = [
 ];
 
 /// Converts an argument that has been validated as an integer.
-fn number(value: f64) -> u32 {
+fn as_u32(value: f64) -> u32 {
     value as u32
 }
 
-fn needed(nodes: f64, need: f64) -> u32 {
-    match number(need) {
-        0 => number(nodes) / 2 + 1,
-        need => need,
+fn quorum_size(nodes: f64, quorum: f64) -> u32 {
+    match as_u32(quorum) {
+        0 => as_u32(nodes) / 2 + 1,
+        quorum => quorum,
     }
 }
 
@@ -204,30 +213,29 @@ impl Formula {
     }
 
     /// Evaluates the formula. Parameters missing from `set` take their defaults.
-    pub fn value(&self, set: &[(String, f64)]) -> Result<f64, Wrong> {
-        let mut values: Vec<f64> = self.settings.iter().map(|setting| setting.usual).collect();
-        for (id, value) in set {
-            let place = self.settings.iter().position(|setting| setting.id == id);
-            let place = place.ok_or_else(|| Wrong::Unknown(id.clone()))?;
-            let setting = &self.settings[place];
-            let fits = (setting.from..=setting.to).contains(value);
-            if !fits || setting.whole && value.fract() != 0.0 {
-                return Err(Wrong::Range(setting.id));
+    pub fn evaluate(&self, overrides: &[(String, f64)]) -> Result<f64, FormulaError> {
+        let mut values: Vec<f64> = self.params.iter().map(|param| param.default).collect();
+        for (id, value) in overrides {
+            let index = self.params.iter().position(|param| param.id == id);
+            let index = index.ok_or_else(|| FormulaError::UnknownParam(id.clone()))?;
+            let param = &self.params[index];
+            let in_range = (param.min..=param.max).contains(value);
+            if !in_range || param.is_integer && value.fract() != 0.0 {
+                return Err(FormulaError::OutOfRange(param.id));
             }
-            values[place] = *value;
+            values[index] = *value;
         }
         // Quorum sizes and failure counts cannot exceed the cluster size.
-        let nodes = self
-            .settings
-            .iter()
-            .position(|setting| setting.id == "nodes");
-        let of_nodes = ["need", "read", "write", "down"];
-        for (setting, value) in self.settings.iter().zip(&values) {
-            if of_nodes.contains(&setting.id) && nodes.is_some_and(|nodes| *value > values[nodes]) {
-                return Err(Wrong::TooMany(setting.id));
+        let nodes = self.params.iter().position(|param| param.id == "nodes");
+        let bounded_by_nodes = ["need", "read", "write", "down"];
+        for (param, value) in self.params.iter().zip(&values) {
+            if bounded_by_nodes.contains(&param.id)
+                && nodes.is_some_and(|nodes| *value > values[nodes])
+            {
+                return Err(FormulaError::ExceedsNodeCount(param.id));
             }
         }
-        Ok((self.of)(&values))
+        Ok((self.compute)(&values))
     }
 }
 
@@ -236,44 +244,46 @@ mod tests {
     use super::*;
 
     /// Asserts that the result equals `expected` when rounded to the same number of decimals.
-    fn check(formula: &str, set: &[(&str, f64)], expected: &str) {
-        let known = Formula::find(formula).expect("the formula exists");
-        let set: Vec<_> = set
+    fn assert_value(id: &str, overrides: &[(&str, f64)], expected: &str) {
+        let formula = Formula::find(id).expect("the formula exists");
+        let overrides: Vec<_> = overrides
             .iter()
             .map(|(id, value)| (id.to_string(), *value))
             .collect();
-        let value = known.value(&set).expect("the arguments are valid");
+        let value = formula
+            .evaluate(&overrides)
+            .expect("the arguments are valid");
         let digits = expected
             .split_once('.')
             .map_or(0, |(_, digits)| digits.len());
-        assert_eq!(format!("{value:.digits$}"), expected, "{formula} {set:?}");
+        assert_eq!(format!("{value:.digits$}"), expected, "{id} {overrides:?}");
     }
 
     #[test]
-    fn known_values() {
-        check("availability", &[("nodes", 5.0), ("up", 0.9)], "0.99144");
-        check("availability", &[("nodes", 4.0), ("up", 0.9)], "0.9477");
-        check(
+    fn formulas_match_known_values() {
+        assert_value("availability", &[("nodes", 5.0), ("up", 0.9)], "0.99144");
+        assert_value("availability", &[("nodes", 4.0), ("up", 0.9)], "0.9477");
+        assert_value(
             "availability",
             &[("nodes", 5.0), ("need", 5.0), ("up", 0.9)],
             "0.59049",
         );
-        check("wait", &[("nodes", 3.0), ("need", 2.0)], "0.8333");
-        check("staleness", &[], "0.3333");
-        check("staleness", &[("read", 2.0), ("write", 2.0)], "1.0000");
-        check("staleness", &[("versions", 10.0)], "0.9827");
-        check("messages", &[("nodes", 5.0)], "14");
-        check("messages", &[("nodes", 9.0), ("protocol", 1.0)], "74");
+        assert_value("wait", &[("nodes", 3.0), ("need", 2.0)], "0.8333");
+        assert_value("staleness", &[], "0.3333");
+        assert_value("staleness", &[("read", 2.0), ("write", 2.0)], "1.0000");
+        assert_value("staleness", &[("versions", 10.0)], "0.9827");
+        assert_value("messages", &[("nodes", 5.0)], "14");
+        assert_value("messages", &[("nodes", 9.0), ("protocol", 1.0)], "74");
         // The timeouts of two nodes are less than one message delay apart with probability 1 - (1 -
         // 1/4)².
-        let two = [("nodes", 2.0), ("down", 0.0), ("spread", 4.0)];
-        check("split-vote", &two, "0.4375");
-        check("split-vote", &[("nodes", 1.0), ("down", 0.0)], "0");
-        check("split-vote", &[("down", 3.0)], "1");
-        check("selfish-mining", &[("share", 0.4)], "0.48372");
+        let two_nodes = [("nodes", 2.0), ("down", 0.0), ("spread", 4.0)];
+        assert_value("split-vote", &two_nodes, "0.4375");
+        assert_value("split-vote", &[("nodes", 1.0), ("down", 0.0)], "0");
+        assert_value("split-vote", &[("down", 3.0)], "1");
+        assert_value("selfish-mining", &[("share", 0.4)], "0.48372");
         // Selfish mining breaks even at a share of 1/3 for γ = 0, and at 1/4 for γ = 1/2.
-        check("selfish-mining", &[("share", 1.0 / 3.0)], "0.333333333");
-        check(
+        assert_value("selfish-mining", &[("share", 1.0 / 3.0)], "0.333333333");
+        assert_value(
             "selfish-mining",
             &[("share", 0.25), ("connected", 0.5)],
             "0.250000000",
@@ -283,16 +293,16 @@ mod tests {
     /// Values from the tables in Rosenfeld (2014) and Nakamoto (2008), and the depths at which the
     /// risk falls below 0.1 %.
     #[test]
-    fn known_risks_of_a_double_spend() {
+    fn double_spend_matches_published_tables() {
         let exact = |share, depth, value| {
-            check("double-spend", &[("share", share), ("depth", depth)], value);
+            assert_value("double-spend", &[("share", share), ("depth", depth)], value);
         };
         exact(0.1, 6.0, "0.0005914");
         exact(0.1, 1.0, "0.20");
         exact(0.3, 6.0, "0.15645");
         exact(0.5, 6.0, "1.0");
         let poisson = |share, depth, value| {
-            check(
+            assert_value(
                 "double-spend",
                 &[("share", share), ("depth", depth), ("poisson", 1.0)],
                 value,
@@ -300,52 +310,72 @@ mod tests {
         };
         poisson(0.1, 6.0, "0.0002428");
         poisson(0.3, 5.0, "0.1773523");
-        let safe = |risk: &dyn Fn(u32) -> f64| (1..).find(|depth| risk(*depth) < 0.001);
-        assert_eq!(safe(&|depth| chains::double_spend(0.1, depth, 1)), Some(6));
-        assert_eq!(safe(&|depth| chains::double_spend(0.3, depth, 1)), Some(32));
+        let min_safe_depth = |risk: &dyn Fn(u32) -> f64| (1..).find(|depth| risk(*depth) < 0.001);
         assert_eq!(
-            safe(&|depth| chains::double_spend_by_poisson(0.1, depth)),
+            min_safe_depth(&|depth| chains::double_spend(0.1, depth, 1)),
+            Some(6)
+        );
+        assert_eq!(
+            min_safe_depth(&|depth| chains::double_spend(0.3, depth, 1)),
+            Some(32)
+        );
+        assert_eq!(
+            min_safe_depth(&|depth| chains::double_spend_poisson(0.1, depth)),
             Some(5)
         );
         assert_eq!(
-            safe(&|depth| chains::double_spend_by_poisson(0.3, depth)),
+            min_safe_depth(&|depth| chains::double_spend_poisson(0.3, depth)),
             Some(24)
         );
     }
 
     /// Computes availability by brute force, summing over every bit mask of live nodes.
-    fn counted(nodes: u32, up: f64, serves: impl Fn(u32) -> bool) -> f64 {
-        let chance = |set: u32| {
-            let there = set.count_ones();
-            libm::pow(up, there.into()) * libm::pow(1.0 - up, (nodes - there).into())
+    fn brute_force_availability(nodes: u32, up: f64, has_quorum: impl Fn(u32) -> bool) -> f64 {
+        let probability = |live: u32| {
+            let live_count = live.count_ones();
+            libm::pow(up, live_count.into()) * libm::pow(1.0 - up, (nodes - live_count).into())
         };
-        (0..1 << nodes).filter(|set| serves(*set)).map(chance).sum()
+        (0..1 << nodes)
+            .filter(|live| has_quorum(*live))
+            .map(probability)
+            .sum()
     }
 
     #[test]
-    fn weights_and_grids_are_what_counting_says() {
+    fn weighted_and_grid_availability_match_brute_force() {
         for heavy in 1..=4 {
-            let serves = |set: u32| {
-                let votes = set.count_ones() + (set & 1) * (heavy - 1);
+            let has_quorum = |live: u32| {
+                let votes = live.count_ones() + (live & 1) * (heavy - 1);
                 2 * votes > 4 + heavy
             };
-            let wanted = counted(5, 0.8, serves);
-            assert!((quorums::weighted(5, heavy, 0.8) - wanted).abs() < 1e-12);
+            let expected = brute_force_availability(5, 0.8, has_quorum);
+            assert!((quorums::weighted_availability(5, heavy, 0.8) - expected).abs() < 1e-12);
         }
-        let column = |at: u32| 0b_001_001_001 << at;
-        let whole = |set: u32| (0..3).any(|at| set & column(at) == column(at));
-        let all = |set: u32| (0..3).all(|at| set & column(at) != 0);
-        let wanted = counted(9, 0.8, |set| whole(set) && all(set));
-        assert!((quorums::grid(3, 3, 0.8) - wanted).abs() < 1e-12);
+        let column = |index: u32| 0b_001_001_001 << index;
+        let has_full_column = |live: u32| (0..3).any(|index| live & column(index) == column(index));
+        let covers_all_columns = |live: u32| (0..3).all(|index| live & column(index) != 0);
+        let expected = brute_force_availability(9, 0.8, |live| {
+            has_full_column(live) && covers_all_columns(live)
+        });
+        assert!((quorums::grid_availability(3, 3, 0.8) - expected).abs() < 1e-12);
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused() {
+    fn invalid_arguments_are_rejected() {
         let wait = Formula::find("wait").expect("the formula exists");
-        let value = |id: &str, value| wait.value(&[(id.to_owned(), value)]);
-        assert_eq!(value("need", 6.0), Err(Wrong::TooMany("need")));
-        assert_eq!(value("nodes", 2.5), Err(Wrong::Range("nodes")));
-        assert_eq!(value("nodes", f64::NAN), Err(Wrong::Range("nodes")));
-        assert_eq!(value("up", 1.0), Err(Wrong::Unknown("up".to_owned())));
+        let value = |id: &str, value| wait.evaluate(&[(id.to_owned(), value)]);
+        assert_eq!(
+            value("need", 6.0),
+            Err(FormulaError::ExceedsNodeCount("need"))
+        );
+        assert_eq!(value("nodes", 2.5), Err(FormulaError::OutOfRange("nodes")));
+        assert_eq!(
+            value("nodes", f64::NAN),
+            Err(FormulaError::OutOfRange("nodes"))
+        );
+        assert_eq!(
+            value("up", 1.0),
+            Err(FormulaError::UnknownParam("up".to_owned()))
+        );
     }
 }

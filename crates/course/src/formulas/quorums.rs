@@ -2,34 +2,36 @@
 //!
 //! Throughout, each node is up with probability `up`, independently of the others.
 
-/// Returns the binomial coefficient: the number of ways to choose `some` items out of `of`.
-pub fn choose(of: u32, some: u32) -> f64 {
-    match of.checked_sub(some) {
+/// Returns the binomial coefficient: the number of ways to choose `k` items out of `n`.
+pub fn binomial(n: u32, k: u32) -> f64 {
+    match n.checked_sub(k) {
         None => 0.0,
-        Some(rest) => (1..=some)
+        Some(rest) => (1..=k)
             .map(|i| f64::from(rest + i) / f64::from(i))
             .product(),
     }
 }
 
 /// Returns the probability that exactly `count` nodes are up.
-pub fn exactly(nodes: u32, count: u32, up: f64) -> f64 {
-    let rest = f64::from(nodes - count);
-    choose(nodes, count) * libm::pow(up, count.into()) * libm::pow(1.0 - up, rest)
+pub fn probability_exactly_up(nodes: u32, count: u32, up: f64) -> f64 {
+    let down = f64::from(nodes - count);
+    binomial(nodes, count) * libm::pow(up, count.into()) * libm::pow(1.0 - up, down)
 }
 
-/// Returns the probability that at least `need` nodes are up.
-pub fn availability(nodes: u32, need: u32, up: f64) -> f64 {
-    (need..=nodes).map(|count| exactly(nodes, count, up)).sum()
+/// Returns the probability that at least `quorum` nodes are up.
+pub fn availability(nodes: u32, quorum: u32, up: f64) -> f64 {
+    (quorum..=nodes)
+        .map(|count| probability_exactly_up(nodes, count, up))
+        .sum()
 }
 
-/// Returns the availability under weighted voting, where one node has `heavy` votes, every other
+/// Returns the availability under weighted voting, where one node has `heavy_weight` votes, every other
 /// node has one, and a quorum is a majority of the votes.
-pub fn weighted(nodes: u32, heavy: u32, up: f64) -> f64 {
+pub fn weighted_availability(nodes: u32, heavy_weight: u32, up: f64) -> f64 {
     let others = nodes - 1;
-    let need = (others + heavy) / 2 + 1;
-    let rest = |need: u32| availability(others, need, up);
-    up * rest(need.saturating_sub(heavy)) + (1.0 - up) * rest(need)
+    let quorum = (others + heavy_weight) / 2 + 1;
+    let others_reach = |quorum: u32| availability(others, quorum, up);
+    up * others_reach(quorum.saturating_sub(heavy_weight)) + (1.0 - up) * others_reach(quorum)
 }
 
 /// Returns the availability of a grid quorum: one full column plus one node from every other
@@ -38,42 +40,44 @@ pub fn weighted(nodes: u32, heavy: u32, up: f64) -> f64 {
 ///
 /// The result is the probability that every column has a live node, minus the cases in which no
 /// column is fully up.
-pub fn grid(rows: u32, columns: u32, up: f64) -> f64 {
-    let somebody = 1.0 - libm::pow(1.0 - up, rows.into());
-    let whole = libm::pow(up, rows.into());
-    libm::pow(somebody, columns.into()) - libm::pow(somebody - whole, columns.into())
+pub fn grid_availability(rows: u32, columns: u32, up: f64) -> f64 {
+    let any_up = 1.0 - libm::pow(1.0 - up, rows.into());
+    let all_up = libm::pow(up, rows.into());
+    libm::pow(any_up, columns.into()) - libm::pow(any_up - all_up, columns.into())
 }
 
-/// Returns the expected time until `need` of `all` parallel round trips complete. One-way delays
+/// Returns the expected time until `quorum` of `round_trips` parallel round trips complete. One-way delays
 /// are exponential with mean 1.
 ///
 /// A round trip completes by time `t` with probability 1 − (1 + t)·e⁻ᵗ. The expectation is the
 /// integral of the probability that too few have completed, computed with the midpoint rule.
-pub fn wait_for_round_trips(all: u32, need: u32) -> f64 {
+pub fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
     const STEP: f64 = 0.005;
-    if need == 0 {
+    if quorum == 0 {
         return 0.0;
     }
     let too_few = |t: f64| {
-        let over = 1.0 - (1.0 + t) * libm::exp(-t);
-        1.0 - availability(all, need, over)
+        let completed = 1.0 - (1.0 + t) * libm::exp(-t);
+        1.0 - availability(round_trips, quorum, completed)
     };
     let steps = (0..10_000).map(|step| too_few((f64::from(step) + 0.5) * STEP));
     steps.sum::<f64>() * STEP
 }
 
-/// Returns the expected time until `need` replies arrive, when reply times are exponential with
+/// Returns the expected time until `quorum` replies arrive, when reply times are exponential with
 /// mean 1.
 ///
 /// With `k` replies outstanding, the next takes `1 / k` on average.
-pub fn wait(nodes: u32, need: u32) -> f64 {
-    (0..need).map(|have| 1.0 / f64::from(nodes - have)).sum()
+pub fn expected_wait(nodes: u32, quorum: u32) -> f64 {
+    (0..quorum)
+        .map(|received| 1.0 / f64::from(nodes - received))
+        .sum()
 }
 
 /// Returns the probability that a read sees one of the last `versions` writes, with random read and
 /// write quorums and no read repair or anti-entropy (probabilistically bounded staleness).
-pub fn staleness(nodes: u32, read: u32, write: u32, versions: u32) -> f64 {
-    let misses_one = choose(nodes - write, read) / choose(nodes, read);
+pub fn probability_within_versions(nodes: u32, read: u32, write: u32, versions: u32) -> f64 {
+    let misses_one = binomial(nodes - write, read) / binomial(nodes, read);
     1.0 - libm::pow(misses_one, versions.into())
 }
 

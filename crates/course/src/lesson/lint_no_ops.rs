@@ -1,48 +1,50 @@
 //! Lints lessons and lectures for scheduled actions and captions that have no effect.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::ScenarioFile;
 
-use super::validate::within;
-use super::{Lesson, Task};
-use crate::lecture::{Lecture, Shows};
+use super::validate::prefix_path;
+use super::{Challenge, Lesson};
+use crate::lecture::{Lecture, SlideContent};
 
 impl Lesson {
     /// Returns a warning, with its JSON path, for each entry that has no effect.
-    pub fn idle(&self) -> Vec<Say> {
-        let beats = self.beats.iter().enumerate();
-        let mut told: Vec<Say> = beats
-            .flat_map(|(number, beat)| of_run(&beat.run, &format!("/beats/{number}/run")))
+    pub fn find_no_ops(&self) -> Vec<LocalizedMsg> {
+        let steps = self.steps.iter().enumerate();
+        let mut warnings: Vec<LocalizedMsg> = steps
+            .flat_map(|(index, step)| scenario_no_ops(&step.run, &format!("/beats/{index}/run")))
             .collect();
-        let mut place = "/task".to_owned();
-        for Task { run, .. } in self.tasks() {
-            told.extend(of_run(run, &format!("{place}/run")));
-            place += "/then";
+        let mut path = "/task".to_owned();
+        for Challenge { run, .. } in self.challenges() {
+            warnings.extend(scenario_no_ops(run, &format!("{path}/run")));
+            path += "/then";
         }
-        told
+        warnings
     }
 }
 
 impl Lecture {
     /// Returns a warning, with its JSON path, for each entry that has no effect.
-    pub fn idle(&self) -> Vec<Say> {
-        let mut told = Vec::new();
-        for (number, moment) in self.moments.iter().enumerate() {
-            let place = format!("/moments/{number}");
-            if let Shows::Own(beat) = &moment.beat {
-                told.extend(of_run(&beat.run, &format!("{place}/beat/run")));
+    pub fn find_no_ops(&self) -> Vec<LocalizedMsg> {
+        let mut warnings = Vec::new();
+        for (index, slide) in self.slides.iter().enumerate() {
+            let path = format!("/moments/{index}");
+            if let SlideContent::Custom(step) = &slide.content {
+                warnings.extend(scenario_no_ops(&step.run, &format!("{path}/beat/run")));
             }
-            if let Some(beat) = moment.beat.beat() {
-                let late = quorate_run::after_the_end(&moment.captions, beat.until).into_iter();
-                told.extend(late.map(|why| within(why, &place)));
+            if let Some(step) = slide.content.step() {
+                let late_captions =
+                    quorate_run::find_late_captions(&slide.captions, step.until).into_iter();
+                warnings.extend(late_captions.map(|warning| prefix_path(warning, &path)));
             }
         }
-        told
+        warnings
     }
 }
 
-fn of_run(run: &Scenario, place: &str) -> Vec<Say> {
-    let idle = quorate_run::idle(&ScenarioFile::of(run.clone())).into_iter();
-    idle.map(|why| within(why, place)).collect()
+fn scenario_no_ops(scenario: &Scenario, path: &str) -> Vec<LocalizedMsg> {
+    let warnings =
+        quorate_run::find_no_ops(&ScenarioFile::from_scenario(scenario.clone())).into_iter();
+    warnings.map(|warning| prefix_path(warning, path)).collect()
 }

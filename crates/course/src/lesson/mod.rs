@@ -14,20 +14,20 @@ use std::rc::Rc;
 use std::sync::LazyLock;
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::{Say, Words};
-use quorate_sim::scenario::assertions::Facts;
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_sim::scenario::assertions::Assertions;
 use quorate_sim::scenario::file::ScenarioFile;
-pub use quorate_sim::scenario::quiz::Choice;
-use quorate_sim::scenario::quiz::{Question, Story};
+pub use quorate_sim::scenario::quiz::QuizOption;
+use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
 use serde::{Deserialize, Serialize};
 
 use crate::Content;
-pub use crate::exercise::challenge::Task;
-pub use crate::exercise::classify::Sort;
-pub use crate::exercise::parameters::Choose;
-use crate::experiments::QUESTIONS;
-pub use crate::file_kind::{Kind, kind_of};
+pub use crate::exercise::challenge::Challenge;
+pub use crate::exercise::classify::ClassifyExercise;
+pub use crate::exercise::parameters::ParameterExercise;
+use crate::experiments::EXPERIMENTS;
+pub use crate::file_kind::{FileKind, detect_kind};
 
 /// A few steps on one topic, optionally followed by an exercise.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -38,68 +38,76 @@ pub struct Lesson {
     pub id: String,
     /// The one-based position in the course.
     pub number: u8,
-    pub title: Words,
+    pub title: LocalizedString,
     /// The learning objective.
-    #[serde(default, skip_serializing_if = "Words::is_empty")]
-    pub aim: Words,
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub aim: LocalizedString,
     /// Empty for a lesson that is planned but not yet written.
     #[serde(default)]
-    pub beats: Vec<Beat>,
-    /// The closing exercise. `choose` and `sort` are alternatives to it.
+    #[serde(rename = "beats")]
+    pub steps: Vec<LessonStep>,
+    /// The closing exercise. `parameter_exercise` and `classify_exercise` are alternatives to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub task: Option<Task>,
+    #[serde(rename = "task")]
+    pub challenge: Option<Challenge>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub choose: Option<Choose>,
+    #[serde(rename = "choose")]
+    pub parameter_exercise: Option<ParameterExercise>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub sort: Option<Sort>,
+    #[serde(rename = "sort")]
+    pub classify_exercise: Option<ClassifyExercise>,
     /// Real systems that use the technique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub seen_in: Option<Words>,
+    pub seen_in: Option<LocalizedString>,
     /// The next lesson: a path relative to this lesson's file, or the id of a built-in lesson.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
     /// Describes content that is planned but not yet written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub coming: Option<Words>,
+    #[serde(rename = "coming")]
+    pub planned: Option<LocalizedString>,
 }
 
 /// The zero-based position of a step among the built-in lessons. One past a lesson's last step
 /// denotes its end screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct Place {
+pub struct StepIndex {
     pub lesson: usize,
-    pub beat: usize,
+    #[serde(rename = "beat")]
+    pub step: usize,
 }
 
-impl Place {
+impl StepIndex {
     /// Resolves a name such as `split/1`, in which the step number is one-based.
-    pub fn named(name: &str) -> Option<Place> {
-        let (id, beat) = name.split_once('/')?;
-        let beat = beat.parse::<usize>().ok()?.checked_sub(1)?;
+    pub fn from_name(name: &str) -> Option<StepIndex> {
+        let (id, step) = name.split_once('/')?;
+        let step = step.parse::<usize>().ok()?.checked_sub(1)?;
         let lesson = all().iter().position(|lesson| lesson.id == id)?;
-        let place = Place { lesson, beat };
-        place.beat().map(|_| place)
+        let index = StepIndex { lesson, step };
+        index.step().map(|_| index)
     }
 
     /// Returns a name such as `split/1`, or `None` if there is no such built-in lesson.
     pub fn name(self) -> Option<String> {
         let lesson = all().get(self.lesson)?;
-        Some(format!("{}/{}", lesson.id, self.beat + 1))
+        Some(format!("{}/{}", lesson.id, self.step + 1))
     }
 
-    pub fn beat(self) -> Option<&'static Beat> {
-        all().get(self.lesson)?.beats.get(self.beat)
+    pub fn step(self) -> Option<&'static LessonStep> {
+        all().get(self.lesson)?.steps.get(self.step)
     }
 }
 
 impl Lesson {
     /// Iterates over the lesson's chain of challenges.
-    pub fn tasks(&self) -> impl Iterator<Item = &Task> {
-        successors(self.task.as_ref(), |task| task.then.as_deref())
+    pub fn challenges(&self) -> impl Iterator<Item = &Challenge> {
+        successors(self.challenge.as_ref(), |challenge| {
+            challenge.then.as_deref()
+        })
     }
 
     /// Resolves a relative `next` path against the lesson's folder, which must end with a slash.
-    pub fn in_folder(mut self, folder: &str) -> Lesson {
+    pub fn resolve_next(mut self, folder: &str) -> Lesson {
         let next = self.next.as_mut();
         if let Some(next) = next.filter(|next| !is_built_in(next) && !next.starts_with('/')) {
             next.insert_str(0, folder);
@@ -108,15 +116,18 @@ impl Lesson {
     }
 
     /// Assigns the lesson's format version to scenarios that do not specify one.
-    fn with_versions(mut self) -> Lesson {
-        let beats = self.beats.iter_mut().map(|beat| &mut beat.run);
-        let trials = self.choose.iter_mut().flat_map(|choose| &mut choose.trials);
+    fn with_inherited_versions(mut self) -> Lesson {
+        let steps = self.steps.iter_mut().map(|step| &mut step.run);
+        let trials = self
+            .parameter_exercise
+            .iter_mut()
+            .flat_map(|exercise| &mut exercise.trials);
         let mut runs: Vec<&mut Scenario> =
-            beats.chain(trials.map(|trial| &mut trial.run)).collect();
-        let mut next = self.task.as_mut();
-        while let Some(task) = next {
-            runs.push(&mut task.run);
-            next = task.then.as_deref_mut();
+            steps.chain(trials.map(|trial| &mut trial.run)).collect();
+        let mut next = self.challenge.as_mut();
+        while let Some(challenge) = next {
+            runs.push(&mut challenge.run);
+            next = challenge.then.as_deref_mut();
         }
         for run in runs {
             if run.version == 0 {
@@ -127,16 +138,17 @@ impl Lesson {
     }
 
     /// Returns the text to match search queries against, in both languages.
-    pub fn words(&self) -> String {
-        let of_beats = self
-            .beats
+    pub fn search_text(&self) -> String {
+        let step_texts = self
+            .steps
             .iter()
-            .flat_map(|beat| [&beat.card, &beat.ask, &beat.why]);
-        let all = [&self.title, &self.aim]
+            .flat_map(|step| [&step.card, &step.ask, &step.explanation]);
+        let texts = [&self.title, &self.aim]
             .into_iter()
             .chain(&self.seen_in)
-            .chain(of_beats);
-        all.map(|words| format!("{} {} ", words.en, words.zh))
+            .chain(step_texts);
+        texts
+            .map(|text| format!("{} {} ", text.en, text.zh))
             .collect()
     }
 }
@@ -146,63 +158,68 @@ impl Lesson {
 /// The texts, options and assertions may be empty only in a lecture's custom step.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Beat {
+pub struct LessonStep {
     pub run: Scenario,
     /// The time at which the run pauses for the question.
     pub ask_at: Micros,
     /// The time up to which the run plays after the learner answers.
     pub until: Micros,
     /// Describes the situation when the question is asked.
-    #[serde(default, skip_serializing_if = "Words::is_empty")]
-    pub card: Words,
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub card: LocalizedString,
     /// The question.
-    #[serde(default, skip_serializing_if = "Words::is_empty")]
-    pub ask: Words,
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub ask: LocalizedString,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub options: Vec<Choice>,
+    pub options: Vec<QuizOption>,
     /// Describes the outcome.
-    #[serde(default, skip_serializing_if = "Words::is_empty")]
-    pub happened: Words,
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    pub happened: LocalizedString,
     /// Explains the outcome.
-    #[serde(default, skip_serializing_if = "Words::is_empty")]
-    pub why: Words,
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
+    #[serde(rename = "why")]
+    pub explanation: LocalizedString,
     /// Speaker notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub notes: Option<Words>,
+    pub notes: Option<LocalizedString>,
     /// The id of a related experiment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub numbers: Option<String>,
+    #[serde(rename = "numbers")]
+    pub experiment: Option<String>,
     /// Assertions on the run that back the texts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub truth: Vec<Facts>,
+    #[serde(rename = "truth")]
+    pub assertions: Vec<Assertions>,
 }
 
-impl Beat {
-    /// Returns the index of the related experiment in [`QUESTIONS`].
-    pub fn numbers(&self) -> Option<usize> {
-        let id = self.numbers.as_ref()?;
-        QUESTIONS.iter().position(|question| question.id == id)
+impl LessonStep {
+    /// Returns the index of the related experiment in [`EXPERIMENTS`].
+    pub fn experiment(&self) -> Option<usize> {
+        let id = self.experiment.as_ref()?;
+        EXPERIMENTS
+            .iter()
+            .position(|experiment| experiment.id == id)
     }
 
     /// Returns whether the step has a question, in which case the run pauses and its outcome stays
     /// hidden until the learner answers.
-    pub fn asks(&self) -> bool {
+    pub fn has_question(&self) -> bool {
         !self.ask.is_empty() || !self.options.is_empty()
     }
 
     /// Returns the question without its assertions, for embedding in a link.
-    pub(crate) fn question(&self) -> Question {
-        let without_proof = |option: &Choice| Choice {
-            holds: None,
+    pub(crate) fn quiz(&self) -> Quiz {
+        let without_assertions = |option: &QuizOption| QuizOption {
+            asserts: None,
             ..option.clone()
         };
-        Question {
+        Quiz {
             ask_at: self.ask_at,
             until: self.until,
-            ask: self.ask.clone(),
-            options: self.options.iter().map(without_proof).collect(),
-            happened: self.happened.clone(),
-            why: self.why.clone(),
+            prompt: self.ask.clone(),
+            options: self.options.iter().map(without_assertions).collect(),
+            outcome: self.happened.clone(),
+            explanation: self.explanation.clone(),
         }
     }
 }
@@ -223,19 +240,20 @@ pub fn built_in(index: usize) -> Option<Content<Lesson>> {
 }
 
 /// Checks that every beat and task of a loaded lesson can be run, and returns a handle to it.
-pub fn open(lesson: Lesson) -> Result<Content<Lesson>, Say> {
-    for (number, beat) in lesson.beats.iter().enumerate() {
-        let place = format!("/beats/{number}/run");
-        quorate_run::open(&beat.run).map_err(|why| validate::within(why, &place))?;
+pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
+    for (index, step) in lesson.steps.iter().enumerate() {
+        let path = format!("/beats/{index}/run");
+        quorate_run::open(&step.run).map_err(|error| validate::prefix_path(error, &path))?;
     }
-    for task in lesson.tasks() {
-        quorate_run::open(&task.run).map_err(|why| validate::within(why, "/task/run"))?;
+    for challenge in lesson.challenges() {
+        quorate_run::open(&challenge.run)
+            .map_err(|error| validate::prefix_path(error, "/task/run"))?;
     }
     Ok(Content::Loaded(Rc::new(lesson)))
 }
 
 /// Wraps a scenario's quiz in a one-step lesson that is not part of the course.
-pub fn of_question(file: &ScenarioFile) -> Option<Lesson> {
+pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
     let question = file.question.clone()?;
     let title = file.title.clone().unwrap_or_default();
     Some(Lesson {
@@ -244,37 +262,37 @@ pub fn of_question(file: &ScenarioFile) -> Option<Lesson> {
         number: 0,
         aim: title.clone(),
         title,
-        beats: vec![Beat {
+        steps: vec![LessonStep {
             run: file.scenario(),
             ask_at: question.ask_at,
             until: question.until,
-            card: file.about.clone().unwrap_or_default(),
-            ask: question.ask,
+            card: file.description.clone().unwrap_or_default(),
+            ask: question.prompt,
             options: question.options,
-            happened: question.happened,
-            why: question.why,
+            happened: question.outcome,
+            explanation: question.explanation,
             notes: None,
-            numbers: None,
-            truth: Vec::new(),
+            experiment: None,
+            assertions: Vec::new(),
         }],
-        task: None,
-        choose: None,
-        sort: None,
+        challenge: None,
+        parameter_exercise: None,
+        classify_exercise: None,
         seen_in: None,
         next: None,
-        coming: None,
+        planned: None,
     })
 }
 
 /// Converts a step to narration that can be embedded in a link, for recipients who do not have the
 /// lesson.
-pub fn story_of(lesson: &Lesson, beat_index: usize) -> Option<Story> {
-    let beat = lesson.beats.get(beat_index)?;
-    Some(Story {
+pub fn narration_for(lesson: &Lesson, step_index: usize) -> Option<Narration> {
+    let step = lesson.steps.get(step_index)?;
+    Some(Narration {
         title: Some(lesson.title.clone()),
-        about: Some(beat.card.clone()),
+        description: Some(step.card.clone()),
         captions: Vec::new(),
-        question: Some(beat.question()),
+        question: Some(step.quiz()),
     })
 }
 
@@ -288,24 +306,24 @@ pub fn is_built_in(id: &str) -> bool {
 }
 
 /// Returns the planned lessons, which have a title and an objective but no steps.
-pub fn coming() -> &'static [Lesson] {
+pub fn planned() -> &'static [Lesson] {
     &BUILT_IN.1
 }
 
 /// The built-in lessons, partitioned into available and planned ones.
 static BUILT_IN: LazyLock<(Vec<Lesson>, Vec<Lesson>)> = LazyLock::new(|| {
     let lessons = FILES.iter().map(|entry| {
-        let lesson: Lesson = parse::built_in(entry.id, entry.text);
-        lesson.with_versions()
+        let lesson: Lesson = parse::parse_bundled(entry.id, entry.text);
+        lesson.with_inherited_versions()
     });
-    lessons.partition(|lesson: &Lesson| !lesson.beats.is_empty())
+    lessons.partition(|lesson: &Lesson| !lesson.steps.is_empty())
 });
 
 /// Parses and validates an untrusted lesson file. Errors include the JSON path of the invalid
 /// field.
-pub fn parse(text: &str) -> Result<Lesson, Say> {
-    let lesson: Lesson = parse::fields_of(text.as_bytes())?;
-    let lesson = lesson.with_versions();
-    lesson.check()?;
+pub fn parse(text: &str) -> Result<Lesson, LocalizedMsg> {
+    let lesson: Lesson = parse::deserialize(text.as_bytes())?;
+    let lesson = lesson.with_inherited_versions();
+    lesson.validate()?;
     Ok(lesson)
 }

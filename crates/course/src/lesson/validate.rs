@@ -2,207 +2,222 @@
 //! [`verify`](super::verify).
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::{Arg, Say, Words};
+use quorate_core::localized::{LocalizedMsg, LocalizedString, MsgArg};
 use quorate_core::say;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::assertions::check_all;
-use quorate_sim::scenario::file::{check_captions, check_words};
-use quorate_sim::scenario::quiz::{OPTIONS_MAX, check_options};
-use quorate_sim::scenario::validate::{TIME_MAX, check_version, field, span};
+use quorate_sim::scenario::assertions::validate_assertions;
+use quorate_sim::scenario::file::{validate_captions, validate_text};
+use quorate_sim::scenario::quiz::{MAX_OPTIONS, validate_options};
+use quorate_sim::scenario::validate::{
+    MAX_TIME, ensure_field, ensure_time_in_range, validate_version,
+};
 
-use super::{Beat, Lesson, Sort, Task};
-use crate::exercise::parameters::{Choose, NODES_MAX};
-use crate::experiments::QUESTIONS;
-use crate::lecture::{CLOSING_MAX, Lecture, MOMENTS_MAX, Moment, Shows};
+use super::{Challenge, ClassifyExercise, Lesson, LessonStep};
+use crate::exercise::parameters::{MAX_TRIAL_NODES, ParameterExercise};
+use crate::experiments::EXPERIMENTS;
+use crate::lecture::{Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide, SlideContent};
 
 /// The maximum length of the text on a card.
-pub const CARD_MAX: usize = 400;
+pub const MAX_CARD_LEN: usize = 400;
 /// The maximum length of a title, question or answer.
-pub const LINE_MAX: usize = 120;
+pub const MAX_LINE_LEN: usize = 120;
 /// The maximum length of a slide's speaker notes.
-pub const NOTES_MAX: usize = 2_000;
+pub const MAX_NOTES_LEN: usize = 2_000;
 
 impl Lesson {
-    pub(crate) fn check(&self) -> Result<(), Say> {
-        check_version(self.version)?;
+    pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
+        validate_version(self.version)?;
         check_id(&self.id)?;
-        line("/title", &self.title)?;
+        check_plain_line("/title", &self.title)?;
         if !self.aim.is_empty() {
-            marked("/aim", &self.aim, CARD_MAX)?;
+            check_markup("/aim", &self.aim, MAX_CARD_LEN)?;
         }
-        for (place, words) in [("/seen_in", &self.seen_in), ("/coming", &self.coming)] {
-            words
-                .as_ref()
-                .map_or(Ok(()), |words| marked(place, words, CARD_MAX))?;
+        for (path, text) in [("/seen_in", &self.seen_in), ("/coming", &self.planned)] {
+            text.as_ref()
+                .map_or(Ok(()), |text| check_markup(path, text, MAX_CARD_LEN))?;
         }
-        for (number, beat) in self.beats.iter().enumerate() {
-            beat.check()
-                .map_err(|why| within(why, &format!("/beats/{number}")))?;
+        for (index, step) in self.steps.iter().enumerate() {
+            step.validate()
+                .map_err(|error| prefix_path(error, &format!("/beats/{index}")))?;
         }
-        let task = self.task.as_ref().map_or(Ok(()), Task::check);
-        task.map_err(|why| within(why, "/task"))?;
-        let choose = self.choose.as_ref().map_or(Ok(()), Choose::check);
-        choose.map_err(|why| within(why, "/choose"))?;
-        let sort = self.sort.as_ref().map_or(Ok(()), Sort::check);
-        sort.map_err(|why| within(why, "/sort"))
+        let challenge_result = self.challenge.as_ref().map_or(Ok(()), Challenge::validate);
+        challenge_result.map_err(|error| prefix_path(error, "/task"))?;
+        let parameters_result = self
+            .parameter_exercise
+            .as_ref()
+            .map_or(Ok(()), ParameterExercise::validate);
+        parameters_result.map_err(|error| prefix_path(error, "/choose"))?;
+        let classify_result = self
+            .classify_exercise
+            .as_ref()
+            .map_or(Ok(()), ClassifyExercise::validate);
+        classify_result.map_err(|error| prefix_path(error, "/sort"))
     }
 }
 
 impl Lecture {
-    pub(crate) fn check(&self) -> Result<(), Say> {
-        check_version(self.version)?;
-        some("/title", &self.title, LINE_MAX)?;
-        field("/moments", !self.moments.is_empty(), || {
-            say!("file.missing")
+    pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
+        validate_version(self.version)?;
+        check_optional_text("/title", &self.title, MAX_LINE_LEN)?;
+        ensure_field("/moments", !self.slides.is_empty(), || say!("file.missing"))?;
+        ensure_field("/moments", self.slides.len() <= MAX_SLIDES, || {
+            say!("error.too_many", most = MAX_SLIDES as u32)
         })?;
-        field("/moments", self.moments.len() <= MOMENTS_MAX, || {
-            say!("error.too_many", most = MOMENTS_MAX as u32)
+        ensure_field("/closing", self.closing.len() <= MAX_TAKEAWAYS, || {
+            say!("error.too_many", most = MAX_TAKEAWAYS as u32)
         })?;
-        field("/closing", self.closing.len() <= CLOSING_MAX, || {
-            say!("error.too_many", most = CLOSING_MAX as u32)
-        })?;
-        for (number, words) in self.closing.iter().enumerate() {
-            some(&format!("/closing/{number}"), words, LINE_MAX)?;
+        for (index, text) in self.closing.iter().enumerate() {
+            check_optional_text(&format!("/closing/{index}"), text, MAX_LINE_LEN)?;
         }
-        for (number, moment) in self.moments.iter().enumerate() {
-            moment
-                .check()
-                .map_err(|why| within(why, &format!("/moments/{number}")))?;
+        for (index, slide) in self.slides.iter().enumerate() {
+            slide
+                .validate()
+                .map_err(|error| prefix_path(error, &format!("/moments/{index}")))?;
         }
         Ok(())
     }
 }
 
-impl Moment {
-    fn check(&self) -> Result<(), Say> {
-        for (place, words) in [("/notes", &self.notes), ("/if_asked", &self.if_asked)] {
-            let words = words.as_ref();
-            words.map_or(Ok(()), |words| some(place, words, NOTES_MAX))?;
+impl Slide {
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        for (path, text) in [("/notes", &self.notes), ("/if_asked", &self.if_asked)] {
+            let text = text.as_ref();
+            text.map_or(Ok(()), |text| {
+                check_optional_text(path, text, MAX_NOTES_LEN)
+            })?;
         }
-        check_captions(&self.captions)?;
-        match &self.beat {
-            Shows::Lesson(_) => Ok(()),
-            Shows::Own(beat) => beat.check_own().map_err(|why| within(why, "/beat")),
+        validate_captions(&self.captions)?;
+        match &self.content {
+            SlideContent::BuiltIn(_) => Ok(()),
+            SlideContent::Custom(step) => step
+                .validate_custom()
+                .map_err(|error| prefix_path(error, "/beat")),
         }
     }
 }
 
-impl Beat {
+impl LessonStep {
     /// Validates a lecture's custom step, in which the texts, options and assertions are optional.
-    fn check_own(&self) -> Result<(), Say> {
-        check_run(&self.run)?;
-        span("/until", self.until, Micros::ZERO, TIME_MAX)?;
-        field("/ask_at", self.ask_at <= self.until, || {
+    fn validate_custom(&self) -> Result<(), LocalizedMsg> {
+        check_scenario(&self.run)?;
+        ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
+        ensure_field("/ask_at", self.ask_at <= self.until, || {
             say!("lesson.asks_late")
         })?;
-        for (place, words, most) in [
-            ("/ask", &self.ask, LINE_MAX),
-            ("/card", &self.card, CARD_MAX),
-            ("/happened", &self.happened, CARD_MAX),
-            ("/why", &self.why, CARD_MAX),
+        for (path, text, max) in [
+            ("/ask", &self.ask, MAX_LINE_LEN),
+            ("/card", &self.card, MAX_CARD_LEN),
+            ("/happened", &self.happened, MAX_CARD_LEN),
+            ("/why", &self.explanation, MAX_CARD_LEN),
         ] {
-            some(place, words, most)?;
+            check_optional_text(path, text, max)?;
         }
         let notes = self.notes.as_ref();
-        notes.map_or(Ok(()), |notes| some("/notes", notes, NOTES_MAX))?;
-        let right = self.options.iter().filter(|option| option.right).count();
-        let sound = self.options.len() <= OPTIONS_MAX && right <= 1;
-        field("/options", sound, || say!("lesson.own_options"))?;
+        notes.map_or(Ok(()), |notes| {
+            check_optional_text("/notes", notes, MAX_NOTES_LEN)
+        })?;
+        let correct_count = self.options.iter().filter(|option| option.correct).count();
+        let is_valid = self.options.len() <= MAX_OPTIONS && correct_count <= 1;
+        ensure_field("/options", is_valid, || say!("lesson.own_options"))?;
         self.check_options()?;
-        check_all("/truth", &self.truth, self.until)
+        validate_assertions("/truth", &self.assertions, self.until)
     }
 
-    fn check_options(&self) -> Result<(), Say> {
-        for (number, option) in self.options.iter().enumerate() {
-            let place = format!("/options/{number}");
-            some(&format!("{place}/text"), &option.text, LINE_MAX)?;
-            let holds = option.holds.as_ref();
-            let place = format!("{place}/holds");
-            holds.map_or(Ok(()), |facts| facts.check(&place, self.until))?;
+    fn check_options(&self) -> Result<(), LocalizedMsg> {
+        for (index, option) in self.options.iter().enumerate() {
+            let path = format!("/options/{index}");
+            check_optional_text(&format!("{path}/text"), &option.text, MAX_LINE_LEN)?;
+            let assertions = option.asserts.as_ref();
+            let path = format!("{path}/holds");
+            assertions.map_or(Ok(()), |assertions| assertions.validate(&path, self.until))?;
         }
         Ok(())
     }
 
-    fn check(&self) -> Result<(), Say> {
-        check_run(&self.run)?;
-        span("/until", self.until, Micros::ZERO, TIME_MAX)?;
-        field("/ask_at", self.ask_at < self.until, || {
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        check_scenario(&self.run)?;
+        ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
+        ensure_field("/ask_at", self.ask_at < self.until, || {
             say!("lesson.asks_late")
         })?;
-        line("/ask", &self.ask)?;
-        for (place, words) in [
+        check_plain_line("/ask", &self.ask)?;
+        for (path, text) in [
             ("/card", &self.card),
             ("/happened", &self.happened),
-            ("/why", &self.why),
+            ("/why", &self.explanation),
         ] {
-            marked(place, words, CARD_MAX)?;
+            check_markup(path, text, MAX_CARD_LEN)?;
         }
         let notes = self.notes.as_ref();
-        notes.map_or(Ok(()), |notes| marked("/notes", notes, CARD_MAX))?;
-        check_options("/options", &self.options)?;
-        for (number, option) in self.options.iter().enumerate() {
-            line(&format!("/options/{number}/text"), &option.text)?;
+        notes.map_or(Ok(()), |notes| check_markup("/notes", notes, MAX_CARD_LEN))?;
+        validate_options("/options", &self.options)?;
+        for (index, option) in self.options.iter().enumerate() {
+            check_plain_line(&format!("/options/{index}/text"), &option.text)?;
         }
         self.check_options()?;
-        let is_known = self.numbers.is_none() || self.numbers().is_some();
-        field("/numbers", is_known, || {
-            let found = self.numbers.clone().unwrap_or_default();
-            let known: Vec<&str> = QUESTIONS.iter().map(|question| question.id).collect();
+        let is_known = self.experiment.is_none() || self.experiment().is_some();
+        ensure_field("/numbers", is_known, || {
+            let found = self.experiment.clone().unwrap_or_default();
+            let known: Vec<&str> = EXPERIMENTS.iter().map(|experiment| experiment.id).collect();
             say!(
                 "file.unknown_word",
                 found = found.as_str(),
                 known = known.join(", ").as_str()
             )
         })?;
-        field("/truth", !self.truth.is_empty(), || say!("file.missing"))?;
-        check_all("/truth", &self.truth, self.until)
+        ensure_field("/truth", !self.assertions.is_empty(), || {
+            say!("file.missing")
+        })?;
+        validate_assertions("/truth", &self.assertions, self.until)
     }
 }
 
-impl Task {
-    fn check(&self) -> Result<(), Say> {
-        check_run(&self.run)?;
-        marked("/text", &self.text, CARD_MAX)?;
-        span("/from", self.from, Micros::ZERO, TIME_MAX)?;
-        self.goal.check("/goal", TIME_MAX)?;
-        let in_order = self.solution.is_sorted_by_key(|planned| planned.at);
-        field("/solution", in_order, || say!("error.not_sorted"))?;
-        let after = self
+impl Challenge {
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        check_scenario(&self.run)?;
+        check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        ensure_time_in_range("/from", self.from, Micros::ZERO, MAX_TIME)?;
+        self.goal.validate("/goal", MAX_TIME)?;
+        let in_order = self.solution.is_sorted_by_key(|action| action.at);
+        ensure_field("/solution", in_order, || say!("error.not_sorted"))?;
+        let starts_after_takeover = self
             .solution
             .first()
             .is_none_or(|first| first.at >= self.from);
-        field("/solution", after, || say!("lesson.solved_early"))?;
-        let then = self.then.as_ref().map_or(Ok(()), |then| then.check());
-        then.map_err(|why| within(why, "/then"))
+        ensure_field("/solution", starts_after_takeover, || {
+            say!("lesson.solved_early")
+        })?;
+        let next = self.then.as_ref().map_or(Ok(()), |next| next.validate());
+        next.map_err(|error| prefix_path(error, "/then"))
     }
 }
 
-impl Choose {
-    fn check(&self) -> Result<(), Say> {
-        marked("/text", &self.text, CARD_MAX)?;
-        for (at, setting) in self.settings.iter().enumerate() {
-            let place = format!("/settings/{at}");
-            line(&format!("{place}/name"), &setting.name)?;
-            let sound = setting.min <= setting.max && setting.max <= NODES_MAX;
-            field(&place, sound, || {
-                say!("field.range", min = 0_u32, max = NODES_MAX)
+impl ParameterExercise {
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        for (index, setting) in self.settings.iter().enumerate() {
+            let path = format!("/settings/{index}");
+            check_plain_line(&format!("{path}/name"), &setting.name)?;
+            let is_valid = setting.min <= setting.max && setting.max <= MAX_TRIAL_NODES;
+            ensure_field(&path, is_valid, || {
+                say!("field.range", min = 0_u32, max = MAX_TRIAL_NODES)
             })?;
         }
-        let all = !self.settings.is_empty() && self.best.len() == self.settings.len();
-        field("/best", all, || say!("file.missing"))?;
-        for (at, trial) in self.trials.iter().enumerate() {
-            let place = format!("/trials/{at}");
-            check_run(&trial.run).map_err(|why| within(why, &place))?;
-            line(&format!("{place}/text"), &trial.text)?;
-            span(
-                &format!("{place}/until"),
+        let is_complete = !self.settings.is_empty() && self.best.len() == self.settings.len();
+        ensure_field("/best", is_complete, || say!("file.missing"))?;
+        for (index, trial) in self.trials.iter().enumerate() {
+            let path = format!("/trials/{index}");
+            check_scenario(&trial.run).map_err(|error| prefix_path(error, &path))?;
+            check_plain_line(&format!("{path}/text"), &trial.text)?;
+            ensure_time_in_range(
+                &format!("{path}/until"),
                 trial.until,
                 Micros::ZERO,
-                TIME_MAX,
+                MAX_TIME,
             )?;
-            trial.goal.check(&format!("{place}/goal"), trial.until)?;
-            let up = trial.up.is_none_or(|up| up.node <= 1_000);
-            field(&format!("{place}/up"), up, || {
+            trial.goal.validate(&format!("{path}/goal"), trial.until)?;
+            let up = trial.availability.is_none_or(|up| up.node <= 1_000);
+            ensure_field(&format!("{path}/up"), up, || {
                 say!("field.range", min = 0_u32, max = 1_000_u32)
             })?;
         }
@@ -210,18 +225,18 @@ impl Choose {
     }
 }
 
-impl Sort {
-    fn check(&self) -> Result<(), Say> {
-        marked("/text", &self.text, CARD_MAX)?;
-        for (at, kind) in self.kinds.iter().enumerate() {
-            line(&format!("/kinds/{at}"), kind)?;
+impl ClassifyExercise {
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        for (index, kind) in self.kinds.iter().enumerate() {
+            check_plain_line(&format!("/kinds/{index}"), kind)?;
         }
-        for (at, thing) in self.things.iter().enumerate() {
-            line(&format!("/things/{at}/name"), &thing.name)?;
-            let known = (1..=self.kinds.len()).contains(&thing.kind);
-            let most = self.kinds.len() as u32;
-            field(&format!("/things/{at}/kind"), known, || {
-                say!("field.range", min = 1_u32, max = most)
+        for (index, item) in self.items.iter().enumerate() {
+            check_plain_line(&format!("/things/{index}/name"), &item.name)?;
+            let known = (1..=self.kinds.len()).contains(&item.kind);
+            let max = self.kinds.len() as u32;
+            ensure_field(&format!("/things/{index}/kind"), known, || {
+                say!("field.range", min = 1_u32, max = max)
             })?;
         }
         Ok(())
@@ -229,51 +244,58 @@ impl Sort {
 }
 
 /// Checks that an id is safe to use in a URL.
-pub(crate) fn check_id(id: &str) -> Result<(), Say> {
-    let plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    let named = (1..=40).contains(&id.len()) && id.chars().all(plain);
-    field("/id", named, || say!("lesson.id"))
+pub(crate) fn check_id(id: &str) -> Result<(), LocalizedMsg> {
+    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
+    let is_valid = (1..=40).contains(&id.len()) && id.chars().all(is_allowed);
+    ensure_field("/id", is_valid, || say!("lesson.id"))
 }
 
-pub(crate) fn check_run(run: &Scenario) -> Result<(), Say> {
-    run.check().map_err(|why| within(why, "/run"))
+pub(crate) fn check_scenario(scenario: &Scenario) -> Result<(), LocalizedMsg> {
+    scenario
+        .validate()
+        .map_err(|error| prefix_path(error, "/run"))
 }
 
 /// Validates text that may be empty and may contain line breaks.
-fn some(place: &str, words: &Words, most: usize) -> Result<(), Say> {
-    if words.is_empty() {
+fn check_optional_text(path: &str, text: &LocalizedString, max: usize) -> Result<(), LocalizedMsg> {
+    if text.is_empty() {
         return Ok(());
     }
-    let [en, zh] = [&words.en, &words.zh].map(|words| words.replace('\n', " "));
-    check_words(place, &en, &zh, most)
+    let [en, zh] = [&text.en, &text.zh].map(|text| text.replace('\n', " "));
+    validate_text(path, &en, &zh, max)
 }
 
 /// Validates a title, question or answer, which must not contain bold markup.
-pub(crate) fn line(place: &str, words: &Words) -> Result<(), Say> {
-    marked(place, words, LINE_MAX)?;
-    let plain = !words.en.contains("**") && !words.zh.contains("**");
-    field(place, plain, || say!("lesson.plain"))
+pub(crate) fn check_plain_line(path: &str, text: &LocalizedString) -> Result<(), LocalizedMsg> {
+    check_markup(path, text, MAX_LINE_LEN)?;
+    let is_plain = !text.en.contains("**") && !text.zh.contains("**");
+    ensure_field(path, is_plain, || say!("lesson.plain"))
 }
 
 /// Validates text with inline markup: `**` and backticks must be balanced.
-pub(crate) fn marked(place: &str, words: &Words, most: usize) -> Result<(), Say> {
-    check_words(place, &words.en, &words.zh, most)?;
+pub(crate) fn check_markup(
+    path: &str,
+    words: &LocalizedString,
+    max: usize,
+) -> Result<(), LocalizedMsg> {
+    validate_text(path, &words.en, &words.zh, max)?;
     // Skip code spans, where `**` may be the power operator.
-    let paired = |text: &str| {
-        let stars =
+    let is_balanced = |text: &str| {
+        let bold_is_balanced =
             |part: &str| part.matches("**").count().is_multiple_of(2) && !part.contains("****");
-        text.matches('`').count().is_multiple_of(2) && text.split('`').step_by(2).all(stars)
+        text.matches('`').count().is_multiple_of(2)
+            && text.split('`').step_by(2).all(bold_is_balanced)
     };
-    let sound = paired(&words.en) && paired(&words.zh);
-    field(place, sound, || say!("lesson.marks"))
+    let is_valid = is_balanced(&words.en) && is_balanced(&words.zh);
+    ensure_field(path, is_valid, || say!("lesson.marks"))
 }
 
-/// Prepends `place` to the JSON path in an error, if its first argument is one.
-pub(crate) fn within(mut why: Say, place: &str) -> Say {
-    if let Some((_, Arg::Word(field))) = why.args.first_mut()
+/// Prepends `path` to the JSON path in an error, if its first argument is one.
+pub(crate) fn prefix_path(mut error: LocalizedMsg, path: &str) -> LocalizedMsg {
+    if let Some((_, MsgArg::Verbatim(field))) = error.args.first_mut()
         && field.starts_with('/')
     {
-        field.insert_str(0, place);
+        field.insert_str(0, path);
     }
-    why
+    error
 }

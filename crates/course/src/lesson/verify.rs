@@ -2,146 +2,167 @@
 //! solutions.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_run::expect::untrue;
+use quorate_run::expect::check_assertions_at;
 use quorate_run::{Run, open};
-use quorate_sim::action::Intervention;
+use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 
-use super::{Beat, Choose, Lesson, Task};
-use crate::exercise::challenge::Judgement;
+use super::{Challenge, Lesson, LessonStep, ParameterExercise};
+use crate::exercise::challenge::ChallengeStatus;
 
 /// A solution must reach the goal within this time after its last action.
-const SHOWS_WITHIN: Micros = Micros::from_millis(10_000);
-const LOOK_EVERY: Micros = Micros::from_millis(100);
+const SOLUTION_TIMEOUT: Micros = Micros::from_millis(10_000);
+const POLL_INTERVAL: Micros = Micros::from_millis(100);
 
 /// Advances a run to the given time, and returns `false` if it gave up because that took too long.
-/// The web app uses `Run::run_on`.
-pub type Plays = fn(&mut Run, Micros) -> bool;
+/// The web app uses `Run::advance_bounded`.
+pub type AdvanceFn = fn(&mut Run, Micros) -> bool;
 
 /// Advances a run with no limit on the work done.
-pub fn to_the_end(run: &mut Run, until: Micros) -> bool {
+pub fn advance_unbounded(run: &mut Run, until: Micros) -> bool {
     run.advance_to(until);
     true
 }
 
 /// Returns a message for each assertion or exercise of the lesson that fails verification.
-pub fn unproven(lesson: &Lesson) -> Vec<Say> {
-    let mut wrong = unproven_beats(lesson, to_the_end);
-    let tasks = lesson.tasks().filter_map(|task| unsolved(task).err());
-    let suboptimal = lesson.choose.as_ref().filter(|choose| !is_best(choose));
+pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
+    let mut errors = verify_steps(lesson, advance_unbounded);
+    let challenge_errors = lesson
+        .challenges()
+        .filter_map(|challenge| verify_challenge(challenge).err());
+    let suboptimal = lesson
+        .parameter_exercise
+        .as_ref()
+        .filter(|exercise| !best_is_minimal(exercise));
     let parameter_error = suboptimal.map(|_| say!("lesson.not_best"));
-    wrong.extend(
-        tasks
+    errors.extend(
+        challenge_errors
             .chain(parameter_error)
-            .map(|why| say!("lesson.task", why = why)),
+            .map(|error| say!("lesson.task", why = error)),
     );
-    wrong
+    errors
 }
 
 /// Verifies the steps but not the exercises. Each message includes the step number.
-pub fn unproven_beats(lesson: &Lesson, plays: Plays) -> Vec<Say> {
-    let mut wrong = Vec::new();
-    for (number, beat) in lesson.beats.iter().enumerate() {
+pub fn verify_steps(lesson: &Lesson, advance: AdvanceFn) -> Vec<LocalizedMsg> {
+    let mut errors = Vec::new();
+    for (number, step) in lesson.steps.iter().enumerate() {
         let number = number as u32 + 1;
-        let beats = unproven_beat(beat, plays).into_iter();
-        wrong.extend(beats.map(|why| say!("lesson.beat", number = number, why = why)));
+        let step_errors = verify_step(step, advance).into_iter();
+        errors.extend(step_errors.map(|error| say!("lesson.beat", number = number, why = error)));
     }
-    wrong
+    errors
 }
 
 /// Returns whether `best` is the lexicographically first combination of values that passes every
 /// trial.
-fn is_best(choose: &Choose) -> bool {
-    let mut values: Vec<u32> = choose.settings.iter().map(|it| it.min).collect();
-    while choose.tried(&values).iter().any(|tried| !tried.passed) {
+fn best_is_minimal(exercise: &ParameterExercise) -> bool {
+    let mut values: Vec<u32> = exercise
+        .settings
+        .iter()
+        .map(|setting| setting.min)
+        .collect();
+    while exercise
+        .run_trials(&values)
+        .iter()
+        .any(|result| !result.passed)
+    {
         // Advance to the next combination, with the last setting varying fastest.
-        let mut room = choose.settings.iter().zip(&values);
-        let Some(up) = room.rposition(|(it, value)| *value < it.max) else {
+        let mut digits = exercise.settings.iter().zip(&values);
+        let Some(index) = digits.rposition(|(setting, value)| *value < setting.max) else {
             return false;
         };
-        values[up] += 1;
-        for (value, setting) in values.iter_mut().zip(&choose.settings).skip(up + 1) {
+        values[index] += 1;
+        for (value, setting) in values.iter_mut().zip(&exercise.settings).skip(index + 1) {
             *value = setting.min;
         }
     }
-    values == choose.best
+    values == exercise.best
 }
 
 /// Checks that a challenge starts unsolved, that its solution reaches the goal at par, and that no
 /// action of the solution is redundant.
-fn unsolved(task: &Task) -> Result<(), Say> {
-    let mut player = open(&task.run)?;
-    player.advance_to(task.from);
-    if task.judge(&player) != Judgement::NotYet {
+fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
+    let mut run = open(&challenge.run)?;
+    run.advance_to(challenge.from);
+    if challenge.evaluate(&run) != ChallengeStatus::Unsolved {
         return Err(say!("lesson.done_before"));
     }
-    if task.is_in_vain() {
+    if challenge.is_impossible() {
         return Ok(());
     }
-    match judged(task, &task.solution)? {
-        Judgement::Done { actions } if actions == task.par => {}
-        Judgement::Done { actions } => {
+    match status_after(challenge, &challenge.solution)? {
+        ChallengeStatus::Solved { actions } if actions == challenge.par => {}
+        ChallengeStatus::Solved { actions } => {
             return Err(say!("lesson.not_par", count = actions as u32));
         }
-        Judgement::NotYet | Judgement::Foul(_) => return Err(say!("lesson.unsolved")),
+        ChallengeStatus::Unsolved | ChallengeStatus::ForbiddenAction(_) => {
+            return Err(say!("lesson.unsolved"));
+        }
     }
-    for spare in 0..task.solution.len() {
-        let mut fewer = task.solution.clone();
-        fewer.remove(spare);
-        if matches!(judged(task, &fewer)?, Judgement::Done { actions } if actions < task.par) {
-            return Err(say!("lesson.spare_action", number = spare as u32 + 1));
+    for omitted in 0..challenge.solution.len() {
+        let mut fewer = challenge.solution.clone();
+        fewer.remove(omitted);
+        if matches!(status_after(challenge, &fewer)?, ChallengeStatus::Solved { actions } if actions < challenge.par)
+        {
+            return Err(say!("lesson.spare_action", number = omitted as u32 + 1));
         }
     }
     Ok(())
 }
 
 /// Returns the status of a challenge after the given actions.
-fn judged(task: &Task, done: &[Intervention]) -> Result<Judgement, Say> {
-    let mut plan = task.run.plan.clone();
-    plan.extend(done);
-    plan.sort_by_key(|planned| planned.at);
-    let run = task.run.clone();
-    let mut player = open(&Scenario { plan, ..run })?;
-    let last = done.last().map_or(task.from, |last| last.at);
-    let mut judged = Judgement::NotYet;
-    let mut at = last;
-    while judged == Judgement::NotYet && at <= last.plus(SHOWS_WITHIN) {
-        player.advance_to(at);
-        judged = task.judge(&player);
-        at = at.plus(LOOK_EVERY);
+fn status_after(
+    challenge: &Challenge,
+    actions: &[TimedAction],
+) -> Result<ChallengeStatus, LocalizedMsg> {
+    let mut plan = challenge.run.plan.clone();
+    plan.extend(actions);
+    plan.sort_by_key(|action| action.at);
+    let scenario = challenge.run.clone();
+    let mut run = open(&Scenario { plan, ..scenario })?;
+    let last = actions.last().map_or(challenge.from, |last| last.at);
+    let mut status = ChallengeStatus::Unsolved;
+    let mut now = last;
+    while status == ChallengeStatus::Unsolved && now <= last.saturating_add(SOLUTION_TIMEOUT) {
+        run.advance_to(now);
+        status = challenge.evaluate(&run);
+        now = now.saturating_add(POLL_INTERVAL);
     }
-    Ok(judged)
+    Ok(status)
 }
 
 /// Checks a step's assertions and answer options. Skips them if the run cannot be completed.
-pub(crate) fn unproven_beat(beat: &Beat, plays: Plays) -> Vec<Say> {
-    let mut player = match open(&beat.run) {
-        Ok(player) => player,
-        Err(why) => return vec![why],
+pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<LocalizedMsg> {
+    let mut run = match open(&step.run) {
+        Ok(run) => run,
+        Err(error) => return vec![error],
     };
-    let mut wrong = Vec::new();
-    if !plays(&mut player, beat.until) {
-        return wrong;
+    let mut errors = Vec::new();
+    if !advance(&mut run, step.until) {
+        return errors;
     }
-    for facts in &beat.truth {
-        wrong.extend(untrue(&mut player, facts, beat.until));
+    for assertions in &step.assertions {
+        errors.extend(check_assertions_at(&mut run, assertions, step.until));
     }
     // Among the options that have assertions, exactly those marked as correct must hold.
-    for (number, option) in beat.options.iter().enumerate() {
-        let Some(facts) = &option.holds else {
+    for (number, option) in step.options.iter().enumerate() {
+        let Some(assertions) = &option.asserts else {
             continue;
         };
-        let against = untrue(&mut player, facts, beat.until).into_iter().next();
+        let failure = check_assertions_at(&mut run, assertions, step.until)
+            .into_iter()
+            .next();
         let number = number as u32 + 1;
-        match against {
-            Some(why) if option.right => {
-                wrong.push(say!("lesson.false_right", number = number, why = why));
+        match failure {
+            Some(error) if option.correct => {
+                errors.push(say!("lesson.false_right", number = number, why = error));
             }
-            None if !option.right => wrong.push(say!("lesson.true_wrong", number = number)),
+            None if !option.correct => errors.push(say!("lesson.true_wrong", number = number)),
             _ => {}
         }
     }
-    wrong
+    errors
 }

@@ -1,8 +1,8 @@
 //! Tests that the view model shows quorums forming, in every voting protocol.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_course::lesson::Place;
-use quorate_run::view_model::{Gathering, Outcome};
+use quorate_course::lesson::StepIndex;
+use quorate_run::view_model::{QuorumFormation, QuorumState};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::catalog;
 
@@ -11,40 +11,40 @@ fn nodes(ids: &[u8]) -> NodeSet {
     ids.iter().map(|id| NodeId(id - 1)).collect()
 }
 
-fn gatherings(run: &mut Run, millis: u64) -> Vec<Gathering> {
-    run.come_to(Micros::from_millis(millis));
-    run.stage().gatherings
+fn formations_at(run: &mut Run, millis: u64) -> Vec<QuorumFormation> {
+    run.seek_or_simulate(Micros::from_millis(millis));
+    run.cluster_view().quorum_formations
 }
 
 #[test]
-fn one_side_of_a_split_gets_its_quorum_and_the_other_falls_short() {
-    let place = Place::named("split/1").expect("the lesson step exists");
-    let mut run =
-        open(&place.beat().expect("the lesson step exists").run).expect("the scenario is valid");
-    let [all] = &gatherings(&mut run, 300)[..] else {
+fn only_majority_side_forms_a_quorum() {
+    let step_index = StepIndex::from_name("split/1").expect("the lesson step exists");
+    let mut run = open(&step_index.step().expect("the lesson step exists").run)
+        .expect("the scenario is valid");
+    let [formation] = &formations_at(&mut run, 300)[..] else {
         panic!("expected one quorum before the partition");
     };
-    assert_eq!(all.outcome, Outcome::Decided);
-    let [majority, others] = &gatherings(&mut run, 740)[..] else {
+    assert_eq!(formation.state, QuorumState::Decided);
+    let [majority, minority] = &formations_at(&mut run, 740)[..] else {
         panic!("expected one quorum attempt per side");
     };
-    assert_eq!((majority.have, majority.need, majority.of), (3, 3, 5));
+    assert_eq!((majority.have, majority.need, majority.total), (3, 3, 5));
     assert_eq!(
-        (majority.outcome, majority.members),
-        (Outcome::Decided, nodes(&[1, 2, 3]))
+        (majority.state, majority.members),
+        (QuorumState::Decided, nodes(&[1, 2, 3]))
     );
     assert_eq!(
-        (others.outcome, others.members),
-        (Outcome::Short, nodes(&[4, 5]))
+        (minority.state, minority.members),
+        (QuorumState::Unreachable, nodes(&[4, 5]))
     );
     // Seeking backward shows the quorum while it is still forming.
-    let before = gatherings(&mut run, 700);
-    assert_eq!(before[0].outcome, Outcome::Open);
+    let before = formations_at(&mut run, 700);
+    assert_eq!(before[0].state, QuorumState::Collecting);
     assert_eq!(before[0].have, 1);
 }
 
 #[test]
-fn whatever_a_protocol_decides_by_votes_closes_a_gathering() {
+fn formation_completes_iff_it_has_enough_votes() {
     for protocol in [
         "vote",
         "register",
@@ -55,34 +55,41 @@ fn whatever_a_protocol_decides_by_votes_closes_a_gathering() {
         "pbft",
         "broadcast",
     ] {
-        let mut run = open(&catalog::plain(protocol)).expect("the scenario is valid");
-        let mut seen = Vec::new();
+        let mut run =
+            open(&catalog::default_for_protocol(protocol)).expect("the scenario is valid");
+        let mut outcomes = Vec::new();
         for millis in (0..2_000).step_by(5) {
-            for gathering in gatherings(&mut run, millis) {
-                let enough = gathering.have >= gathering.need;
-                let closed = matches!(gathering.outcome, Outcome::Decided | Outcome::Quorum);
-                assert_eq!(enough, closed, "{protocol} at {millis} ms: {gathering:?}");
-                seen.push(gathering.outcome);
+            for formation in formations_at(&mut run, millis) {
+                let has_quorum = formation.have >= formation.need;
+                let closed = matches!(formation.state, QuorumState::Decided | QuorumState::Reached);
+                assert_eq!(
+                    has_quorum, closed,
+                    "{protocol} at {millis} ms: {formation:?}"
+                );
+                outcomes.push(formation.state);
             }
         }
-        assert!(seen.contains(&Outcome::Decided), "{protocol}: {seen:?}");
+        assert!(
+            outcomes.contains(&QuorumState::Decided),
+            "{protocol}: {outcomes:?}"
+        );
     }
 }
 
 #[test]
-fn quorums_that_contradict_each_other_are_both_there() {
+fn conflicting_quorums_are_both_shown() {
     for (name, shared) in [("majority/2", nodes(&[])), ("liars/1", nodes(&[2]))] {
-        let beat = Place::named(name).and_then(Place::beat);
-        let beat = beat.expect("the lesson step exists");
-        let mut run = open(&beat.run).expect("the scenario is valid");
-        let on = gatherings(&mut run, beat.until.0 / 1_000);
-        let [one, other] = &on[..] else {
-            panic!("{name}: {on:?}");
+        let step = StepIndex::from_name(name).and_then(StepIndex::step);
+        let step = step.expect("the lesson step exists");
+        let mut run = open(&step.run).expect("the scenario is valid");
+        let formations = formations_at(&mut run, step.until.0 / 1_000);
+        let [first, second] = &formations[..] else {
+            panic!("{name}: {formations:?}");
         };
-        assert_eq!(one.members.intersection(other.members), shared, "{name}");
+        assert_eq!(first.members.intersection(second.members), shared, "{name}");
         assert_eq!(
-            (one.outcome, other.outcome),
-            (Outcome::Decided, Outcome::Decided)
+            (first.state, second.state),
+            (QuorumState::Decided, QuorumState::Decided)
         );
     }
 }

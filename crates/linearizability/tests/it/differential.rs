@@ -9,71 +9,74 @@ use todc_utils::linearizability::{WGLChecker, history as todc};
 use todc_utils::specifications::Specification;
 
 use crate::brute_force;
-use crate::random::{Shape, history, wild};
+use crate::random::{HistoryParams, arbitrary_history, simulated_history};
 
-const STEPS: u64 = 1_000_000;
+const MAX_STEPS: u64 = 1_000_000;
 
 pub const MODELS: [Model; 3] = [Model::Register, Model::Cas, Model::Kv];
 
 /// Generates a small history, deriving its model and parameters from the seed.
-pub fn small(number: u64) -> History {
-    if number.is_multiple_of(2) {
-        return wild(MODELS[number as usize % 3], number);
+pub fn small_history(seed: u64) -> History {
+    if seed.is_multiple_of(2) {
+        return arbitrary_history(MODELS[seed as usize % 3], seed);
     }
-    let pick = |salt: u64, from: &[u32]| {
-        let mixed = (number + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15 + 2 * salt) >> 33;
-        from[mixed as usize % from.len()]
+    let pick = |salt: u64, choices: &[u32]| {
+        let mixed = (seed + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15 + 2 * salt) >> 33;
+        choices[mixed as usize % choices.len()]
     };
-    let shape = Shape {
-        model: MODELS[number as usize % 3],
+    let shape = HistoryParams {
+        model: MODELS[seed as usize % 3],
         clients: pick(1, &[2, 3, 4, 5]),
         operations: pick(2, &[3, 5, 7, 9]),
         keys: pick(3, &[1, 1, 1, 2]),
         values: pick(4, &[0, 2, 3, 4]),
-        lost: pick(5, &[0, 0, 15, 40]),
-        silent: pick(6, &[0, 0, 20]),
-        wrong: pick(7, &[0, 1, 3, 5]),
-        reads: pick(8, &[30, 50, 70]),
-        swaps: pick(10, &[0, 1]) == 1,
-        turns: pick(9, &[1, 3, 6]),
+        indeterminate_percent: pick(5, &[0, 0, 15, 40]),
+        unknown_result_percent: pick(6, &[0, 0, 20]),
+        mutations: pick(7, &[0, 1, 3, 5]),
+        read_percent: pick(8, &[30, 50, 70]),
+        string_cas: pick(10, &[0, 1]) == 1,
+        max_delay: pick(9, &[1, 3, 6]),
     };
-    history(shape, number)
+    simulated_history(shape, seed)
 }
 
 /// Runs the checker, validates the witness or violation that it reports, and returns whether the
 /// history is linearizable.
-pub fn ours(history: &History) -> bool {
-    let (history, verdict) = check(history.clone(), STEPS);
+pub fn check_and_validate(history: &History) -> bool {
+    let (history, verdict) = check(history.clone(), MAX_STEPS);
     match verdict {
         CheckResult::Linearizable { order } => {
-            for key in history.by_key() {
-                let must = |i: &&usize| history.operations[**i].returned.is_some();
-                let must: Vec<usize> = key.iter().filter(must).copied().collect();
-                let of_key = |i: &&usize| key.contains(i);
-                let order: Vec<usize> = order.iter().filter(of_key).copied().collect();
-                assert_eq!(history.objection(&order, &must), None);
+            for key_ops in history.by_key() {
+                let required = |i: &&usize| history.operations[**i].returned.is_some();
+                let required: Vec<usize> = key_ops.iter().filter(required).copied().collect();
+                let has_key = |i: &&usize| key_ops.contains(i);
+                let order: Vec<usize> = order.iter().filter(has_key).copied().collect();
+                assert_eq!(history.find_order_error(&order, &required), None);
             }
             let mut latest = i64::MIN;
             for index in order {
                 let operation = &history.operations[index];
                 assert!(
-                    operation.returned.is_none_or(|at| at >= latest),
+                    operation.returned.is_none_or(|time| time >= latest),
                     "the merged order respects real time across keys"
                 );
                 latest = latest.max(operation.call);
             }
             true
         }
-        CheckResult::Broken(broken) => {
-            let blocked = history.operations[broken.blocked];
-            assert!(broken.exact && !broken.longest.contains(&broken.blocked));
-            assert_eq!(history.objection(&broken.longest, &[]), None);
+        CheckResult::NotLinearizable(violation) => {
+            let failed_op = history.operations[violation.failed_op];
+            assert!(violation.exact && !violation.partial_order.contains(&violation.failed_op));
+            assert_eq!(
+                history.find_order_error(&violation.partial_order, &[]),
+                None
+            );
             let returned = history.operations.iter().enumerate().filter(|(_, op)| {
-                op.key == broken.key && op.returned.is_some() && op.returned < blocked.returned
+                op.key == violation.key && op.returned.is_some() && op.returned < failed_op.returned
             });
             for (index, _) in returned {
                 assert!(
-                    broken.longest.contains(&index),
+                    violation.partial_order.contains(&index),
                     "the partial order covers all earlier returns"
                 );
             }
@@ -85,62 +88,70 @@ pub fn ours(history: &History) -> bool {
 
 /// The sequential specification for stateright.
 #[derive(Clone, PartialEq, Eq, Debug, Hash)]
-struct Cell(String);
+struct StaterightSpec(String);
 
 /// An operation and its observed response, with values as strings.
 #[derive(Clone, PartialEq, Eq, Debug, Hash)]
-enum Asked {
+enum TextOp {
     Read(Option<String>),
     Write(String),
     Append(String),
     Cas(String, String, Option<bool>),
 }
 
-impl Asked {
-    fn new(history: &History, action: Action) -> Asked {
-        let text = |value| history.values.spelling(value).to_owned();
+impl TextOp {
+    fn new(history: &History, action: Action) -> TextOp {
+        let text = |value| history.values.text(value).to_owned();
         match action {
-            Action::Read(saw) => Asked::Read(saw.map(text)),
-            Action::Write(value) => Asked::Write(text(value)),
-            Action::Append(tail) => Asked::Append(text(tail)),
-            Action::Cas { from, to, worked } => Asked::Cas(text(from), text(to), worked),
+            Action::Read(observed) => TextOp::Read(observed.map(text)),
+            Action::Write(value) => TextOp::Write(text(value)),
+            Action::Append(suffix) => TextOp::Append(text(suffix)),
+            Action::Cas {
+                from,
+                to,
+                succeeded,
+            } => TextOp::Cas(text(from), text(to), succeeded),
         }
     }
 
     /// Applies the operation and returns whether its response is correct.
     fn apply(&self, cell: &mut String) -> bool {
         match self {
-            Asked::Read(saw) => return saw.as_ref().is_none_or(|saw| saw == cell),
-            Asked::Write(value) => cell.clone_from(value),
-            Asked::Append(tail) => cell.push_str(tail),
-            Asked::Cas(from, to, worked) => {
-                let works = cell == from;
-                if works {
+            TextOp::Read(observed) => {
+                return observed.as_ref().is_none_or(|observed| observed == cell);
+            }
+            TextOp::Write(value) => cell.clone_from(value),
+            TextOp::Append(suffix) => cell.push_str(suffix),
+            TextOp::Cas(from, to, succeeded) => {
+                let matches = cell == from;
+                if matches {
                     cell.clone_from(to);
                 }
-                return worked.is_none_or(|worked| worked == works);
+                return succeeded.is_none_or(|succeeded| succeeded == matches);
             }
         }
         true
     }
 }
 
-impl SequentialSpec for Cell {
-    type Op = Asked;
+impl SequentialSpec for StaterightSpec {
+    type Op = TextOp;
     type Ret = bool;
 
-    fn invoke(&mut self, asked: &Asked) -> bool {
-        asked.apply(&mut self.0)
+    fn invoke(&mut self, text_op: &TextOp) -> bool {
+        text_op.apply(&mut self.0)
     }
 }
 
 /// Returns the calls and returns as sorted `(time, is_return, index)` tuples. At equal times, calls
 /// come first.
-pub fn events(history: &History, key: &[usize]) -> Vec<(i64, bool, usize)> {
-    let operations = key.iter().map(|&index| (index, &history.operations[index]));
+pub fn events(history: &History, key_ops: &[usize]) -> Vec<(i64, bool, usize)> {
+    let operations = key_ops
+        .iter()
+        .map(|&index| (index, &history.operations[index]));
     let mut events: Vec<(i64, bool, usize)> = operations
         .flat_map(|(index, op)| {
-            let returned = op.returned.map(|at| (at, true, index));
+            let returned = op.returned.map(|time| (time, true, index));
             [(op.call, false, index)].into_iter().chain(returned)
         })
         .collect();
@@ -148,10 +159,10 @@ pub fn events(history: &History, key: &[usize]) -> Vec<(i64, bool, usize)> {
     events
 }
 
-fn stateright_agrees(history: &History, key: &[usize]) -> bool {
-    let first = Cell(history.model.initial().to_owned());
-    let mut tester = LinearizabilityTester::new(first);
-    for (_, is_return, index) in events(history, key) {
+fn stateright_accepts(history: &History, key_ops: &[usize]) -> bool {
+    let initial = StaterightSpec(history.model.initial().to_owned());
+    let mut tester = LinearizabilityTester::new(initial);
+    for (_, is_return, index) in events(history, key_ops) {
         // Use one thread per operation, since one that never returns would block its client's
         // thread.
         if is_return {
@@ -159,9 +170,9 @@ fn stateright_agrees(history: &History, key: &[usize]) -> bool {
                 .on_return(index, true)
                 .expect("the operation was invoked");
         } else {
-            let asked = Asked::new(history, history.operations[index].as_known());
+            let text_op = TextOp::new(history, history.operations[index].known_action());
             tester
-                .on_invoke(index, asked)
+                .on_invoke(index, text_op)
                 .expect("each operation is invoked once");
         }
     }
@@ -169,157 +180,160 @@ fn stateright_agrees(history: &History, key: &[usize]) -> bool {
 }
 
 /// The sequential specification for todc-utils.
-struct Kept;
+struct TodcSpec;
 
-impl Specification for Kept {
+impl Specification for TodcSpec {
     type State = String;
-    type Operation = Asked;
+    type Operation = TextOp;
 
     fn init() -> String {
         "overwritten by the initial write".to_owned()
     }
 
-    fn apply(asked: &Asked, state: &String) -> (bool, String) {
+    fn apply(text_op: &TextOp, state: &String) -> (bool, String) {
         let mut state = state.clone();
-        (asked.apply(&mut state), state)
+        (text_op.apply(&mut state), state)
     }
 }
 
 /// Checks one key with todc-utils. It requires every operation to return, so this tries each subset
 /// of the indeterminate operations, giving them a return after all others.
-fn todc_agrees(history: &History, key: &[usize]) -> bool {
-    let events = events(history, key);
-    let lost: Vec<usize> = key
+fn todc_accepts(history: &History, key_ops: &[usize]) -> bool {
+    let events = events(history, key_ops);
+    let indeterminate: Vec<usize> = key_ops
         .iter()
         .copied()
         .filter(|&index| history.operations[index].returned.is_none())
         .collect();
-    (0u32..1 << lost.len()).any(|combination| {
-        let kept = |index: usize| {
-            let at = lost.iter().position(|&other| other == index);
-            at.is_none_or(|at| combination >> at & 1 == 1)
+    (0u32..1 << indeterminate.len()).any(|subset| {
+        let is_included = |index: usize| {
+            let position = indeterminate.iter().position(|&other| other == index);
+            position.is_none_or(|position| subset >> position & 1 == 1)
         };
-        let first = Asked::Write(history.model.initial().to_owned());
+        let initial = TextOp::Write(history.model.initial().to_owned());
         let mut actions = vec![
-            (0, todc::Action::Call(first.clone())),
-            (0, todc::Action::Response(first)),
+            (0, todc::Action::Call(initial.clone())),
+            (0, todc::Action::Response(initial)),
         ];
-        let asked = |index: usize| Asked::new(history, history.operations[index].as_known());
-        for &(_, is_return, index) in events.iter().filter(|(.., index)| kept(*index)) {
+        let text_op = |index: usize| TextOp::new(history, history.operations[index].known_action());
+        for &(_, is_return, index) in events.iter().filter(|(.., index)| is_included(*index)) {
             let action = match is_return {
-                true => todc::Action::Response(asked(index)),
-                false => todc::Action::Call(asked(index)),
+                true => todc::Action::Response(text_op(index)),
+                false => todc::Action::Call(text_op(index)),
             };
             actions.push((index + 1, action));
         }
-        for &index in lost.iter().filter(|&&index| kept(index)) {
-            actions.push((index + 1, todc::Action::Response(asked(index))));
+        for &index in indeterminate.iter().filter(|&&index| is_included(index)) {
+            actions.push((index + 1, todc::Action::Response(text_op(index))));
         }
-        WGLChecker::<Kept>::is_linearizable(todc::History::from_actions(actions))
+        WGLChecker::<TodcSpec>::is_linearizable(todc::History::from_actions(actions))
     })
 }
 
 #[test]
 fn verdicts_match_brute_force_stateright_and_todc() {
-    let (mut yes, mut no) = ([0; 3], [0; 3]);
+    let (mut accepted, mut rejected) = ([0; 3], [0; 3]);
     let seeds = tier::seeds(2_000, 10_000);
     let minimum = seeds.len() / 20;
-    for number in seeds {
-        let history = small(number);
-        let verdict = ours(&history);
-        let say = |who| {
+    for seed in seeds {
+        let history = small_history(seed);
+        let verdict = check_and_validate(&history);
+        let mismatch_message = |oracle| {
             format!(
-                "{who} differs on history {number}:\n{}",
-                brute_force::show(&history)
+                "{oracle} differs on history {seed}:\n{}",
+                brute_force::format_history(&history)
             )
         };
         assert_eq!(
             verdict,
-            brute_force::explains(&history),
+            brute_force::is_linearizable(&history),
             "{}",
-            say("brute force")
+            mismatch_message("brute force")
         );
         let keys = history.by_key();
-        let stateright = keys.iter().all(|key| stateright_agrees(&history, key));
-        assert_eq!(verdict, stateright, "{}", say("stateright"));
-        let todc = keys.iter().all(|key| todc_agrees(&history, key));
-        assert_eq!(verdict, todc, "{}", say("todc-utils"));
+        let stateright = keys.iter().all(|key| stateright_accepts(&history, key));
+        assert_eq!(verdict, stateright, "{}", mismatch_message("stateright"));
+        let todc = keys.iter().all(|key| todc_accepts(&history, key));
+        assert_eq!(verdict, todc, "{}", mismatch_message("todc-utils"));
         match verdict {
-            true => yes[number as usize % 3] += 1,
-            false => no[number as usize % 3] += 1,
+            true => accepted[seed as usize % 3] += 1,
+            false => rejected[seed as usize % 3] += 1,
         }
     }
-    println!("linearizable {yes:?}, not {no:?}");
-    let enough = yes.iter().chain(&no).all(|&count| count > minimum);
+    println!("linearizable {accepted:?}, not {rejected:?}");
+    let is_balanced = accepted
+        .iter()
+        .chain(&rejected)
+        .all(|&count| count > minimum);
     assert!(
-        enough,
-        "too few histories of one verdict: linearizable {yes:?}, not {no:?}"
+        is_balanced,
+        "too few histories of one verdict: linearizable {accepted:?}, not {rejected:?}"
     );
 }
 
 #[test]
-fn sequential_consistency_is_judged_as_stateright_does() {
-    let (mut yes, mut no) = (0, 0);
+fn sequential_consistency_matches_stateright() {
+    let (mut accepted, mut rejected) = (0, 0);
     let seeds = tier::seeds(1_000, 3_000);
     let minimum = seeds.len() as u32 / 6;
-    for number in seeds {
-        let shape = Shape {
-            model: MODELS[number as usize % 3],
-            clients: 2 + number as u32 / 3 % 2,
+    for seed in seeds {
+        let shape = HistoryParams {
+            model: MODELS[seed as usize % 3],
+            clients: 2 + seed as u32 / 3 % 2,
             operations: 6,
             keys: 1,
             values: 3,
-            lost: 0,
-            silent: 0,
-            wrong: 3,
-            reads: 50,
-            swaps: number % 2 == 1,
-            turns: 3,
+            indeterminate_percent: 0,
+            unknown_result_percent: 0,
+            mutations: 3,
+            read_percent: 50,
+            string_cas: seed % 2 == 1,
+            max_delay: 3,
         };
-        let history = history(shape, number);
-        let first = Cell(history.model.initial().to_owned());
-        let mut tester = SequentialConsistencyTester::new(first);
+        let history = simulated_history(shape, seed);
+        let initial = StaterightSpec(history.model.initial().to_owned());
+        let mut tester = SequentialConsistencyTester::new(initial);
         // Only each client's program order matters.
         for operation in &history.operations {
-            let asked = Asked::new(&history, operation.as_known());
-            let called = tester.on_invoke(operation.client, asked).map(|_| ());
+            let text_op = TextOp::new(&history, operation.known_action());
+            let called = tester.on_invoke(operation.client, text_op).map(|_| ());
             called.expect("the client has no open operation");
             let answered = tester.on_return(operation.client, true).map(|_| ());
             answered.expect("the operation was invoked");
         }
-        let ours = match sequential::check(&history, 100_000) {
-            sequential::Sequential::Consistent(_) => true,
-            sequential::Sequential::Inconsistent => false,
-            sequential::Sequential::Undecided => {
+        let consistent = match sequential::check(&history, 100_000) {
+            sequential::SequentialResult::Consistent(_) => true,
+            sequential::SequentialResult::Inconsistent => false,
+            sequential::SequentialResult::Undecided => {
                 panic!("a small history exhausted the state limit")
             }
         };
         assert_eq!(
-            ours,
+            consistent,
             tester.is_consistent(),
-            "{number}:\n{}",
-            brute_force::show(&history)
+            "{seed}:\n{}",
+            brute_force::format_history(&history)
         );
-        yes += u32::from(ours);
-        no += u32::from(!ours);
+        accepted += u32::from(consistent);
+        rejected += u32::from(!consistent);
     }
-    println!("consistent {yes}, not {no}");
+    println!("consistent {accepted}, not {rejected}");
     assert!(
-        yes > minimum && no > minimum,
-        "too few histories of one verdict: consistent {yes}, not {no}"
+        accepted > minimum && rejected > minimum,
+        "too few histories of one verdict: consistent {accepted}, not {rejected}"
     );
 }
 
 #[test]
 #[ignore = "soak"]
 fn verdicts_match_brute_force_on_many_histories() {
-    for number in tier::seeds(10_000, 1_000_000) {
-        let history = small(number);
+    for seed in tier::seeds(10_000, 1_000_000) {
+        let history = small_history(seed);
         assert_eq!(
-            ours(&history),
-            brute_force::explains(&history),
-            "{number}:\n{}",
-            brute_force::show(&history)
+            check_and_validate(&history),
+            brute_force::is_linearizable(&history),
+            "{seed}:\n{}",
+            brute_force::format_history(&history)
         );
     }
 }

@@ -1,62 +1,65 @@
 //! Small handwritten histories with known results.
 
-use quorate_linearizability::{CheckResult, Clash, Model, check, jsonl};
+use quorate_linearizability::{CheckResult, Conflict, Model, check, jsonl};
 
-/// Checks a history and asserts that it first fails at the 1-based line `blocked`, or is
+/// Checks a history and asserts that it first fails at the 1-based line `failed_op`, or is
 /// linearizable if that is `None`. Returns the reported conflict.
 ///
 /// Each line has the form `client op argument call..return`. A return of `?` is an unknown outcome,
 /// and a read of `_` is an unknown result. A compare-and-set takes two values and then the word
 /// "worked" or "failed".
-fn check_it(model: Model, lines: &str, blocked: Option<usize>) -> Option<Clash> {
+fn assert_result(model: Model, lines: &str, failing_line: Option<usize>) -> Option<Conflict> {
     let text: String = lines
         .lines()
         .filter(|line| !line.trim().is_empty())
         .map(to_json)
         .collect();
-    let read = jsonl::read(text.as_bytes(), model).expect("the test history is valid");
-    match (check(read.history, 1_000_000).1, blocked) {
+    let file = jsonl::parse(text.as_bytes(), model).expect("the test history is valid");
+    match (check(file.history, 1_000_000).1, failing_line) {
         (CheckResult::Linearizable { .. }, None) => None,
-        (CheckResult::Broken(broken), Some(line)) => {
-            assert_eq!(read.lines[broken.blocked], line, "{lines}");
-            Some(broken.clash)
+        (CheckResult::NotLinearizable(violation), Some(line)) => {
+            assert_eq!(file.lines[violation.failed_op], line, "{lines}");
+            Some(violation.conflict)
         }
         (verdict, _) => panic!("{verdict:?} in\n{lines}"),
     }
 }
 
 fn to_json(line: &str) -> String {
-    let words: Vec<&str> = line.split_whitespace().collect();
-    let (client, op, time) = (words[0], words[1], words[words.len() - 1]);
+    let tokens: Vec<&str> = line.split_whitespace().collect();
+    let (client, op, time) = (tokens[0], tokens[1], tokens[tokens.len() - 1]);
     let (call, returned) = time
         .split_once("..")
         .expect("the interval has the form call..return");
     let returned = if returned == "?" { "null" } else { returned };
-    let said = match (op, words[2]) {
+    let fields = match (op, tokens[2]) {
         ("read", "_") => String::new(),
-        ("read", saw) => format!(r#","result":{saw}"#),
+        ("read", observed) => format!(r#","result":{observed}"#),
         ("cas", from) => format!(
             r#","arg":[{from},{}],"result":{}"#,
-            words[3],
-            words[4] != "failed"
+            tokens[3],
+            tokens[4] != "failed"
         ),
         (_, arg) => format!(r#","arg":{arg}"#),
     };
     format!(
-        "{{\"client\":\"{client}\",\"op\":\"{op}\"{said},\"call\":{call},\"return\":{returned}}}\n"
+        "{{\"client\":\"{client}\",\"op\":\"{op}\"{fields},\"call\":{call},\"return\":{returned}}}\n"
     )
 }
 
 #[test]
-fn a_register() {
-    let check = |lines, blocked| check_it(Model::Register, lines, blocked);
+fn register_reads_need_a_preceding_or_concurrent_write() {
+    let check = |lines, failing_line| assert_result(Model::Register, lines, failing_line);
     check("", None);
     check("A read null 1..2", None);
     check("A write 1 1..2\n B read 1 3..4", None);
     let unwritten = check("A read 1 1..2", Some(1));
-    assert!(matches!(unwritten, Some(Clash::NeverWritten { .. })));
+    assert!(matches!(unwritten, Some(Conflict::NeverWritten { .. })));
     let early = check("A read 1 1..2\n B write 1 3..4", Some(1));
-    assert!(matches!(early, Some(Clash::NotYetWritten { write: 1, .. })));
+    assert!(matches!(
+        early,
+        Some(Conflict::NotYetWritten { write: 1, .. })
+    ));
     // A return and a call with the same timestamp are concurrent.
     check("A read 1 1..3\n B write 1 3..4", None);
     check(
@@ -66,25 +69,25 @@ fn a_register() {
 }
 
 #[test]
-fn what_was_read_stays_read() {
-    let check = |lines, blocked| check_it(Model::Register, lines, blocked);
+fn old_value_after_new_value_is_a_stale_read() {
+    let check = |lines, failing_line| assert_result(Model::Register, lines, failing_line);
     let lines = "
         A write 4 0..1
         A write 7 2..30
         B read 7 10..15
         C read 4 16..20";
-    let clash = check(lines, Some(4));
-    let Some(Clash::Stale {
-        seen,
-        before,
-        after,
+    let conflict = check(lines, Some(4));
+    let Some(Conflict::StaleRead {
+        newer_op,
+        old_value_op,
+        new_value_op,
         ..
-    }) = clash
+    }) = conflict
     else {
-        panic!("{clash:?}");
+        panic!("{conflict:?}");
     };
     assert_eq!(
-        (seen, before, after),
+        (newer_op, old_value_op, new_value_op),
         (2, 0, 2),
         "4 was written before 7 was read"
     );
@@ -96,7 +99,7 @@ fn what_was_read_stays_read() {
 }
 
 #[test]
-fn three_writes_in_the_reverse_order_of_their_calls() {
+fn concurrent_writes_can_take_effect_in_reverse_call_order() {
     let lines = "
         A write 1 0..100
         B write 2 1..101
@@ -104,8 +107,8 @@ fn three_writes_in_the_reverse_order_of_their_calls() {
         D read 3 10..11
         D read 2 12..13
         D read 1 14..15";
-    check_it(Model::Register, lines, None);
-    check_it(
+    assert_result(Model::Register, lines, None);
+    assert_result(
         Model::Register,
         &format!("{lines}\n D read 3 16..17"),
         Some(7),
@@ -113,8 +116,8 @@ fn three_writes_in_the_reverse_order_of_their_calls() {
 }
 
 #[test]
-fn an_unknown_outcome_may_come_late_or_never() {
-    let check = |lines, blocked| check_it(Model::Register, lines, blocked);
+fn indeterminate_write_takes_effect_late_or_never() {
+    let check = |lines, failing_line| assert_result(Model::Register, lines, failing_line);
     check("A write 1 0..?\n B read null 5..6\n B read 1 7..8", None);
     check("A write 1 0..?\n B read null 5..6\n B read null 7..8", None);
     check("A write 1 0..?\n B read 1 5..6\n B read null 7..8", Some(3));
@@ -124,9 +127,9 @@ fn an_unknown_outcome_may_come_late_or_never() {
 }
 
 #[test]
-fn a_write_hidden_behind_the_same_value() {
+fn write_can_be_hidden_before_rewrite_of_current_value() {
     // The write of 1 can only be unobserved if it directly precedes the write of null.
-    check_it(
+    assert_result(
         Model::Register,
         "A write null 1..5\n B write 1 2..9\n C read null 5..11\n D read null 12..14",
         None,
@@ -134,8 +137,8 @@ fn a_write_hidden_behind_the_same_value() {
 }
 
 #[test]
-fn compare_and_set() {
-    let check = |lines, blocked| check_it(Model::Cas, lines, blocked);
+fn compare_and_set_results_must_match_state() {
+    let check = |lines, failing_line| assert_result(Model::Cas, lines, failing_line);
     check(
         "A cas null 1 worked 0..1\n B cas 1 2 worked 2..3\n C read 2 4..5",
         None,
@@ -145,7 +148,7 @@ fn compare_and_set() {
         Some(3),
     );
     assert!(
-        matches!(twice, Some(Clash::TakenTwice { other: 1, .. })),
+        matches!(twice, Some(Conflict::SwappedTwice { other: 1, .. })),
         "{twice:?}"
     );
     check(
@@ -169,8 +172,8 @@ fn compare_and_set() {
 }
 
 #[test]
-fn strings_that_are_appended_to() {
-    let check = |lines, blocked| check_it(Model::Kv, lines, blocked);
+fn appends_must_respect_real_time_order() {
+    let check = |lines, failing_line| assert_result(Model::Kv, lines, failing_line);
     check(
         "A read \"\" 0..1\n A append \"a\" 2..3\n B append \"b\" 4..5\n A read \"ab\" 6..7",
         None,
@@ -215,20 +218,20 @@ fn strings_that_are_appended_to() {
 }
 
 #[test]
-fn keys_are_apart_and_values_compare_by_structure() {
+fn keys_are_independent_and_values_compare_structurally() {
     let lines = r#"
         {"client":1,"op":"write","key":"x","arg":{"a":1,"b":[2.0,null]},"call":0,"return":1}
         {"client":1,"op":"read","key":"x","result":{"b":[2,null],"a":1.0},"call":2,"return":3}
         {"client":1,"op":"read","key":"y","result":null,"call":2,"return":3}
         {"client":1,"op":"read","key":null,"result":null,"call":2,"return":3}
         {"client":1,"op":"read","result":null,"call":2,"return":3}"#;
-    let read = jsonl::read(lines.as_bytes(), Model::Register).expect("the test history is valid");
+    let file = jsonl::parse(lines.as_bytes(), Model::Register).expect("the test history is valid");
     assert_eq!(
-        read.keys.len(),
+        file.keys.len(),
         3,
         "a missing key and a null key are the same"
     );
-    let verdict = check(read.history, 1_000).1;
+    let verdict = check(file.history, 1_000).1;
     assert!(
         matches!(verdict, CheckResult::Linearizable { .. }),
         "{verdict:?}"
@@ -236,22 +239,28 @@ fn keys_are_apart_and_values_compare_by_structure() {
 }
 
 #[test]
-fn time_is_what_tells_the_two_questions_apart() {
-    use quorate_linearizability::sequential::{Sequential, check};
+fn sequential_consistency_ignores_real_time() {
+    use quorate_linearizability::sequential::{SequentialResult, check};
     let sequential = |lines: &str| {
         let text: String = lines.lines().map(to_json).collect();
-        let read =
-            jsonl::read(text.as_bytes(), Model::Register).expect("the test history is valid");
-        check(&read.history, 10_000)
+        let file =
+            jsonl::parse(text.as_bytes(), Model::Register).expect("the test history is valid");
+        check(&file.history, 10_000)
     };
     // A stale read only violates real-time order.
     let stale = "A write 1 0..1\nA write 2 2..3\nB read 1 4..5\nB read 2 6..7";
-    check_it(Model::Register, stale, Some(3));
-    assert_eq!(sequential(stale), Sequential::Consistent(vec![0, 2, 1, 3]));
-    let torn = "A write 1 0..1\nA write 2 2..3\nB read 2 4..5\nB read 1 6..7";
-    assert_eq!(sequential(torn), Sequential::Inconsistent);
-    let lost = "A write 1 0..?\nA write 2 2..3\nB read 2 4..5\nB read 1 6..7";
-    assert_eq!(sequential(lost), Sequential::Inconsistent);
-    let kept = "A write 1 0..?\nC write 2 2..3\nB read 2 4..5\nB read 1 6..7";
-    assert!(matches!(sequential(kept), Sequential::Consistent(_)));
+    assert_result(Model::Register, stale, Some(3));
+    assert_eq!(
+        sequential(stale),
+        SequentialResult::Consistent(vec![0, 2, 1, 3])
+    );
+    let reordered = "A write 1 0..1\nA write 2 2..3\nB read 2 4..5\nB read 1 6..7";
+    assert_eq!(sequential(reordered), SequentialResult::Inconsistent);
+    let indeterminate = "A write 1 0..?\nA write 2 2..3\nB read 2 4..5\nB read 1 6..7";
+    assert_eq!(sequential(indeterminate), SequentialResult::Inconsistent);
+    let separate_writers = "A write 1 0..?\nC write 2 2..3\nB read 2 4..5\nB read 1 6..7";
+    assert!(matches!(
+        sequential(separate_writers),
+        SequentialResult::Consistent(_)
+    ));
 }

@@ -8,15 +8,21 @@ use quorate_test_support::tier;
 const MODELS: [Model; 3] = [Model::Register, Model::Cas, Model::Kv];
 
 #[test]
-fn what_is_wrong_is_said_with_its_line() {
-    let good = r#"{"client":1,"op":"read","result":null,"call":1,"return":2}"#;
-    let check = |model, bad: &str, named: &str| {
-        let text = format!("{good}\n\n{bad}\n{good}\n");
-        let error = jsonl::read(text.as_bytes(), model).expect_err(bad);
-        assert_eq!(error.line, 3, "{bad}: {}", error.kind);
-        assert!(error.to_string().contains(named), "{bad}: {}", error.kind);
+fn errors_report_line_and_cause() {
+    let valid_line = r#"{"client":1,"op":"read","result":null,"call":1,"return":2}"#;
+    let check = |model, invalid_line: &str, expected_fragment: &str| {
+        let text = format!("{valid_line}\n\n{invalid_line}\n{valid_line}\n");
+        let error = jsonl::parse(text.as_bytes(), model).expect_err(invalid_line);
+        assert_eq!(error.line, 3, "{invalid_line}: {}", error.kind);
+        assert!(
+            error.to_string().contains(expected_fragment),
+            "{invalid_line}: {}",
+            error.kind
+        );
     };
-    let register = |bad: &str, named: &str| check(Model::Register, bad, named);
+    let register = |invalid_line: &str, expected_fragment: &str| {
+        check(Model::Register, invalid_line, expected_fragment)
+    };
     register("{", "EOF");
     register("[]", "object");
     register(r#"[1,"read",null,null,null,1,2]"#, "object");
@@ -78,7 +84,9 @@ fn what_is_wrong_is_said_with_its_line() {
         &format!(r#"{{"client":1,"op":"{}"}}"#, "x".repeat(2 << 20)),
         "longer",
     );
-    let cas = |bad: &str, named: &str| check(Model::Cas, bad, named);
+    let cas = |invalid_line: &str, expected_fragment: &str| {
+        check(Model::Cas, invalid_line, expected_fragment)
+    };
     cas(
         r#"{"client":1,"op":"cas","arg":[1],"call":1,"return":2}"#,
         "[from, to]",
@@ -99,7 +107,9 @@ fn what_is_wrong_is_said_with_its_line() {
         r#"{"client":1,"op":"append","arg":"a","call":1,"return":2}"#,
         "cas",
     );
-    let kv = |bad: &str, named: &str| check(Model::Kv, bad, named);
+    let kv = |invalid_line: &str, expected_fragment: &str| {
+        check(Model::Kv, invalid_line, expected_fragment)
+    };
     kv(
         r#"{"client":1,"op":"write","arg":1,"call":1,"return":2}"#,
         "strings",
@@ -115,9 +125,9 @@ fn what_is_wrong_is_said_with_its_line() {
 }
 
 #[test]
-fn bytes_that_are_no_text_are_refused() {
+fn invalid_utf8_is_rejected() {
     let error =
-        jsonl::read(b"\n{\"client\":\"\xff\"}", Model::Kv).expect_err("invalid UTF-8 is rejected");
+        jsonl::parse(b"\n{\"client\":\"\xff\"}", Model::Kv).expect_err("invalid UTF-8 is rejected");
     assert_eq!(error.line, 2);
 }
 
@@ -146,8 +156,8 @@ fn line() -> impl Strategy<Value = String> {
         1 => Just("\"dance\""), 1 => Just("7"),
     ];
     let time = prop_oneof![
-        8 => (-9i64..9).prop_map(|at| at.to_string()),
-        1 => any::<i64>().prop_map(|at| at.to_string()),
+        8 => (-9i64..9).prop_map(|time| time.to_string()),
+        1 => any::<i64>().prop_map(|time| time.to_string()),
         1 => Just("null".to_owned()),
     ];
     let key = prop_oneof![
@@ -157,13 +167,13 @@ fn line() -> impl Strategy<Value = String> {
         Just("\"key\":3,")
     ];
     let rest = (value.clone(), value, 0..4u8, time.clone(), time, key);
-    (op, rest).prop_map(|(op, (arg, result, which, call, returned, key))| {
-        let arg = if which & 1 == 1 {
+    (op, rest).prop_map(|(op, (arg, result, field_mask, call, returned, key))| {
+        let arg = if field_mask & 1 == 1 {
             format!("\"arg\":{arg},")
         } else {
             String::new()
         };
-        let result = if which & 2 == 2 {
+        let result = if field_mask & 2 == 2 {
             format!("\"result\":{result},")
         } else {
             String::new()
@@ -176,16 +186,16 @@ fn line() -> impl Strategy<Value = String> {
 
 /// Parses the input with every model and checks it where that succeeds. Returns whether any model
 /// accepted it.
-fn read_and_check(bytes: &[u8]) -> bool {
-    let mut any = false;
+fn parse_and_check(bytes: &[u8]) -> bool {
+    let mut parsed = false;
     for model in MODELS {
-        if let Ok(read) = jsonl::read(bytes, model) {
-            assert_eq!(read.lines.len(), read.history.operations.len());
-            let _verdict = check(read.history, 10_000);
-            any = true;
+        if let Ok(file) = jsonl::parse(bytes, model) {
+            assert_eq!(file.lines.len(), file.history.operations.len());
+            let _verdict = check(file.history, 10_000);
+            parsed = true;
         }
     }
-    any
+    parsed
 }
 
 #[test]
@@ -194,20 +204,20 @@ fn malformed_input_never_panics() {
     let lines = proptest::collection::vec(line(), 0..5);
     proptest!(config(), |(lines in lines, cut in any::<usize>(), byte in any::<u8>())| {
         let mut text = lines.join("\n").into_bytes();
-        read_and_check(&text);
+        parse_and_check(&text);
         // Also try each line alone, so that one invalid line does not mask the others.
         for line in &lines {
-            read_and_check(line.as_bytes());
+            parse_and_check(line.as_bytes());
         }
         if !text.is_empty() {
-            let at = cut % text.len();
-            text[at] = byte;
-            read_and_check(&text);
-            text.truncate(at);
-            read_and_check(&text);
+            let position = cut % text.len();
+            text[position] = byte;
+            parse_and_check(&text);
+            text.truncate(position);
+            parse_and_check(&text);
         }
     });
     proptest!(config(), |(bytes in proptest::collection::vec(any::<u8>(), 0..200))| {
-        read_and_check(&bytes);
+        parse_and_check(&bytes);
     });
 }

@@ -1,126 +1,141 @@
 //! Tests that the incremental checker agrees with the batch checker.
 
-use quorate_linearizability::incremental::{KeyState, Live};
+use quorate_linearizability::incremental::{IncrementalChecker, KeyStatus};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation, check};
 use quorate_test_support::tier;
 
 use crate::brute_force;
-use crate::differential::{events, small};
+use crate::differential::{events, small_history};
 
 /// Feeds a history to the incremental checker and compares it with the batch checker after each
 /// response. Indeterminate operations are abandoned a few events after their call. Returns whether
 /// the whole history is linearizable.
-fn follow(history: &History, number: u64) -> bool {
-    let all: Vec<usize> = (0..history.operations.len()).collect();
-    let events = events(history, &all);
-    let mut live = Live::new(history.model, 1_000_000);
-    let mut tickets = vec![0; all.len()];
-    let mut lost: Vec<(usize, usize)> = Vec::new();
-    let action = |live: &mut Live, operation: &Operation| {
+fn check_incrementally(history: &History, seed: u64) -> bool {
+    let indices: Vec<usize> = (0..history.operations.len()).collect();
+    let events = events(history, &indices);
+    let mut checker = IncrementalChecker::new(history.model, 1_000_000);
+    let mut op_ids = vec![0; indices.len()];
+    let mut to_abandon: Vec<(usize, usize)> = Vec::new();
+    let action = |checker: &mut IncrementalChecker, operation: &Operation| {
         use quorate_linearizability::Action::{Append, Cas, Read, Write};
-        let mut value = |value| live.value(history.values.spelling(value));
+        let mut value = |value| checker.intern(history.values.text(value));
         match operation.action {
-            Read(saw) => Read(saw.map(value)),
+            Read(observed) => Read(observed.map(value)),
             Write(written) => Write(value(written)),
-            Append(tail) => Append(value(tail)),
-            Cas { from, to, worked } => Cas {
+            Append(suffix) => Append(value(suffix)),
+            Cas {
+                from,
+                to,
+                succeeded,
+            } => Cas {
                 from: value(from),
                 to: value(to),
-                worked,
+                succeeded,
             },
         }
     };
-    for (at, (_, is_return, index)) in events.into_iter().enumerate() {
+    for (event_index, (_, is_return, index)) in events.into_iter().enumerate() {
         let operation = &history.operations[index];
-        let action = action(&mut live, operation);
+        let action = action(&mut checker, operation);
         if is_return {
-            live.answer(tickets[index], action);
-            let (_, verdict) = check(live.history().clone(), 1_000_000);
+            checker.record_response(op_ids[index], action);
+            let (_, verdict) = check(checker.history().clone(), 1_000_000);
             let keys = history.operations.iter().map(|operation| operation.key);
             let violated = keys
                 .clone()
-                .any(|key| *live.standing(key) != KeyState::Fine);
+                .any(|key| *checker.status(key) != KeyStatus::Linearizable);
             let expected = !matches!(verdict, CheckResult::Linearizable { .. });
             assert_eq!(
                 violated,
                 expected,
-                "{number}, event {at}:\n{}",
-                brute_force::show(history)
+                "{seed}, event {event_index}:\n{}",
+                brute_force::format_history(history)
             );
-            if let (CheckResult::Broken(broken), KeyState::Broken { blocked, clash }) =
-                (verdict, live.standing(operation.key))
+            if let (
+                CheckResult::NotLinearizable(violation),
+                KeyStatus::NotLinearizable {
+                    failed_op,
+                    conflict,
+                },
+            ) = (verdict, checker.status(operation.key))
             {
                 // Later calls can change the explanation, so only compare it when the violation is
                 // first reported. Skip histories with compare-and-set, whose explanations can
                 // depend on the results of open operations.
-                let cas = |op: &Operation| matches!(op.action, Action::Cas { .. });
-                let known = history.operations.iter().any(cas);
-                if *blocked == tickets[index] && broken.key == operation.key && !known {
-                    assert_eq!((*blocked, clash), (broken.blocked, &broken.clash));
+                let is_cas = |op: &Operation| matches!(op.action, Action::Cas { .. });
+                let has_cas = history.operations.iter().any(is_cas);
+                if *failed_op == op_ids[index] && violation.key == operation.key && !has_cas {
+                    assert_eq!(
+                        (*failed_op, conflict),
+                        (violation.failed_op, &violation.conflict)
+                    );
                 }
             }
         } else {
-            tickets[index] = live.call(operation.client, operation.key, action);
+            op_ids[index] = checker.record_call(operation.client, operation.key, action);
             if operation.returned.is_none() {
-                lost.push((at + number as usize % 4, tickets[index]));
+                to_abandon.push((event_index + seed as usize % 4, op_ids[index]));
             }
         }
-        lost.retain(|&(due, ticket)| {
-            if due <= at {
-                live.give_up(ticket);
+        to_abandon.retain(|&(due, op_id)| {
+            if due <= event_index {
+                checker.abandon(op_id);
             }
-            due > at
+            due > event_index
         });
     }
     let mut keys = history.operations.iter().map(|operation| operation.key);
-    keys.all(|key| *live.standing(key) == KeyState::Fine)
+    keys.all(|key| *checker.status(key) == KeyStatus::Linearizable)
 }
 
 #[test]
-fn live_and_afterwards_agree() {
-    let (mut yes, mut no) = (0, 0);
+fn incremental_and_batch_checkers_agree() {
+    let (mut accepted, mut rejected) = (0, 0);
     let seeds = tier::seeds(2_000, 6_000);
     let minimum = seeds.len() / 6;
-    for number in seeds {
-        match follow(&small(number), number) {
-            true => yes += 1,
-            false => no += 1,
+    for seed in seeds {
+        match check_incrementally(&small_history(seed), seed) {
+            true => accepted += 1,
+            false => rejected += 1,
         }
     }
-    println!("linearizable {yes}, not {no}");
+    println!("linearizable {accepted}, not {rejected}");
     assert!(
-        yes > minimum && no > minimum,
-        "too few histories of one verdict: linearizable {yes}, not {no}"
+        accepted > minimum && rejected > minimum,
+        "too few histories of one verdict: linearizable {accepted}, not {rejected}"
     );
 }
 
 #[test]
-fn a_long_run_costs_no_more_than_its_busy_stretches() {
+fn completed_operations_are_dropped_at_each_cut() {
     use quorate_linearizability::Action::{Read, Write};
-    let mut live = Live::new(Model::Register, 100_000);
-    let lost = live.value("-1");
-    let ticket = live.call(9, 0, Write(lost));
-    live.give_up(ticket);
+    let mut checker = IncrementalChecker::new(Model::Register, 100_000);
+    let abandoned_value = checker.intern("-1");
+    let op_id = checker.record_call(9, 0, Write(abandoned_value));
+    checker.abandon(op_id);
     for round in 0..500 {
-        let values = [2 * round, 2 * round + 1].map(|n| live.value(&n.to_string()));
-        let tickets = values.map(|value| live.call(0, 0, Write(value)));
-        for (ticket, value) in tickets.into_iter().zip(values) {
-            live.answer(ticket, Write(value));
+        let values = [2 * round, 2 * round + 1].map(|n| checker.intern(&n.to_string()));
+        let op_ids = values.map(|value| checker.record_call(0, 0, Write(value)));
+        for (op_id, value) in op_ids.into_iter().zip(values) {
+            checker.record_response(op_id, Write(value));
         }
-        assert!(live.stretch(0) <= 1, "only the abandoned write remains");
-        let read = live.call(1, 0, Read(None));
-        let saw = if round == 499 {
-            lost
+        assert!(
+            checker.window_len(0) <= 1,
+            "only the abandoned write remains"
+        );
+        let read = checker.record_call(1, 0, Read(None));
+        let observed = if round == 499 {
+            abandoned_value
         } else {
             values[round % 2]
         };
         assert_eq!(
-            *live.answer(read, Read(Some(saw))),
-            KeyState::Fine,
+            *checker.record_response(read, Read(Some(observed))),
+            KeyStatus::Linearizable,
             "{round}"
         );
     }
-    let (read, first) = (live.call(1, 0, Read(None)), live.value("0"));
-    let standing = live.answer(read, Read(Some(first)));
-    assert!(matches!(standing, KeyState::Broken { .. }));
+    let (read, first) = (checker.record_call(1, 0, Read(None)), checker.intern("0"));
+    let status = checker.record_response(read, Read(Some(first)));
+    assert!(matches!(status, KeyStatus::NotLinearizable { .. }));
 }

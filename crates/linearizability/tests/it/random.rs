@@ -4,9 +4,9 @@ use quorate_linearizability::{Action, History, Model, Operation, Value};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-/// The parameters of [`history`].
+/// The parameters of [`simulated_history`].
 #[derive(Clone, Copy, Debug)]
-pub struct Shape {
+pub struct HistoryParams {
     pub model: Model,
     pub clients: u32,
     pub operations: u32,
@@ -14,49 +14,49 @@ pub struct Shape {
     /// The number of distinct values, or 0 to make every value unique.
     pub values: u32,
     /// The percentage of operations that never return. Half of them take effect.
-    pub lost: u32,
+    pub indeterminate_percent: u32,
     /// The percentage of responses whose result is unknown.
-    pub silent: u32,
+    pub unknown_result_percent: u32,
     /// The number of mutations applied afterwards, each of which may break linearizability.
-    pub wrong: u32,
+    pub mutations: u32,
     /// The percentage of operations that are reads.
-    pub reads: u32,
+    pub read_percent: u32,
     /// Whether the string model also uses compare-and-set.
-    pub swaps: bool,
+    pub string_cas: bool,
     /// The bound on a client's steps from call to linearization point, and again from there to
     /// return.
-    pub turns: u32,
+    pub max_delay: u32,
 }
 
 /// An operation in progress.
-struct Running {
-    at: usize,
+struct OpenOperation {
+    index: usize,
     /// The client's steps until the linearization point, or `None` once it has passed.
-    point: Option<u32>,
+    until_effect: Option<u32>,
     /// The client's steps until the return.
-    end: u32,
+    until_return: u32,
 }
 
 /// Generates a history by simulating clients of a single copy of the data, so it is linearizable
 /// unless it is mutated afterwards. Some events share a timestamp.
-pub fn history(shape: Shape, seed: u64) -> History {
-    let mut chance = Xoshiro256PlusPlus::seed_from_u64(seed);
-    let mut history = History::new(shape.model);
-    let mut states = vec![history.model.initial().to_owned(); shape.keys as usize];
-    let mut running: Vec<Option<Running>> = (0..shape.clients).map(|_| None).collect();
+pub fn simulated_history(params: HistoryParams, seed: u64) -> History {
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+    let mut history = History::new(params.model);
+    let mut states = vec![history.model.initial().to_owned(); params.keys as usize];
+    let mut open_ops: Vec<Option<OpenOperation>> = (0..params.clients).map(|_| None).collect();
     let mut time = 0i64;
-    let mut fresh = 0;
-    while (history.operations.len() as u32) < shape.operations
-        || running.iter().any(Option::is_some)
+    let mut unique_value = 0;
+    while (history.operations.len() as u32) < params.operations
+        || open_ops.iter().any(Option::is_some)
     {
-        time += i64::from(chance.random_range(0..4u32) > 0);
-        let client = chance.random_range(0..shape.clients);
-        let slot = &mut running[client as usize];
+        time += i64::from(rng.random_range(0..4u32) > 0);
+        let client = rng.random_range(0..params.clients);
+        let slot = &mut open_ops[client as usize];
         match slot {
-            None if (history.operations.len() as u32) < shape.operations => {
-                let key = chance.random_range(0..shape.keys);
-                fresh += 1;
-                let action = action(&mut history, shape, &mut chance, fresh);
+            None if (history.operations.len() as u32) < params.operations => {
+                let key = rng.random_range(0..params.keys);
+                unique_value += 1;
+                let action = random_action(&mut history, params, &mut rng, unique_value);
                 history.operations.push(Operation {
                     client,
                     key,
@@ -64,37 +64,38 @@ pub fn history(shape: Shape, seed: u64) -> History {
                     call: time,
                     returned: None,
                 });
-                let wait = chance.random_range(0..shape.turns);
-                *slot = Some(Running {
-                    at: history.operations.len() - 1,
-                    point: Some(wait),
-                    end: wait + chance.random_range(0..shape.turns),
+                let delay = rng.random_range(0..params.max_delay);
+                *slot = Some(OpenOperation {
+                    index: history.operations.len() - 1,
+                    until_effect: Some(delay),
+                    until_return: delay + rng.random_range(0..params.max_delay),
                 });
             }
             None => {}
-            Some(run) => {
-                if run.point == Some(0) {
-                    run.point = None;
-                    let lost = chance.random_range(0..100u32) < shape.lost;
-                    let effect = !lost || chance.random_range(0..2u32) == 0;
-                    if effect {
-                        take_effect(&mut history, run.at, &mut states);
+            Some(open_op) => {
+                if open_op.until_effect == Some(0) {
+                    open_op.until_effect = None;
+                    let is_indeterminate =
+                        rng.random_range(0..100u32) < params.indeterminate_percent;
+                    let takes_effect = !is_indeterminate || rng.random_range(0..2u32) == 0;
+                    if takes_effect {
+                        take_effect(&mut history, open_op.index, &mut states);
                     }
-                    if lost {
+                    if is_indeterminate {
                         *slot = None; // The operation never returns.
                         continue;
                     }
                 }
-                run.point = run.point.map(|wait| wait - 1);
-                if run.point.is_none() && run.end == 0 {
-                    let operation = &mut history.operations[run.at];
+                open_op.until_effect = open_op.until_effect.map(|delay| delay - 1);
+                if open_op.until_effect.is_none() && open_op.until_return == 0 {
+                    let operation = &mut history.operations[open_op.index];
                     operation.returned = Some(time);
-                    if chance.random_range(0..100u32) < shape.silent {
+                    if rng.random_range(0..100u32) < params.unknown_result_percent {
                         operation.action = match operation.action {
                             Action::Cas { from, to, .. } => Action::Cas {
                                 from,
                                 to,
-                                worked: None,
+                                succeeded: None,
                             },
                             Action::Read(_) => Action::Read(None),
                             other => other,
@@ -102,33 +103,33 @@ pub fn history(shape: Shape, seed: u64) -> History {
                     }
                     *slot = None;
                 } else {
-                    run.end = run.end.saturating_sub(1);
+                    open_op.until_return = open_op.until_return.saturating_sub(1);
                 }
             }
         }
     }
-    for _ in 0..shape.wrong {
-        disturb(&mut history, &mut chance);
+    for _ in 0..params.mutations {
+        mutate(&mut history, &mut rng);
     }
     history
 }
 
-fn value(
+fn random_value(
     history: &mut History,
-    shape: Shape,
-    chance: &mut Xoshiro256PlusPlus,
-    fresh: u32,
+    params: HistoryParams,
+    rng: &mut Xoshiro256PlusPlus,
+    unique_value: u32,
 ) -> Value {
-    let number = match shape.values {
-        0 => fresh,
-        values => chance.random_range(0..values),
+    let number = match params.values {
+        0 => unique_value,
+        values => rng.random_range(0..values),
     };
-    match (shape.model, number) {
+    match (params.model, number) {
         (Model::Kv, 0) => history.values.intern(""),
         (Model::Kv, _) => {
             let letters = "abcdefghijklmnopqrstuvwxyz";
-            let letter = &letters[number as usize % 26..][..1];
-            let text = letter.repeat(1 + number as usize / 26);
+            let ch = &letters[number as usize % 26..][..1];
+            let text = ch.repeat(1 + number as usize / 26);
             history.values.intern(&text)
         }
         (_, 0) => history.values.intern("null"),
@@ -136,45 +137,49 @@ fn value(
     }
 }
 
-fn action(
+fn random_action(
     history: &mut History,
-    shape: Shape,
-    chance: &mut Xoshiro256PlusPlus,
-    fresh: u32,
+    params: HistoryParams,
+    rng: &mut Xoshiro256PlusPlus,
+    unique_value: u32,
 ) -> Action {
-    if chance.random_range(0..100u32) < shape.reads {
+    if rng.random_range(0..100u32) < params.read_percent {
         return Action::Read(None);
     }
-    let one = value(history, shape, chance, fresh);
-    let two = value(history, shape, chance, fresh + 1_000_000);
-    match (shape.model, chance.random_range(0..3u32)) {
+    let first = random_value(history, params, rng, unique_value);
+    let second = random_value(history, params, rng, unique_value + 1_000_000);
+    match (params.model, rng.random_range(0..3u32)) {
         (Model::Cas, 0 | 1) => Action::Cas {
-            from: one,
-            to: two,
-            worked: None,
+            from: first,
+            to: second,
+            succeeded: None,
         },
-        (Model::Kv, 0) if shape.swaps => Action::Cas {
-            from: one,
-            to: two,
-            worked: None,
+        (Model::Kv, 0) if params.string_cas => Action::Cas {
+            from: first,
+            to: second,
+            succeeded: None,
         },
-        (Model::Kv, 0 | 1) => Action::Append(one),
-        _ => Action::Write(one),
+        (Model::Kv, 0 | 1) => Action::Append(first),
+        _ => Action::Write(first),
     }
 }
 
-fn take_effect(history: &mut History, at: usize, states: &mut [String]) {
-    let operation = &mut history.operations[at];
+fn take_effect(history: &mut History, index: usize, states: &mut [String]) {
+    let operation = &mut history.operations[index];
     let state = &mut states[operation.key as usize];
-    let text = |value| history.values.spelling(value).to_owned();
+    let text = |value| history.values.text(value).to_owned();
     match &mut operation.action {
-        Action::Read(saw) => *saw = Some(history.values.intern(state)),
+        Action::Read(observed) => *observed = Some(history.values.intern(state)),
         Action::Write(value) => *state = text(*value),
-        Action::Append(tail) => *state += &text(*tail),
-        Action::Cas { from, to, worked } => {
-            let works = *state == text(*from);
-            *worked = Some(works);
-            if works {
+        Action::Append(suffix) => *state += &text(*suffix),
+        Action::Cas {
+            from,
+            to,
+            succeeded,
+        } => {
+            let matches = *state == text(*from);
+            *succeeded = Some(matches);
+            if matches {
                 *state = text(*to);
             }
         }
@@ -182,69 +187,69 @@ fn take_effect(history: &mut History, at: usize, states: &mut [String]) {
 }
 
 /// Changes a random operation's result or moves its return earlier.
-fn disturb(history: &mut History, chance: &mut Xoshiro256PlusPlus) {
+fn mutate(history: &mut History, rng: &mut Xoshiro256PlusPlus) {
     let count = history.operations.len() as u32;
-    let [one, two] = [(); 2].map(|()| chance.random_range(0..count) as usize);
-    let other = match history.operations[two].action {
+    let [first, second] = [(); 2].map(|()| rng.random_range(0..count) as usize);
+    let replacement = match history.operations[second].action {
         Action::Write(value) | Action::Append(value) | Action::Read(Some(value)) => value,
         Action::Cas { to, .. } => to,
         Action::Read(None) => return,
     };
-    let operation = &mut history.operations[one];
+    let operation = &mut history.operations[first];
     match &mut operation.action {
-        Action::Read(Some(saw)) => *saw = other,
+        Action::Read(Some(observed)) => *observed = replacement,
         Action::Cas {
-            worked: Some(worked),
+            succeeded: Some(worked),
             ..
         } => *worked = !*worked,
         _ => {
-            let length = operation.returned.unwrap_or(operation.call) - operation.call;
+            let duration = operation.returned.unwrap_or(operation.call) - operation.call;
             operation.returned = operation
                 .returned
-                .map(|_| operation.call + chance.random_range(0..=length.unsigned_abs()) as i64);
+                .map(|_| operation.call + rng.random_range(0..=duration.unsigned_abs()) as i64);
         }
     }
 }
 
 /// Generates a history with independently random intervals and results.
-pub fn wild(model: Model, seed: u64) -> History {
-    let mut chance = Xoshiro256PlusPlus::seed_from_u64(seed);
+pub fn arbitrary_history(model: Model, seed: u64) -> History {
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let mut history = History::new(model);
     let texts = match model {
         Model::Kv => ["", "a", "b"],
         Model::Register | Model::Cas => ["null", "1", "2"],
     };
     let values = texts.map(|text| history.values.intern(text));
-    let more = ["aa", "ab", "ba", "aba"].map(|text| history.values.intern(text));
-    let operations = chance.random_range(3..10u32);
-    let span = chance.random_range(4..40i64);
+    let concatenations = ["aa", "ab", "ba", "aba"].map(|text| history.values.intern(text));
+    let operations = rng.random_range(3..10u32);
+    let time_range = rng.random_range(4..40i64);
     for client in 0..operations {
-        let mut any = || values[chance.random_range(0..3u32) as usize];
-        let (one, two) = (any(), any());
-        let action = match (model, chance.random_range(0..4u32)) {
+        let mut pick_value = || values[rng.random_range(0..3u32) as usize];
+        let (first, second) = (pick_value(), pick_value());
+        let action = match (model, rng.random_range(0..4u32)) {
             (Model::Kv, 0) => {
-                let at = chance.random_range(0..8u32) as usize;
-                Action::Read(Some(*more.get(at).unwrap_or(&one)))
+                let index = rng.random_range(0..8u32) as usize;
+                Action::Read(Some(*concatenations.get(index).unwrap_or(&first)))
             }
-            (_, 0 | 1) => Action::Read(Some(one)),
-            (Model::Kv, 2) => Action::Append(one),
+            (_, 0 | 1) => Action::Read(Some(first)),
+            (Model::Kv, 2) => Action::Append(first),
             (Model::Cas, 2) | (Model::Kv, 3) if model == Model::Cas || seed % 4 < 2 => {
                 Action::Cas {
-                    from: one,
-                    to: two,
-                    worked: [Some(true), Some(false), None][chance.random_range(0..3u32) as usize],
+                    from: first,
+                    to: second,
+                    succeeded: [Some(true), Some(false), None][rng.random_range(0..3u32) as usize],
                 }
             }
-            _ => Action::Write(one),
+            _ => Action::Write(first),
         };
-        let call = chance.random_range(0..span);
-        let returned = call + chance.random_range(0..span);
+        let call = rng.random_range(0..time_range);
+        let returned = call + rng.random_range(0..time_range);
         history.operations.push(Operation {
             client,
             key: 0,
             action,
             call,
-            returned: (chance.random_range(0..6u32) > 0).then_some(returned),
+            returned: (rng.random_range(0..6u32) > 0).then_some(returned),
         });
     }
     history

@@ -1,36 +1,51 @@
 //! Parameters, metadata and view model of Bracha's reliable broadcast.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::Decree;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::LogCommand;
 use quorate_core::{key, say};
 
-use super::{Broadcast, Broken, Durable, Message, Tally, Timer, Word};
+use super::{Bracha, DisabledRules, Durable, Instance, Message, Timer, VoteKind};
 use crate::any::AnyProtocol;
-use crate::common::intersection::Overlap;
+use crate::common::intersection::QuorumIntersection;
 use crate::extensions::DecisionLabels;
-use crate::inspect::{AGREEMENT, COMMITS, CONVERGES, Count, Face, Label, SURVIVAL, Teach};
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::inspect::{
+    AGREEMENT, COMMITS, CONVERGES, Inspect, MessageReport, NodeReport, SURVIVAL, VoteCount,
+};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let f = form.nodes(param!(broadcast, f), 1..=3, 1)?;
-    let all = &[
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let f = reader.node_count(param!(broadcast, f), 1..=3, 1)?;
+    let all_properties = &[
         PropertyId::Agreement,
         PropertyId::Survival,
         PropertyId::Converges,
     ];
-    let apart = &[PropertyId::Agreement, PropertyId::Converges];
-    let broken = Broken {
-        too_few: form.broken(rule!(broadcast, too_few), apart, true),
-        one_honest: form.broken(rule!(broadcast, one_honest), all, true),
-        no_ready: form.broken(rule!(broadcast, no_ready), &[PropertyId::Converges], true),
+    let agreement_and_convergence = &[PropertyId::Agreement, PropertyId::Converges];
+    let disabled = DisabledRules {
+        too_few_nodes: reader.rule_disabled(
+            rule!(broadcast, too_few),
+            agreement_and_convergence,
+            true,
+        ),
+        small_quorum: reader.rule_disabled(rule!(broadcast, one_honest), all_properties, true),
+        skip_ready: reader.rule_disabled(
+            rule!(broadcast, no_ready),
+            &[PropertyId::Converges],
+            true,
+        ),
     };
-    let lies = false;
-    Ok(Broadcast { f, broken, lies }.into())
+    let byzantine = false;
+    Ok(Bracha {
+        f,
+        disabled,
+        byzantine,
+    }
+    .into())
 }
 
 const PHASES: [Phase; 5] = [
@@ -44,26 +59,26 @@ const SEND: usize = 1;
 const ECHO: usize = 2;
 const READY: usize = 3;
 
-impl Teach for Broadcast {
+impl Inspect for Bracha {
     /// The kind, slot and value of the votes being counted. The initial message counts as an echo.
-    type Question = (Word, Slot, Decree);
+    type VoteSubject = (VoteKind, Slot, LogCommand);
 
-    fn spec(&self) -> Spec {
-        Spec {
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        ProtocolInfo {
+            simplifications: &[
                 key!("broadcast.simplified.numbers"),
                 key!("broadcast.simplified.order"),
                 key!("broadcast.simplified.liars"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![AGREEMENT, SURVIVAL, CONVERGES, COMMITS],
-            reads: false,
-            led: false,
-            overlaps: vec![Overlap {
-                liars: self.f,
-                ..Overlap::of_votes(self.quorum(), self.size())
+            properties: vec![AGREEMENT, SURVIVAL, CONVERGES, COMMITS],
+            supports_read: false,
+            has_leader: false,
+            intersections: vec![QuorumIntersection {
+                max_byzantine: self.f,
+                ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
-            keeps: self.quorum(),
+            commit_quorum_size: self.quorum(),
             ..spec!(broadcast)
         }
     }
@@ -72,15 +87,25 @@ impl Teach for Broadcast {
         self
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, _: &NodeId) -> Face<Self::Question> {
-        let open = durable.tallies.iter().rev();
-        let open = || open.clone().filter(|(_, tally)| tally.delivered.is_none());
-        let (role, tone) = match open().any(|(slot, _)| self.sender(*slot) == me) {
-            true => (say!("broadcast.role.sender"), Tone::Accent),
-            false => (say!("broadcast.role.node"), Tone::Plain),
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        _: &NodeId,
+    ) -> NodeReport<Self::VoteSubject> {
+        let undelivered = durable.instances.iter().rev();
+        let undelivered = || {
+            undelivered
+                .clone()
+                .filter(|(_, instance)| instance.delivered.is_none())
         };
-        let counts = open().filter_map(|(slot, tally)| self.count(me, *slot, tally));
-        Face {
+        let (role, tone) = match undelivered().any(|(slot, _)| self.sender(*slot) == me) {
+            true => (say!("broadcast.role.sender"), SemanticColor::Accent),
+            false => (say!("broadcast.role.node"), SemanticColor::Neutral),
+        };
+        let counts =
+            undelivered().filter_map(|(slot, instance)| self.vote_count(me, *slot, instance));
+        NodeReport {
             role,
             tone,
             caption: None,
@@ -89,24 +114,24 @@ impl Teach for Broadcast {
         }
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Have(_) => (say!("message.catch_up"), Tone::Plain, None),
-            Message::Says { word, decree, .. } => {
-                let what = decree.command;
-                let text = match word {
-                    Word::Send => say!("broadcast.message.send", what = what),
-                    Word::Echo => say!("broadcast.message.echo", what = what),
-                    Word::Ready => say!("broadcast.message.ready", what = what),
+            Message::CatchUp(_) => (say!("message.catch_up"), SemanticColor::Neutral, None),
+            Message::Vote { kind, decree, .. } => {
+                let command = decree.command;
+                let text = match kind {
+                    VoteKind::Initial => say!("broadcast.message.send", what = command),
+                    VoteKind::Echo => say!("broadcast.message.echo", what = command),
+                    VoteKind::Ready => say!("broadcast.message.ready", what = command),
                 };
-                match word {
-                    Word::Send => (text, Tone::Accent, Some(SEND)),
-                    Word::Echo => (text, Tone::Wait, Some(ECHO)),
-                    Word::Ready => (text, Tone::Yes, Some(READY)),
+                match kind {
+                    VoteKind::Initial => (text, SemanticColor::Accent, Some(SEND)),
+                    VoteKind::Echo => (text, SemanticColor::Wait, Some(ECHO)),
+                    VoteKind::Ready => (text, SemanticColor::Yes, Some(READY)),
                 }
             }
         };
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -114,60 +139,65 @@ impl Teach for Broadcast {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Self::Question) -> Option<bool> {
-        let (asked, of, this) = question;
+    fn vote_in(&self, message: &Message, question: &Self::VoteSubject) -> Option<bool> {
+        let (counted_kind, counted_slot, counted_value) = question;
         match message {
-            Message::Says { word, slot, decree } if slot == of => {
-                let same = (*word == Word::Ready) == (*asked == Word::Ready);
-                same.then_some(decree == this)
+            Message::Vote { kind, slot, decree } if slot == counted_slot => {
+                let same_step = (*kind == VoteKind::Ready) == (*counted_kind == VoteKind::Ready);
+                same_step.then_some(decree == counted_value)
             }
             _ => None,
         }
     }
 
-    fn in_vain(&self, _: &Self::Question) -> Option<Say> {
+    fn rejection_reason(&self, _: &Self::VoteSubject) -> Option<LocalizedMsg> {
         Some(say!("broadcast.split"))
     }
 
-    fn timer(&self, Timer::Ask: Timer) -> Say {
+    fn timer_label(&self, Timer::CatchUp: Timer) -> LocalizedMsg {
         say!("timer.fetch")
     }
 }
 
-impl DecisionLabels for Broadcast {
-    fn slot_label(&self, slot: Slot) -> Say {
+impl DecisionLabels for Bracha {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let number = slot / u32::from(self.size()) + 1;
         say!("broadcast.place", who = self.sender(slot), number = number)
     }
 }
 
-impl Broadcast {
+impl Bracha {
     /// Counts the votes that match this node's own or, if it has not voted, those of the
     /// lowest-numbered voter.
-    fn count(&self, me: NodeId, slot: Slot, tally: &Tally) -> Option<Count<(Word, Slot, Decree)>> {
-        let (word, phase, votes) = match tally.ready {
-            None => (Word::Echo, ECHO, &tally.echoes),
-            Some(_) => (Word::Ready, READY, &tally.readies),
+    fn vote_count(
+        &self,
+        me: NodeId,
+        slot: Slot,
+        instance: &Instance,
+    ) -> Option<VoteCount<(VoteKind, Slot, LogCommand)>> {
+        let (kind, phase, votes) = match instance.ready {
+            None => (VoteKind::Echo, ECHO, &instance.echoes),
+            Some(_) => (VoteKind::Ready, READY, &instance.readies),
         };
         let decree = *votes.get(&me).or(votes.values().next())?;
-        let what = decree.command;
-        let who: NodeSet = votes.keys().copied().collect();
-        let same = votes.iter().filter(|(_, said)| **said == decree);
-        let yes = same.map(|(node, _)| *node).collect();
-        Some(Count {
-            question: (word, slot, decree),
-            what: match tally.ready {
-                None => say!("broadcast.counts.echoes", what = what),
-                Some(_) => say!("broadcast.counts.readies", what = what),
+        let command = decree.command;
+        let voters: NodeSet = votes.keys().copied().collect();
+        let matching = votes.iter().filter(|(_, vote)| **vote == decree);
+        let yes = matching.map(|(node, _)| *node).collect();
+        Some(VoteCount {
+            subject: (kind, slot, decree),
+            title: match instance.ready {
+                None => say!("broadcast.counts.echoes", what = command),
+                Some(_) => say!("broadcast.counts.readies", what = command),
             },
             phase,
-            age: 0,
+            term: 0,
             request: decree.request,
             yes,
-            no: who.difference(yes),
+            no: voters.difference(yes),
             members: NodeSet::all(self.size()),
-            need: self.quorum(),
-            heavy: None,
+            quorum_size: self.quorum(),
+            weighted_voter: None,
         })
     }
 }

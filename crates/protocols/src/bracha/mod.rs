@@ -26,38 +26,41 @@ pub mod inspect;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
-use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
+    TimerDuration,
+};
 pub use inspect::build;
 
 /// The configuration of a reliable broadcast cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Broadcast {
+pub struct Bracha {
     /// The number of Byzantine nodes tolerated.
     pub f: u8,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
     /// Selects the Byzantine behavior: echo the first value received from any node, send Ready for
     /// it immediately, and never answer the client.
-    pub lies: bool,
+    pub byzantine: bool,
 }
 
 /// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// Uses 3f nodes instead of 3f + 1, still with quorums of n − f.
-    pub too_few: bool,
+    pub too_few_nodes: bool,
     /// Uses quorums of f + 1, which contain an honest node but need not intersect.
-    pub one_honest: bool,
+    pub small_quorum: bool,
     /// Delivers after n − f echoes, skipping the Ready step.
-    pub no_ready: bool,
+    pub skip_ready: bool,
 }
 
 /// The step of a broadcast that a message belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Word {
+pub enum VoteKind {
     /// The sender's initial message, which also counts as its echo.
-    Send,
+    Initial,
     Echo,
     Ready,
 }
@@ -65,27 +68,27 @@ pub enum Word {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// An initial, Echo or Ready message for a value.
-    Says {
-        word: Word,
+    Vote {
+        kind: VoteKind,
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// Lists the slots that the sending node has delivered, and requests retransmission of all
     /// others.
-    Have(Vec<Slot>),
+    CatchUp(Vec<Slot>),
 }
 
 /// The first value received from each node.
-type Votes = BTreeMap<NodeId, Decree>;
+type Votes = BTreeMap<NodeId, LogCommand>;
 
 /// One node's state for a single broadcast.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Tally {
+pub struct Instance {
     /// The value that this node echoed.
-    pub echo: Option<Decree>,
+    pub echo: Option<LogCommand>,
     /// The value for which this node sent Ready.
-    pub ready: Option<Decree>,
-    pub delivered: Option<Decree>,
+    pub ready: Option<LogCommand>,
+    pub delivered: Option<LogCommand>,
     /// Received echoes. Cleared once they are no longer needed, as are `readies`.
     pub echoes: Votes,
     pub readies: Votes,
@@ -95,7 +98,7 @@ pub struct Tally {
 /// different value.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
-    pub tallies: BTreeMap<Slot, Tally>,
+    pub instances: BTreeMap<Slot, Instance>,
     /// Broadcasts in lower slots have been discarded.
     base: Slot,
     /// For each key, the highest delivered slot that wrote it and the value written.
@@ -105,18 +108,18 @@ pub struct Durable {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// Requests missing messages from the next peer.
-    Ask,
+    CatchUp,
 }
 
-const ASK: Wait = Wait::Exactly(Micros::from_millis(400));
+const CATCH_UP_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 /// The number of broadcasts that a node retains.
-const KEPT: usize = 64;
+const MAX_INSTANCES: usize = 64;
 
-impl Broadcast {
+impl Bracha {
     /// Returns the number of matching messages needed to proceed, normally n − f.
     pub fn quorum(&self) -> u8 {
-        match self.broken.one_honest {
-            _ if self.lies => 1,
+        match self.disabled.small_quorum {
+            _ if self.byzantine => 1,
             true => self.f + 1,
             false => self.size() - self.f,
         }
@@ -129,23 +132,23 @@ impl Broadcast {
 
     /// Returns the kind of a node's first message for a slot: the initial message for its sender,
     /// otherwise Echo.
-    pub fn first_word(&self, me: NodeId, slot: Slot) -> Word {
+    pub fn first_vote_kind(&self, me: NodeId, slot: Slot) -> VoteKind {
         match self.sender(slot) == me {
-            true => Word::Send,
-            false => Word::Echo,
+            true => VoteKind::Initial,
+            false => VoteKind::Echo,
         }
     }
 
     /// Returns the first slot owned by `me` above all slots that it has seen.
     fn next_slot(&self, me: NodeId, durable: &Durable) -> Slot {
-        let last = durable.tallies.last_key_value();
+        let last = durable.instances.last_key_value();
         let end = last.map_or(0, |(slot, _)| slot + 1);
         let next = (end..).find(|slot| self.sender(*slot) == me);
         next.expect("each node owns every n-th slot")
     }
 }
 
-impl Protocol for Broadcast {
+impl Protocol for Bracha {
     type Durable = Durable;
     /// The peer most recently asked for missing messages.
     type Volatile = NodeId;
@@ -153,7 +156,7 @@ impl Protocol for Broadcast {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        3 * self.f + u8::from(!self.broken.too_few)
+        3 * self.f + u8::from(!self.disabled.too_few_nodes)
     }
 
     fn capabilities(&self) -> Capabilities {
@@ -163,59 +166,59 @@ impl Protocol for Broadcast {
         }
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable::default()
     }
 
     fn start(&self, me: NodeId, _: &mut Durable, _: bool, out: &mut Outbox<Self>) -> NodeId {
-        out.set_timer(Timer::Ask, ASK);
+        out.set_timer(Timer::CatchUp, CATCH_UP_INTERVAL);
         me
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
+            Input::Request { id, command } => cx.on_request(id, command),
             Input::Message { from, message } => match message {
-                Message::Says { word, slot, decree } => turn.on_word(from, word, slot, decree),
-                Message::Have(delivered) => turn.on_have(from, &delivered),
+                Message::Vote { kind, slot, decree } => cx.on_vote(from, kind, slot, decree),
+                Message::CatchUp(delivered) => cx.on_catch_up(from, &delivered),
             },
-            Input::Timeout(Timer::Ask) => turn.ask_next(),
-            Input::Order(_) => {}
+            Input::Timeout(Timer::CatchUp) => cx.request_catch_up(),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
         if slot < durable.base {
-            return Held::Forgotten;
+            return SlotContent::Compacted;
         }
-        let tally = durable.tallies.get(&slot);
-        let last_word = tally.and_then(|tally| tally.delivered.or(tally.ready).or(tally.echo));
-        last_word.map_or(Held::Nothing, Held::Value)
+        let tally = durable.instances.get(&slot);
+        let latest = tally.and_then(|tally| tally.delivered.or(tally.ready).or(tally.echo));
+        latest.map_or(SlotContent::Empty, SlotContent::Value)
     }
 
-    fn stored(&self, durable: &Durable, _: &NodeId, key: Key) -> Option<u32> {
+    fn local_value(&self, durable: &Durable, _: &NodeId, key: Key) -> Option<u32> {
         durable.values.get(&key).map(|(_, value)| *value)
     }
 
-    fn lying(&self) -> Self {
-        Broadcast {
-            lies: true,
+    fn byzantine_variant(&self) -> Self {
+        Bracha {
+            byzantine: true,
             ..*self
         }
     }
 
     /// A retry at another node would be broadcast again in that node's own slot.
-    fn may_repeat(&self, _: Command) -> bool {
+    fn is_retryable(&self, _: Command) -> bool {
         false
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.size()).difference(keepers);
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.size()).difference(holders);
         self.can_serve(rest).then_some(rest)
     }
 
@@ -225,82 +228,90 @@ impl Protocol for Broadcast {
 }
 
 /// Returns a value that has at least `enough` votes, if any.
-fn said_by(enough: u8, votes: &Votes) -> Option<Decree> {
-    let count = |value: &Decree| votes.values().filter(|said| *said == value).count();
+fn value_with_votes(threshold: u8, votes: &Votes) -> Option<LogCommand> {
+    let count = |value: &LogCommand| votes.values().filter(|vote| *vote == value).count();
     let mut values = votes.values();
-    values.find(|value| count(value) >= enough.into()).copied()
+    values
+        .find(|value| count(value) >= threshold.into())
+        .copied()
 }
 
-impl Turn<'_, Broadcast> {
+impl StepContext<'_, Bracha> {
     /// Starts a broadcast for a client request, unless the request is a duplicate.
     fn on_request(&mut self, id: RequestId, command: Command) {
         let request = Some(id);
-        let decree = Decree { request, command };
-        let mut tallies = self.durable.tallies.values();
-        let known = tallies.find(|tally| tally.echo == Some(decree));
-        match known.map(|tally| tally.delivered) {
+        let decree = LogCommand { request, command };
+        let mut instances = self.durable.instances.values();
+        let existing = instances.find(|tally| tally.echo == Some(decree));
+        match existing.map(|tally| tally.delivered) {
             None => {
                 let slot = self.config.next_slot(self.me, self.durable);
-                self.on_word(self.me, Word::Send, slot, decree);
+                self.on_vote(self.me, VoteKind::Initial, slot, decree);
             }
             Some(None) => {}
-            Some(Some(_)) => self.out.answer(id, Response::Done { value: None }),
+            Some(Some(_)) => self.out.respond(id, Response::Done { value: None }),
         }
     }
 
     /// Records a vote. Only the first Echo and the first Ready from each node count.
-    fn on_word(&mut self, from: NodeId, word: Word, slot: Slot, decree: Decree) {
-        if word != Word::Ready && word != self.config.first_word(from, slot) {
+    fn on_vote(&mut self, from: NodeId, kind: VoteKind, slot: Slot, decree: LogCommand) {
+        if kind != VoteKind::Ready && kind != self.config.first_vote_kind(from, slot) {
             // The initial message must come from the slot's sender, and echoes from other nodes.
             return;
         }
-        let (me, lies) = (self.me, self.config.lies);
-        let Some(tally) = self.tally(slot) else {
+        let (me, byzantine) = (self.me, self.config.byzantine);
+        let Some(tally) = self.instance(slot) else {
             return;
         };
-        let (votes, enough) = match word {
-            Word::Send | Word::Echo => (&mut tally.echoes, tally.ready.or(tally.delivered)),
-            Word::Ready => (&mut tally.readies, tally.delivered),
+        let (votes, settled) = match kind {
+            VoteKind::Initial | VoteKind::Echo => {
+                (&mut tally.echoes, tally.ready.or(tally.delivered))
+            }
+            VoteKind::Ready => (&mut tally.readies, tally.delivered),
         };
-        if enough.is_none() {
+        if settled.is_none() {
             votes.entry(from).or_insert(decree);
         }
-        if tally.echo.is_none() && (word == Word::Send || lies) {
+        if tally.echo.is_none() && (kind == VoteKind::Initial || byzantine) {
             tally.echo = Some(decree);
-            self.say(self.config.first_word(me, slot), slot, decree);
+            self.broadcast_vote(self.config.first_vote_kind(me, slot), slot, decree);
         }
-        self.check(slot);
+        self.try_advance(slot);
     }
 
     /// Persists the state, then sends a vote to all nodes, including this one.
-    fn say(&mut self, word: Word, slot: Slot, decree: Decree) {
+    fn broadcast_vote(&mut self, kind: VoteKind, slot: Slot, decree: LogCommand) {
         self.out.persist();
-        if let Held::Value(decree) = self.config.held(self.durable, slot) {
-            self.out.note(Note::Holds { slot, decree });
+        if let SlotContent::Value(decree) = self.config.slot_content(self.durable, slot) {
+            self.out.emit(ProtocolEvent::Stored { slot, decree });
         }
-        let message = Message::Says { word, slot, decree };
+        let message = Message::Vote { kind, slot, decree };
         self.out.broadcast(self.me, self.config.size(), &message);
-        self.on_word(self.me, word, slot, decree);
+        self.on_vote(self.me, kind, slot, decree);
     }
 
     /// Sends Ready or delivers, if the threshold for either has been reached.
-    fn check(&mut self, slot: Slot) {
+    fn try_advance(&mut self, slot: Slot) {
         let (quorum, f) = (self.config.quorum(), self.config.f);
-        let no_ready = self.config.broken.no_ready;
-        let Some(tally) = self.tally(slot).filter(|tally| tally.delivered.is_none()) else {
+        let skip_ready = self.config.disabled.skip_ready;
+        let Some(tally) = self
+            .instance(slot)
+            .filter(|tally| tally.delivered.is_none())
+        else {
             return;
         };
-        let ready = said_by(quorum, &tally.echoes).or(said_by(f + 1, &tally.readies));
-        if let (Some(decree), None, false) = (ready, tally.ready, no_ready) {
+        let ready =
+            value_with_votes(quorum, &tally.echoes).or(value_with_votes(f + 1, &tally.readies));
+        if let (Some(decree), None, false) = (ready, tally.ready, skip_ready) {
             tally.ready = ready;
             tally.echoes.clear();
-            return self.say(Word::Ready, slot, decree);
+            return self.broadcast_vote(VoteKind::Ready, slot, decree);
         }
-        let votes = match no_ready {
+        let votes = match skip_ready {
             true => &tally.echoes,
             false => &tally.readies,
         };
-        if let Some(decree) = said_by(quorum, votes) {
+        if let Some(decree) = value_with_votes(quorum, votes) {
             tally.delivered = Some(decree);
             tally.echoes.clear();
             tally.readies.clear();
@@ -308,54 +319,60 @@ impl Turn<'_, Broadcast> {
         }
     }
 
-    fn deliver(&mut self, slot: Slot, decree: Decree) {
+    fn deliver(&mut self, slot: Slot, decree: LogCommand) {
         if let Command::Write { key, value } = decree.command {
             let latest = self.durable.values.entry(key).or_default();
             *latest = (*latest).max((slot, value));
         }
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
-        self.out.note(Note::Decided { slot, decree });
-        let mine = self.config.sender(slot) == self.me && !self.config.lies;
-        if let Some(id) = decree.request.filter(|_| mine) {
-            self.out.answer(id, Response::Done { value: None });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        let is_sender = self.config.sender(slot) == self.me && !self.config.byzantine;
+        if let Some(id) = decree.request.filter(|_| is_sender) {
+            self.out.respond(id, Response::Done { value: None });
         }
     }
 
     /// Returns the state of a broadcast, or `None` if it was discarded. Creating a new one may
     /// evict the oldest.
-    fn tally(&mut self, slot: Slot) -> Option<&mut Tally> {
-        let Durable { tallies, base, .. } = &mut *self.durable;
+    fn instance(&mut self, slot: Slot) -> Option<&mut Instance> {
+        let Durable {
+            instances, base, ..
+        } = &mut *self.durable;
         if slot < *base {
             return None;
         }
-        tallies.entry(slot).or_default();
-        if tallies.len() > KEPT {
-            *base = tallies.pop_first()?.0 + 1;
-            self.out.note(Note::Settled { below: *base });
+        instances.entry(slot).or_default();
+        if instances.len() > MAX_INSTANCES {
+            *base = instances.pop_first()?.0 + 1;
+            self.out.emit(ProtocolEvent::Compacted { below: *base });
         }
-        tallies.get_mut(&slot)
+        instances.get_mut(&slot)
     }
 
-    fn ask_next(&mut self) {
-        let after = |node: NodeId| NodeId((node.0 + 1) % self.config.size());
-        let next = after(*self.volatile);
-        *self.volatile = if next == self.me { after(next) } else { next };
-        let tallies = self.durable.tallies.iter();
-        let delivered = tallies.filter(|(_, tally)| tally.delivered.is_some());
+    fn request_catch_up(&mut self) {
+        let successor = |node: NodeId| NodeId((node.0 + 1) % self.config.size());
+        let next = successor(*self.volatile);
+        *self.volatile = if next == self.me {
+            successor(next)
+        } else {
+            next
+        };
+        let instances = self.durable.instances.iter();
+        let delivered = instances.filter(|(_, tally)| tally.delivered.is_some());
         let delivered = delivered.map(|(slot, _)| *slot).collect();
-        self.out.send(*self.volatile, Message::Have(delivered));
-        self.out.set_timer(Timer::Ask, ASK);
+        self.out.send(*self.volatile, Message::CatchUp(delivered));
+        self.out.set_timer(Timer::CatchUp, CATCH_UP_INTERVAL);
     }
 
     /// Retransmits this node's votes for every slot that `from` has not delivered.
-    fn on_have(&mut self, from: NodeId, delivered: &[Slot]) {
-        let tallies = self.durable.tallies.iter();
-        for (&slot, tally) in tallies.filter(|(slot, _)| !delivered.contains(slot)) {
-            let first = self.config.first_word(self.me, slot);
-            for (word, said) in [(first, tally.echo), (Word::Ready, tally.ready)] {
-                if let Some(decree) = said {
-                    self.out.send(from, Message::Says { word, slot, decree });
+    fn on_catch_up(&mut self, from: NodeId, delivered: &[Slot]) {
+        let instances = self.durable.instances.iter();
+        for (&slot, tally) in instances.filter(|(slot, _)| !delivered.contains(slot)) {
+            let first_kind = self.config.first_vote_kind(self.me, slot);
+            for (kind, vote) in [(first_kind, tally.echo), (VoteKind::Ready, tally.ready)] {
+                if let Some(decree) = vote {
+                    self.out.send(from, Message::Vote { kind, slot, decree });
                 }
             }
         }

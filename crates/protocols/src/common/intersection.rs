@@ -9,80 +9,93 @@ use crate::common::quorum::Quorum;
 
 /// The requirement that every quorum of one kind intersects every quorum of another kind.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Overlap {
+pub struct QuorumIntersection {
     /// The first kind of quorum, with the text key of its name.
-    pub one: (TextKey, Quorum),
+    pub first: (TextKey, Quorum),
     /// The second kind of quorum, with the text key of its name.
-    pub other: (TextKey, Quorum),
+    pub second: (TextKey, Quorum),
     /// Quorums are drawn from the nodes `0..nodes`.
     pub nodes: u8,
     /// The number of Byzantine nodes. Two quorums must share more nodes than this.
-    pub liars: u8,
+    pub max_byzantine: u8,
 }
 
-impl Overlap {
-    /// Requires any two sets of `need` voters to intersect.
-    pub fn of_votes(need: u8, nodes: u8) -> Overlap {
-        let votes = Quorum::of_size(need);
-        Overlap {
-            one: (key!("overlap.votes"), votes.clone()),
-            other: (key!("overlap.other_votes"), votes),
+impl QuorumIntersection {
+    /// Requires any two sets of `required` voters to intersect.
+    pub fn for_votes(quorum_size: u8, nodes: u8) -> QuorumIntersection {
+        let votes = Quorum::of_size(quorum_size);
+        QuorumIntersection {
+            first: (key!("overlap.votes"), votes.clone()),
+            second: (key!("overlap.other_votes"), votes),
             nodes,
-            liars: 0,
+            max_byzantine: 0,
         }
     }
 
     /// Requires election quorums to intersect replication quorums.
-    pub fn of_leader(votes: u8, copies: u8, nodes: u8) -> Overlap {
-        Overlap {
-            one: (key!("raft.meeting.elect"), Quorum::of_size(votes)),
-            other: (key!("raft.meeting.commit"), Quorum::of_size(copies)),
+    pub fn for_leader(
+        election_quorum: u8,
+        replication_quorum: u8,
+        nodes: u8,
+    ) -> QuorumIntersection {
+        QuorumIntersection {
+            first: (key!("raft.meeting.elect"), Quorum::of_size(election_quorum)),
+            second: (
+                key!("raft.meeting.commit"),
+                Quorum::of_size(replication_quorum),
+            ),
             nodes,
-            liars: 0,
+            max_byzantine: 0,
         }
     }
 
     /// Returns whether any two quorums share an honest node.
-    pub fn is_given(&self) -> bool {
-        self.least_shared().len() > self.liars
+    pub fn is_guaranteed(&self) -> bool {
+        self.min_intersection().len() > self.max_byzantine
     }
 
     /// Returns the smallest intersection of two quorums.
-    pub fn least_shared(&self) -> NodeSet {
-        let (one, other) = self.furthest_apart();
-        one.intersection(other)
+    pub fn min_intersection(&self) -> NodeSet {
+        let (first, second) = self.least_overlapping_pair();
+        first.intersection(second)
     }
 
     /// Returns one quorum of each kind such that their intersection is as small as possible.
-    pub fn furthest_apart(&self) -> (NodeSet, NodeSet) {
-        let firsts = match &self.one.1 {
+    pub fn least_overlapping_pair(&self) -> (NodeSet, NodeSet) {
+        let candidates = match &self.first.1 {
             // Nodes with one vote are interchangeable, so there are only two cases: with and
             // without the weighted node.
             votes @ Quorum::Votes { .. } => {
-                let with = votes.fill((0..self.nodes).map(NodeId));
-                let without = votes.fill((1..self.nodes).chain(0..1).map(NodeId));
-                vec![with, without]
+                let with_weighted = votes.minimal_from((0..self.nodes).map(NodeId));
+                let without_weighted = votes.minimal_from((1..self.nodes).chain(0..1).map(NodeId));
+                vec![with_weighted, without_weighted]
             }
-            Quorum::Lines(lines) => lines.clone(),
+            Quorum::Sets(sets) => sets.clone(),
         };
-        let pairs = firsts.into_iter().map(|one| (one, self.away_from(one)));
-        let pair = pairs.min_by_key(|(one, other)| one.intersection(*other).len());
+        let pairs = candidates
+            .into_iter()
+            .map(|first| (first, self.least_overlapping_with(first)));
+        let pair = pairs.min_by_key(|(first, second)| first.intersection(*second).len());
         pair.expect("every cluster has a quorum")
     }
 
     /// Returns a quorum of the second kind that shares as few nodes with `group` as possible.
-    pub fn away_from(&self, group: NodeSet) -> NodeSet {
-        match &self.other.1 {
+    pub fn least_overlapping_with(&self, group: NodeSet) -> NodeSet {
+        match &self.second.1 {
             votes @ Quorum::Votes { .. } => {
-                let heavy = u8::from(votes.is_weighted());
-                let heavy_first = || (0..heavy).chain((heavy..self.nodes).rev()).map(NodeId);
-                let outside = heavy_first().filter(|node| !group.contains(*node));
-                let inside = heavy_first().filter(|node| group.contains(*node));
-                votes.fill(outside.chain(inside))
+                let weighted_count = u8::from(votes.is_weighted());
+                let weighted_first = || {
+                    (0..weighted_count)
+                        .chain((weighted_count..self.nodes).rev())
+                        .map(NodeId)
+                };
+                let outside = weighted_first().filter(|node| !group.contains(*node));
+                let inside = weighted_first().filter(|node| group.contains(*node));
+                votes.minimal_from(outside.chain(inside))
             }
-            Quorum::Lines(lines) => {
-                let shared = |line: &&NodeSet| line.intersection(group).len();
-                *lines
+            Quorum::Sets(sets) => {
+                let shared = |set: &&NodeSet| set.intersection(group).len();
+                *sets
                     .iter()
                     .min_by_key(shared)
                     .expect("there is at least one quorum")
@@ -95,48 +108,56 @@ impl Overlap {
 mod tests {
     use super::*;
 
-    fn groups(nodes: u8) -> Vec<NodeSet> {
-        let member = |bits: u32| (0..nodes).filter(move |node| bits >> node & 1 == 1);
+    fn subsets(nodes: u8) -> Vec<NodeSet> {
+        let members = |bits: u32| (0..nodes).filter(move |node| bits >> node & 1 == 1);
         (0..1 << nodes)
-            .map(|bits| member(bits).map(NodeId).collect())
+            .map(|bits| members(bits).map(NodeId).collect())
             .collect()
     }
 
-    fn overlap(one: Quorum, other: Quorum, nodes: u8) -> Overlap {
-        Overlap {
-            one: (key!("overlap.votes"), one),
-            other: (key!("overlap.other_votes"), other),
+    fn overlap(first: Quorum, second: Quorum, nodes: u8) -> QuorumIntersection {
+        QuorumIntersection {
+            first: (key!("overlap.votes"), first),
+            second: (key!("overlap.other_votes"), second),
             nodes,
-            liars: 0,
+            max_byzantine: 0,
         }
     }
 
     /// Compares with brute force over all pairs of node sets, for every threshold and several
     /// weights.
     #[test]
-    fn no_two_quorums_share_fewer_nodes_than_the_two_that_are_furthest_apart() {
+    fn least_overlapping_pair_matches_brute_force() {
         for nodes in 1..=5u8 {
-            let groups = groups(nodes);
-            for (weight, other_weight) in [(1, 1), (1, 3), (2, 2), (3, 1), (4, 4)] {
+            let groups = subsets(nodes);
+            for (weight, second_weight) in [(1, 1), (1, 3), (2, 2), (3, 1), (4, 4)] {
                 let votes = |weight| {
-                    let need = 1..=nodes - 1 + weight;
-                    need.map(move |need| Quorum::Votes { need, weight })
+                    let quorum_size = 1..=nodes - 1 + weight;
+                    quorum_size.map(move |quorum_size| Quorum::Votes {
+                        required: quorum_size,
+                        weight,
+                    })
                 };
-                for one in votes(weight) {
-                    for other in votes(other_weight) {
-                        let overlap = overlap(one.clone(), other.clone(), nodes);
-                        let of = |kind: &Quorum| {
-                            let those = groups.iter().filter(|group| kind.is_met(**group));
-                            those.copied().collect::<Vec<_>>()
+                for first in votes(weight) {
+                    for second in votes(second_weight) {
+                        let overlap = overlap(first.clone(), second.clone(), nodes);
+                        let quorums_of = |kind: &Quorum| {
+                            let quorums = groups.iter().filter(|group| kind.is_met(**group));
+                            quorums.copied().collect::<Vec<_>>()
                         };
-                        let others = of(&other);
-                        let shared = of(&one).into_iter().flat_map(|one| {
-                            others.iter().map(move |other| one.intersection(*other))
+                        let second_quorums = quorums_of(&second);
+                        let shared = quorums_of(&first).into_iter().flat_map(|first| {
+                            second_quorums
+                                .iter()
+                                .map(move |second| first.intersection(*second))
                         });
-                        let least = shared.map(NodeSet::len).min();
-                        let (a, b) = overlap.furthest_apart();
-                        assert!(one.is_met(a) && other.is_met(b), "{overlap:?} {a:?} {b:?}");
-                        assert_eq!(Some(a.intersection(b).len()), least, "{overlap:?}");
+                        let min_shared = shared.map(NodeSet::len).min();
+                        let (a, b) = overlap.least_overlapping_pair();
+                        assert!(
+                            first.is_met(a) && second.is_met(b),
+                            "{overlap:?} {a:?} {b:?}"
+                        );
+                        assert_eq!(Some(a.intersection(b).len()), min_shared, "{overlap:?}");
                     }
                 }
             }
@@ -144,13 +165,13 @@ mod tests {
     }
 
     #[test]
-    fn where_one_node_may_lie_one_shared_node_is_too_few() {
-        let votes = |need, nodes| Overlap {
-            liars: 1,
-            ..Overlap::of_votes(need, nodes)
+    fn one_byzantine_node_requires_two_shared_nodes() {
+        let votes = |quorum_size, nodes| QuorumIntersection {
+            max_byzantine: 1,
+            ..QuorumIntersection::for_votes(quorum_size, nodes)
         };
-        assert!(votes(3, 4).is_given());
-        assert!(!votes(3, 5).is_given());
-        assert!(votes(4, 5).is_given());
+        assert!(votes(3, 4).is_guaranteed());
+        assert!(!votes(3, 5).is_guaranteed());
+        assert!(votes(4, 5).is_guaranteed());
     }
 }

@@ -26,8 +26,8 @@ pub enum Threshold {
 
 impl Threshold {
     /// Returns the required number of votes among `n` nodes, clamped to `1..=n`.
-    pub fn need(self, n: u8) -> u8 {
-        let need = match self {
+    pub fn quorum_size(self, n: u8) -> u8 {
+        let required = match self {
             Threshold::Majority => majority(n),
             Threshold::CeilHalfPlusOne => n.div_ceil(2) + 1,
             Threshold::All => n,
@@ -36,7 +36,7 @@ impl Threshold {
             Threshold::TwoTPlusOne(t) => t.saturating_mul(2).saturating_add(1),
             Threshold::Exactly(k) => k,
         };
-        need.clamp(1, n)
+        required.clamp(1, n)
     }
 }
 
@@ -44,29 +44,32 @@ impl Threshold {
 #[derive(Clone, PartialEq, Debug)]
 pub enum Quorum {
     /// Any set with at least `need` votes. `NodeId(0)` has `weight` votes; other nodes have one.
-    Votes { need: u8, weight: u8 },
+    Votes { required: u8, weight: u8 },
     /// Any superset of one of these sets, such as the rows of a grid.
-    Lines(Vec<NodeSet>),
+    Sets(Vec<NodeSet>),
 }
 
 impl Quorum {
     /// Returns the system in which any `need` nodes form a quorum.
-    pub fn of_size(need: u8) -> Quorum {
-        Quorum::Votes { need, weight: 1 }
+    pub fn of_size(required: u8) -> Quorum {
+        Quorum::Votes {
+            required,
+            weight: 1,
+        }
     }
 
     /// Returns whether `group` contains a quorum.
     pub fn is_met(&self, group: NodeSet) -> bool {
         match self {
-            Quorum::Votes { need, weight } => {
-                let more = if group.contains(NodeId(0)) {
+            Quorum::Votes { required, weight } => {
+                let extra_votes = if group.contains(NodeId(0)) {
                     weight - 1
                 } else {
                     0
                 };
-                group.len() + more >= *need
+                group.len() + extra_votes >= *required
             }
-            Quorum::Lines(lines) => lines.iter().any(|line| line.difference(group).is_empty()),
+            Quorum::Sets(sets) => sets.iter().any(|set| set.difference(group).is_empty()),
         }
     }
 
@@ -76,27 +79,27 @@ impl Quorum {
     }
 
     /// Returns the size of the smallest quorum.
-    pub fn smallest(&self) -> u8 {
+    pub fn min_size(&self) -> u8 {
         match self {
-            Quorum::Votes { need, weight } => 1 + need.saturating_sub(*weight),
-            Quorum::Lines(lines) => {
-                let sizes = lines.iter().map(|line| line.len());
+            Quorum::Votes { required, weight } => 1 + required.saturating_sub(*weight),
+            Quorum::Sets(sets) => {
+                let sizes = sets.iter().map(|set| set.len());
                 sizes.min().expect("there is at least one quorum")
             }
         }
     }
 
     /// Builds a minimal quorum by adding nodes in the given order, then removing redundant ones.
-    pub fn fill(&self, order: impl Iterator<Item = NodeId>) -> NodeSet {
-        let (mut group, mut taken) = (NodeSet::EMPTY, Vec::new());
+    pub fn minimal_from(&self, order: impl Iterator<Item = NodeId>) -> NodeSet {
+        let (mut group, mut added) = (NodeSet::EMPTY, Vec::new());
         for node in order {
             if self.is_met(group) {
                 break;
             }
             group.insert(node);
-            taken.push(node);
+            added.push(node);
         }
-        for node in taken.into_iter().rev() {
+        for node in added.into_iter().rev() {
             if self.is_met(group.without(node)) {
                 group.remove(node);
             }
@@ -106,13 +109,13 @@ impl Quorum {
 }
 
 /// Returns whether any two subsets of `n` nodes with sizes `a` and `b` must intersect.
-pub const fn must_meet(n: u8, a: u8, b: u8) -> bool {
+pub const fn must_intersect(n: u8, a: u8, b: u8) -> bool {
     a as u16 + b as u16 > n as u16
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::ids::NODES_MAX;
+    use quorate_core::ids::MAX_NODES;
 
     use super::*;
 
@@ -128,20 +131,24 @@ mod tests {
             (6, 4, 4),
             (7, 4, 5),
         ];
-        for (n, half, ceil) in table {
-            assert_eq!(Threshold::Majority.need(n), half, "majority of {n}");
+        for (n, expected_majority, ceil) in table {
             assert_eq!(
-                Threshold::CeilHalfPlusOne.need(n),
+                Threshold::Majority.quorum_size(n),
+                expected_majority,
+                "majority of {n}"
+            );
+            assert_eq!(
+                Threshold::CeilHalfPlusOne.quorum_size(n),
                 ceil.min(n),
                 "⌈n/2+1⌉ of {n}"
             );
-            assert_eq!(Threshold::All.need(n), n);
-            assert_eq!(Threshold::One.need(n), 1);
+            assert_eq!(Threshold::All.quorum_size(n), n);
+            assert_eq!(Threshold::One.quorum_size(n), 1);
         }
-        assert_eq!(Threshold::TPlusOne(1).need(4), 2);
-        assert_eq!(Threshold::TwoTPlusOne(1).need(4), 3);
+        assert_eq!(Threshold::TPlusOne(1).quorum_size(4), 2);
+        assert_eq!(Threshold::TwoTPlusOne(1).quorum_size(4), 3);
         assert_eq!(
-            Threshold::Exactly(9).need(5),
+            Threshold::Exactly(9).quorum_size(5),
             5,
             "clamped to the cluster size"
         );
@@ -149,29 +156,33 @@ mod tests {
 
     /// Compares with brute force over all pairs of subsets.
     #[test]
-    fn groups_meet_exactly_when_their_sizes_exceed_n() {
+    fn sets_must_intersect_iff_sizes_exceed_n() {
         for n in 1..=6u8 {
             let groups: Vec<NodeSet> = (0u32..1 << n)
                 .map(|bits| (0..n).filter(|i| bits >> i & 1 == 1).map(NodeId).collect())
                 .collect();
             for a in 1..=n {
                 for b in 1..=n {
-                    let apart = groups.iter().filter(|g| g.len() == a).any(|g| {
+                    let has_disjoint_pair = groups.iter().filter(|g| g.len() == a).any(|g| {
                         groups
                             .iter()
                             .any(|h| h.len() == b && g.intersection(*h).is_empty())
                     });
-                    assert_eq!(must_meet(n, a, b), !apart, "n={n} a={a} b={b}");
+                    assert_eq!(
+                        must_intersect(n, a, b),
+                        !has_disjoint_pair,
+                        "n={n} a={a} b={b}"
+                    );
                 }
             }
         }
     }
 
     #[test]
-    fn two_majorities_always_meet_and_two_halves_need_not() {
-        for n in 1..=NODES_MAX {
-            assert!(must_meet(n, majority(n), majority(n)));
-            assert!(!must_meet(n, majority(n) - 1, majority(n)) || n % 2 == 0);
+    fn majorities_always_intersect() {
+        for n in 1..=MAX_NODES {
+            assert!(must_intersect(n, majority(n), majority(n)));
+            assert!(!must_intersect(n, majority(n) - 1, majority(n)) || n % 2 == 0);
         }
     }
 }

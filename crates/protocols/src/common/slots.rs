@@ -6,90 +6,90 @@
 
 use std::collections::VecDeque;
 
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Response};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, LogCommand, Response};
 
-use super::state_machine::Store;
-use crate::inspect::ShownLog;
-use crate::{Held, Slot};
+use super::state_machine::KvStateMachine;
+use crate::inspect::LogView;
+use crate::{Slot, SlotContent};
 
 /// The default number of applied slots that stay uncompacted, so that lagging nodes can catch up.
-pub const KEPT: Slot = 64;
+pub const RETAINED_SLOTS: Slot = 64;
 
 /// The size of the window of slots, starting at the first unapplied one, that may be accepted.
-const AHEAD_MAX: Slot = 192;
+const MAX_SLOTS_AHEAD: Slot = 192;
 
 /// The value accepted in a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry<B> {
     /// The ballot or term in which the value was accepted.
     pub ballot: B,
-    pub decree: Decree,
+    pub decree: LogCommand,
     pub decided: bool,
 }
 
-/// The state machine after applying all slots below `below`.
+/// The state machine after applying all slots below `end`.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Snapshot {
-    pub below: Slot,
-    store: Store,
+    pub end: Slot,
+    state_machine: KvStateMachine,
 }
 
 /// One node's log. `B` is the protocol's ballot or term type.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Slots<B> {
+pub struct SlotLog<B> {
     /// The compacted prefix. It ends at the slot of the first element of `entries`.
-    folded: Snapshot,
+    snapshot: Snapshot,
     entries: VecDeque<Option<Entry<B>>>,
     /// The state after all decided slots up to the first gap.
-    latest: Snapshot,
+    applied_state: Snapshot,
 }
 
-impl<B> Default for Slots<B> {
+impl<B> Default for SlotLog<B> {
     fn default() -> Self {
-        Slots {
-            folded: Snapshot::default(),
+        SlotLog {
+            snapshot: Snapshot::default(),
             entries: VecDeque::new(),
-            latest: Snapshot::default(),
+            applied_state: Snapshot::default(),
         }
     }
 }
 
-impl<B: Copy + Ord> Slots<B> {
+impl<B: Copy + Ord> SlotLog<B> {
     /// Returns the first uncompacted slot.
-    pub fn base(&self) -> Slot {
-        self.folded.below
+    pub fn first_slot(&self) -> Slot {
+        self.snapshot.end
     }
 
     /// Returns the slot after the last known one.
     pub fn end(&self) -> Slot {
-        self.base() + self.entries.len() as Slot
+        self.first_slot() + self.entries.len() as Slot
     }
 
     /// Returns the first unapplied slot. All earlier slots are decided and applied.
-    pub fn applied(&self) -> Slot {
-        self.latest.below
+    pub fn applied_end(&self) -> Slot {
+        self.applied_state.end
     }
 
     /// Returns the state machine after all applied slots.
-    pub fn store(&self) -> &Store {
-        &self.latest.store
+    pub fn state_machine(&self) -> &KvStateMachine {
+        &self.applied_state.state_machine
     }
 
     pub fn get(&self, slot: Slot) -> Option<&Entry<B>> {
-        let index = slot.checked_sub(self.base())? as usize;
+        let index = slot.checked_sub(self.first_slot())? as usize;
         self.entries.get(index)?.as_ref()
     }
 
     pub fn is_decided(&self, slot: Slot) -> bool {
-        slot < self.applied() || self.get(slot).is_some_and(|entry| entry.decided)
+        slot < self.applied_end() || self.get(slot).is_some_and(|entry| entry.decided)
     }
 
-    pub fn held(&self, slot: Slot) -> Held {
+    pub fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
-            _ if slot < self.base() => Held::Forgotten,
-            Some(entry) => Held::Value(entry.decree),
-            None => Held::Nothing,
+            _ if slot < self.first_slot() => SlotContent::Compacted,
+            Some(entry) => SlotContent::Value(entry.decree),
+            None => SlotContent::Empty,
         }
     }
 
@@ -98,33 +98,33 @@ impl<B: Copy + Ord> Slots<B> {
     /// The window starts at the first unapplied slot rather than at the snapshot, so a node that
     /// has learned another node's decided slots can accept everything that node has accepted.
     pub fn is_open(&self, slot: Slot) -> bool {
-        slot < self.applied() + AHEAD_MAX && !self.is_decided(slot)
+        slot < self.applied_end() + MAX_SLOTS_AHEAD && !self.is_decided(slot)
     }
 
     /// Stores an accepted value. Panics if the slot is not open.
-    pub fn put(&mut self, slot: Slot, entry: Entry<B>) {
+    pub fn insert(&mut self, slot: Slot, entry: Entry<B>) {
         assert!(
             self.is_open(slot),
             "the slot must be undecided and within the window"
         );
-        let index = (slot - self.base()) as usize;
+        let index = (slot - self.first_slot()) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
         }
-        let before = self.entries[index].replace(entry);
+        let previous = self.entries[index].replace(entry);
         debug_assert!(
-            before.is_none_or(|before| before.ballot <= entry.ballot || entry.decided),
+            previous.is_none_or(|previous| previous.ballot <= entry.ballot || entry.decided),
             "the accepted ballot never decreases"
         );
         debug_assert!(
-            self.entries.len() <= (KEPT + AHEAD_MAX) as usize,
+            self.entries.len() <= (RETAINED_SLOTS + MAX_SLOTS_AHEAD) as usize,
             "the log size is bounded"
         );
     }
 
     /// Marks the value accepted in `slot` as decided.
     pub fn decide(&mut self, slot: Slot) {
-        let index = (slot - self.base()) as usize;
+        let index = (slot - self.first_slot()) as usize;
         let entry = self.entries[index].as_mut();
         entry.expect("a decided slot has an accepted value").decided = true;
     }
@@ -138,62 +138,72 @@ impl<B: Copy + Ord> Slots<B> {
     }
 
     /// Returns the entries at or after `slot`, in order.
-    pub fn from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<B>)> {
-        let base = self.base();
+    pub fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<B>)> {
+        let base = self.first_slot();
         let skip = slot.saturating_sub(base) as usize;
         let numbered = self.entries.iter().enumerate().skip(skip);
         numbered.filter_map(move |(i, entry)| entry.map(|entry| (base + i as Slot, entry)))
     }
 
     /// Returns the log for display. Gaps appear as no-ops with term 0.
-    pub fn shown(&self, number: impl Fn(B) -> u32, attempt: fn(u32) -> Say) -> ShownLog {
+    pub fn to_view(
+        &self,
+        term_of: impl Fn(B) -> u32,
+        term_label: fn(u32) -> LocalizedMsg,
+    ) -> LogView {
         let entries = self.entries.iter().map(|entry| match entry {
-            Some(entry) => (number(entry.ballot), entry.decree.command),
-            None => (0, Command::Nothing),
+            Some(entry) => (term_of(entry.ballot), entry.decree.command),
+            None => (0, Command::Noop),
         });
-        ShownLog {
-            first: self.base(),
+        LogView {
+            first_slot: self.first_slot(),
             entries: entries.collect(),
-            attempt,
-            commit: self.applied(),
+            term_label,
+            commit_index: self.applied_end(),
         }
     }
 
-    /// Applies decided slots up to the first gap, then compacts all but the last `kept` applied
-    /// slots. Calls `done` with each command and the response for its client, if any.
-    pub fn apply_in_order(&mut self, kept: Slot, mut done: impl FnMut(Decree, Option<Response>)) {
-        let before = self.applied();
-        while let Some(&entry) = self.get(self.applied()).filter(|entry| entry.decided) {
-            let response = self.latest.store.apply(entry.decree);
-            done(entry.decree, response);
-            self.latest.below += 1;
+    /// Applies decided slots up to the first gap, then compacts all but the last `retain` applied
+    /// slots. Calls `on_applied` with each command and the response for its client, if any.
+    pub fn apply_decided(
+        &mut self,
+        retain: Slot,
+        mut on_applied: impl FnMut(LogCommand, Option<Response>),
+    ) {
+        let previous_end = self.applied_end();
+        while let Some(&entry) = self.get(self.applied_end()).filter(|entry| entry.decided) {
+            let response = self.applied_state.state_machine.apply(entry.decree);
+            on_applied(entry.decree, response);
+            self.applied_state.end += 1;
         }
-        while self.applied() - self.base() > kept {
+        while self.applied_end() - self.first_slot() > retain {
             let oldest = self.entries.pop_front().flatten();
             let oldest = oldest.expect("an applied slot has an entry");
-            self.folded.store.apply(oldest.decree);
-            self.folded.below += 1;
+            self.snapshot.state_machine.apply(oldest.decree);
+            self.snapshot.end += 1;
         }
-        debug_assert!(self.applied() >= before && self.base() <= self.applied());
+        debug_assert!(
+            self.applied_end() >= previous_end && self.first_slot() <= self.applied_end()
+        );
     }
 
     /// Installs another node's snapshot. Returns `false` if its slots are already applied.
-    pub fn adopt(&mut self, snapshot: &Snapshot) -> bool {
-        if snapshot.below <= self.applied() {
+    pub fn install_snapshot(&mut self, snapshot: &Snapshot) -> bool {
+        if snapshot.end <= self.applied_end() {
             return false;
         }
-        let known = (snapshot.below - self.base()) as usize;
-        self.entries.drain(..known.min(self.entries.len()));
-        self.folded = snapshot.clone();
-        self.latest = snapshot.clone();
-        debug_assert_eq!(self.base(), self.applied());
+        let covered = (snapshot.end - self.first_slot()) as usize;
+        self.entries.drain(..covered.min(self.entries.len()));
+        self.snapshot = snapshot.clone();
+        self.applied_state = snapshot.clone();
+        debug_assert_eq!(self.first_slot(), self.applied_end());
         true
     }
 
-    /// Returns the snapshot if a node that needs slots starting at `from` cannot catch up from the
+    /// Returns the snapshot if a node that needs slots starting at `entries_from` cannot catch up from the
     /// entries alone.
     pub fn snapshot_for(&self, from: Slot) -> Option<Box<Snapshot>> {
-        (from < self.base()).then(|| Box::new(self.folded.clone()))
+        (from < self.first_slot()).then(|| Box::new(self.snapshot.clone()))
     }
 }
 
@@ -212,54 +222,65 @@ mod tests {
         let command = Command::Write { key: Key(0), value };
         Entry {
             ballot: 1,
-            decree: Decree { request, command },
+            decree: LogCommand { request, command },
             decided: false,
         }
     }
 
-    fn decided(count: u32) -> Slots<u32> {
-        let mut log = Slots::default();
+    fn decided(count: u32) -> SlotLog<u32> {
+        let mut log = SlotLog::default();
         for slot in 0..count {
-            log.put(slot, write(slot + 1, slot * 10));
+            log.insert(slot, write(slot + 1, slot * 10));
             log.decide(slot);
-            log.apply_in_order(KEPT, |_, _| {});
+            log.apply_decided(RETAINED_SLOTS, |_, _| {});
         }
         log
     }
 
     #[test]
-    fn slots_take_effect_in_order() {
-        let mut log = Slots::default();
-        let mut answers = 0;
-        log.put(1, write(2, 20));
+    fn slots_are_applied_in_order() {
+        let mut log = SlotLog::default();
+        let mut applied_count = 0;
+        log.insert(1, write(2, 20));
         log.decide(1);
-        log.apply_in_order(KEPT, |_, _| answers += 1);
-        assert_eq!((answers, log.applied()), (0, 0), "slot 0 is missing");
-        log.put(0, write(1, 10));
+        log.apply_decided(RETAINED_SLOTS, |_, _| applied_count += 1);
+        assert_eq!(
+            (applied_count, log.applied_end()),
+            (0, 0),
+            "slot 0 is missing"
+        );
+        log.insert(0, write(1, 10));
         log.decide(0);
-        log.apply_in_order(KEPT, |_, _| answers += 1);
-        assert_eq!((answers, log.applied()), (2, 2));
-        assert_eq!(log.store().value(Key(0)), Some(20));
-        assert!(log.is_open(2) && !log.is_open(1) && !log.is_open(2 + AHEAD_MAX));
+        log.apply_decided(RETAINED_SLOTS, |_, _| applied_count += 1);
+        assert_eq!((applied_count, log.applied_end()), (2, 2));
+        assert_eq!(log.state_machine().value(Key(0)), Some(20));
+        assert!(log.is_open(2) && !log.is_open(1) && !log.is_open(2 + MAX_SLOTS_AHEAD));
     }
 
     #[test]
-    fn what_is_long_decided_is_folded_and_can_be_handed_over() {
+    fn lagging_log_catches_up_from_snapshot_and_entries() {
         let log = decided(200);
-        assert_eq!((log.base(), log.end()), (200 - KEPT, 200));
-        assert_eq!(log.held(0), Held::Forgotten);
-        for known in [0, 10, 150, 200] {
-            let mut behind = decided(known);
-            if let Some(snapshot) = log.snapshot_for(behind.applied()) {
-                assert!(behind.adopt(&snapshot));
-                assert!(!behind.adopt(&snapshot), "a second install has no effect");
+        assert_eq!((log.first_slot(), log.end()), (200 - RETAINED_SLOTS, 200));
+        assert_eq!(log.slot_content(0), SlotContent::Compacted);
+        for prefix_len in [0, 10, 150, 200] {
+            let mut lagging = decided(prefix_len);
+            if let Some(snapshot) = log.snapshot_for(lagging.applied_end()) {
+                assert!(lagging.install_snapshot(&snapshot));
+                assert!(
+                    !lagging.install_snapshot(&snapshot),
+                    "a second install has no effect"
+                );
             }
-            for (slot, entry) in log.from(behind.applied()) {
-                behind.put(slot, entry);
+            for (slot, entry) in log.entries_from(lagging.applied_end()) {
+                lagging.insert(slot, entry);
             }
-            behind.apply_in_order(KEPT, |_, _| {});
-            assert_eq!(behind.applied(), 200);
-            assert_eq!(behind.store(), log.store(), "starting from slot {known}");
+            lagging.apply_decided(RETAINED_SLOTS, |_, _| {});
+            assert_eq!(lagging.applied_end(), 200);
+            assert_eq!(
+                lagging.state_machine(),
+                log.state_machine(),
+                "starting from slot {prefix_len}"
+            );
         }
     }
 }

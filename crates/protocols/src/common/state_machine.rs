@@ -5,107 +5,107 @@
 //! retries or a new leader proposes it again. Sessions ensure that it takes effect only once.
 
 use quorate_core::ids::ClientId;
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
 /// Exclusive upper bound on a value to which a digit is appended, so that it fits on screen.
-const DIGITS_MAX: u32 = 1_000_000_000;
+const MAX_APPEND_VALUE: u32 = 1_000_000_000;
 
 /// The values of all keys and the client sessions. Its size is bounded by the numbers of keys and
 /// clients.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Store {
+pub struct KvStateMachine {
     values: [Option<u32>; Key::COUNT as usize],
     /// Each client's latest applied request number and its response, sorted by client.
-    answers: Vec<(ClientId, u32, Response)>,
+    sessions: Vec<(ClientId, u32, Response)>,
     /// Requests are not deduplicated, so a retried request can take effect twice.
-    forgets: bool,
+    sessions_disabled: bool,
 }
 
-impl Store {
-    pub fn with_sessions(sessions: bool) -> Store {
-        Store {
-            forgets: !sessions,
-            ..Store::default()
+impl KvStateMachine {
+    pub fn with_sessions(sessions: bool) -> KvStateMachine {
+        KvStateMachine {
+            sessions_disabled: !sessions,
+            ..KvStateMachine::default()
         }
     }
 
     pub fn has_sessions(&self) -> bool {
-        !self.forgets
+        !self.sessions_disabled
     }
 
     /// Applies the next log entry and returns the response for its client.
     ///
     /// A duplicate changes nothing and yields the cached response. Returns `None` if no client is
     /// waiting: for a no-op, or for a request superseded by a later one from the same client.
-    pub fn apply(&mut self, decree: Decree) -> Option<Response> {
+    pub fn apply(&mut self, decree: LogCommand) -> Option<Response> {
         let id = decree.request?;
-        if self.forgets {
+        if self.sessions_disabled {
             return Some(self.execute(decree.command));
         }
-        if self.answered(id).is_some() || self.is_past(id) {
-            return self.answered(id);
+        if self.cached_response(id).is_some() || self.is_superseded(id) {
+            return self.cached_response(id);
         }
         let response = self.execute(decree.command);
-        self.settle(id, response);
+        self.record_response(id, response);
         Some(response)
     }
 
     /// Records `response` in the client's session without executing anything.
-    pub fn settle(&mut self, id: RequestId, response: Response) {
-        let answer = (id.client, id.number, response);
-        match self.place(id.client) {
-            Ok(at) => {
+    pub fn record_response(&mut self, id: RequestId, response: Response) {
+        let session = (id.client, id.number, response);
+        match self.find_session(id.client) {
+            Ok(index) => {
                 debug_assert!(
-                    self.answers[at].1 < id.number,
+                    self.sessions[index].1 < id.number,
                     "a client's requests complete in order"
                 );
-                self.answers[at] = answer;
+                self.sessions[index] = session;
             }
-            Err(at) => self.answers.insert(at, answer),
+            Err(index) => self.sessions.insert(index, session),
         }
     }
 
     pub fn value(&self, key: Key) -> Option<u32> {
-        self.values[place(key)]
+        self.values[key_index(key)]
     }
 
     /// Returns the cached response if `id` is its client's latest applied request.
-    pub fn answered(&self, id: RequestId) -> Option<Response> {
-        let (_, number, response) = self.answers[self.place(id.client).ok()?];
+    pub fn cached_response(&self, id: RequestId) -> Option<Response> {
+        let (_, number, response) = self.sessions[self.find_session(id.client).ok()?];
         (number == id.number).then_some(response)
     }
 
     /// Returns whether a later request from the same client has been applied.
-    pub fn is_past(&self, id: RequestId) -> bool {
-        self.place(id.client)
-            .is_ok_and(|at| self.answers[at].1 > id.number)
+    pub fn is_superseded(&self, id: RequestId) -> bool {
+        self.find_session(id.client)
+            .is_ok_and(|index| self.sessions[index].1 > id.number)
     }
 
     /// Executes a command without deduplication.
     pub fn execute(&mut self, command: Command) -> Response {
         match command {
-            Command::Nothing | Command::Members { .. } => Response::Done { value: None },
+            Command::Noop | Command::Reconfigure { .. } => Response::Done { value: None },
             Command::Read { key } => Response::Done {
-                value: self.values[place(key)],
+                value: self.values[key_index(key)],
             },
             Command::Write { key, value } => {
-                self.values[place(key)] = Some(value);
+                self.values[key_index(key)] = Some(value);
                 Response::Done { value: None }
             }
-            Command::Swap { key, from, to } => {
-                let cell = &mut self.values[place(key)];
-                let worked = *cell == from;
-                if worked {
+            Command::CompareAndSwap { key, from, to } => {
+                let cell = &mut self.values[key_index(key)];
+                let succeeded = *cell == from;
+                if succeeded {
                     *cell = Some(to);
                 }
-                Response::Swapped { worked }
+                Response::Swapped { succeeded }
             }
             Command::Append { key, digit } => {
-                let cell = &mut self.values[place(key)];
+                let cell = &mut self.values[key_index(key)];
                 match cell.unwrap_or_default().checked_mul(10) {
                     // Appending to 0 would need a leading zero, which a number cannot represent.
                     _ if *cell == Some(0) => Response::Failed,
-                    Some(shifted) if shifted < DIGITS_MAX => {
+                    Some(shifted) if shifted < MAX_APPEND_VALUE => {
                         *cell = Some(shifted + digit.clamp(1, 9));
                         Response::Done { value: None }
                     }
@@ -115,13 +115,13 @@ impl Store {
         }
     }
 
-    fn place(&self, client: ClientId) -> Result<usize, usize> {
-        self.answers
+    fn find_session(&self, client: ClientId) -> Result<usize, usize> {
+        self.sessions
             .binary_search_by_key(&client, |&(client, ..)| client)
     }
 }
 
-fn place(key: Key) -> usize {
+fn key_index(key: Key) -> usize {
     usize::from(key.0 % Key::COUNT)
 }
 
@@ -130,8 +130,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn digits_are_appended_until_there_is_no_room() {
-        let mut store = Store::default();
+    fn append_fails_on_overflow_and_after_zero() {
+        let mut store = KvStateMachine::default();
         let append = |digit| Command::Append { key: X, digit };
         let done = Some(Response::Done { value: None });
         for number in 1..=9 {
@@ -153,20 +153,20 @@ mod tests {
 
     const X: Key = Key(0);
 
-    fn decree(client: u8, number: u32, command: Command) -> Decree {
+    fn decree(client: u8, number: u32, command: Command) -> LogCommand {
         let request = Some(RequestId {
             client: ClientId(client),
             number,
         });
-        Decree { request, command }
+        LogCommand { request, command }
     }
 
     #[test]
-    fn commands_do_what_they_say() {
-        let mut store = Store::default();
+    fn read_write_and_swap_semantics() {
+        let mut store = KvStateMachine::default();
         let done = |value| Some(Response::Done { value });
-        let swapped = |worked| Some(Response::Swapped { worked });
-        let swap = |from, to| Command::Swap { key: X, from, to };
+        let swapped = |succeeded| Some(Response::Swapped { succeeded });
+        let swap = |from, to| Command::CompareAndSwap { key: X, from, to };
         let table = [
             (Command::Read { key: X }, done(None), None),
             (swap(Some(1), 2), swapped(false), None),
@@ -177,35 +177,35 @@ mod tests {
             (Command::Read { key: X }, done(Some(8)), Some(8)),
         ];
         for (number, (command, response, value)) in (1..).zip(table) {
-            let answer = store.apply(decree(0, number, command));
-            assert_eq!((answer, store.value(X)), (response, value), "{command:?}");
+            let actual = store.apply(decree(0, number, command));
+            assert_eq!((actual, store.value(X)), (response, value), "{command:?}");
         }
-        assert_eq!(store.apply(Decree::GAP), None);
+        assert_eq!(store.apply(LogCommand::NOOP), None);
     }
 
     #[test]
-    fn a_request_takes_effect_once_however_often_it_is_decided() {
-        let mut store = Store::default();
+    fn duplicate_request_is_applied_once() {
+        let mut store = KvStateMachine::default();
         let first = decree(
             3,
             1,
-            Command::Swap {
+            Command::CompareAndSwap {
                 key: X,
                 from: None,
                 to: 5,
             },
         );
-        let worked = Some(Response::Swapped { worked: true });
+        let worked = Some(Response::Swapped { succeeded: true });
         assert_eq!(store.apply(first), worked);
-        let kept = store.clone();
+        let before = store.clone();
         assert_eq!(
             store.apply(first),
             worked,
             "a duplicate gets the cached response"
         );
-        assert_eq!(store, kept);
+        assert_eq!(store, before);
         let id = first.request.expect("the entry has a request id");
-        assert_eq!(store.answered(id), worked);
+        assert_eq!(store.cached_response(id), worked);
 
         // Request numbers are per client, so this is not a duplicate.
         store.apply(decree(1, 1, Command::Write { key: X, value: 6 }));
@@ -214,7 +214,7 @@ mod tests {
         // The old request is decided again after a later one from the same client.
         store.apply(decree(3, 4, Command::Read { key: X }));
         assert_eq!(store.apply(first), None);
-        assert!(store.is_past(id) && store.answered(id).is_none());
+        assert!(store.is_superseded(id) && store.cached_response(id).is_none());
         assert_eq!(store.value(X), Some(6));
     }
 }

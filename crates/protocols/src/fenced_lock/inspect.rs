@@ -1,25 +1,25 @@
 //! Parameters, metadata and view model of the fenced lock.
 
 use quorate_core::ids::NodeId;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{RequestId, Response};
 use quorate_core::{key, say};
 
-use super::{Durable, Lock, Message, Timer, Volatile};
+use super::{Durable, FencedLock, Message, Timer, Volatile};
 use crate::any::AnyProtocol;
-use crate::inspect::{COMMITS, FENCED, Face, Label, Teach, number};
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::inspect::{COMMITS, FENCED, Inspect, MessageReport, NodeReport, number_field};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, param, phase, rule, spec};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(lock, nodes), 1..=9, 3)?;
-    let lease = form.millis(param!(lock, lease_ms), 500..=60_000, 2_000)?;
-    let no_fencing = form.broken(rule!(lock, no_fencing), &[PropertyId::Fenced], true);
-    let config = Lock {
-        nodes,
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let workers = reader.node_count(param!(lock, nodes), 1..=9, 3)?;
+    let lease = reader.duration(param!(lock, lease_ms), 500..=60_000, 2_000)?;
+    let no_fencing = reader.rule_disabled(rule!(lock, no_fencing), &[PropertyId::Fenced], true);
+    let config = FencedLock {
+        workers,
         lease,
         no_fencing,
     };
@@ -35,50 +35,64 @@ const PHASES: [Phase; 4] = [
 const LOCK: usize = 1;
 const WRITE: usize = 2;
 
-impl Teach for Lock {
+impl Inspect for FencedLock {
     /// This protocol has no votes to count.
-    type Question = ();
+    type VoteSubject = ();
 
-    fn spec(&self) -> Spec {
-        Spec {
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        ProtocolInfo {
+            simplifications: &[
                 key!("lock.simplified.services"),
                 key!("lock.simplified.reads"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![FENCED, COMMITS],
-            reads: false,
-            led: false,
+            properties: vec![FENCED, COMMITS],
+            supports_read: false,
+            has_leader: false,
             ..spec!(lock)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<()> {
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
         let (role, tone, caption, fields) = if me == self.service() {
             let caption = match durable.holder {
-                Some(who) => say!("lock.caption.held", who = who, number = durable.number),
+                Some(holder) => say!(
+                    "lock.caption.held",
+                    who = holder,
+                    number = durable.last_token
+                ),
                 None => say!("lock.caption.free"),
             };
-            let fields = vec![number(say!("lock.field.number"), durable.number)];
+            let fields = vec![number_field(say!("lock.field.number"), durable.last_token)];
             (
                 say!("lock.role.service"),
-                Tone::Plain,
+                SemanticColor::Neutral,
                 Some(caption),
                 fields,
             )
         } else if me == self.store() {
-            let fields = vec![number(say!("lock.field.seen"), durable.seen)];
-            (say!("lock.role.store"), Tone::Plain, None, fields)
+            let fields = vec![number_field(say!("lock.field.seen"), durable.highest_token)];
+            (
+                say!("lock.role.store"),
+                SemanticColor::Neutral,
+                None,
+                fields,
+            )
         } else {
-            match volatile.lock {
-                Some(lock) => {
-                    let role = say!("lock.role.holds", number = lock);
-                    (role, Tone::Accent, None, Vec::new())
+            match volatile.token {
+                Some(token) => {
+                    let role = say!("lock.role.holds", number = token);
+                    (role, SemanticColor::Accent, None, Vec::new())
                 }
-                None => (say!("lock.role.program"), Tone::Plain, None, Vec::new()),
+                None => (
+                    say!("lock.role.program"),
+                    SemanticColor::Neutral,
+                    None,
+                    Vec::new(),
+                ),
             }
         };
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
@@ -87,29 +101,34 @@ impl Teach for Lock {
         }
     }
 
-    fn works_on(&self, volatile: &Volatile, request: RequestId) -> bool {
-        volatile.jobs.iter().any(|(job, _)| *job == request)
+    fn is_processing(&self, volatile: &Volatile, request: RequestId) -> bool {
+        volatile
+            .pending
+            .iter()
+            .any(|(pending, _)| *pending == request)
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Ask => (say!("lock.message.ask"), Tone::Wait, LOCK),
-            Message::Granted(number) => {
-                let text = say!("lock.message.granted", number = *number);
-                (text, Tone::Accent, LOCK)
+            Message::Acquire => (say!("lock.message.ask"), SemanticColor::Wait, LOCK),
+            Message::Granted(token) => {
+                let text = say!("lock.message.granted", number = *token);
+                (text, SemanticColor::Accent, LOCK)
             }
-            Message::Release(number) => {
-                let text = say!("lock.message.release", number = *number);
-                (text, Tone::Plain, LOCK)
+            Message::Release(token) => {
+                let text = say!("lock.message.release", number = *token);
+                (text, SemanticColor::Neutral, LOCK)
             }
-            Message::Write { lock, command, .. } => {
-                let text = say!("lock.message.write", what = *command, number = *lock);
-                (text, Tone::Accent, WRITE)
+            Message::Write { token, command, .. } => {
+                let text = say!("lock.message.write", what = *command, number = *token);
+                (text, SemanticColor::Accent, WRITE)
             }
-            Message::Settled(_, Response::Failed) => (say!("lock.message.late"), Tone::No, WRITE),
-            Message::Settled(..) => (say!("lock.message.written"), Tone::Yes, WRITE),
+            Message::WriteResult(_, Response::Failed) => {
+                (say!("lock.message.late"), SemanticColor::No, WRITE)
+            }
+            Message::WriteResult(..) => (say!("lock.message.written"), SemanticColor::Yes, WRITE),
         };
-        Label {
+        MessageReport {
             text,
             tone,
             phase: Some(phase),
@@ -117,15 +136,15 @@ impl Teach for Lock {
         }
     }
 
-    fn answer(&self, _: &Message, (): &()) -> Option<bool> {
+    fn vote_in(&self, _: &Message, (): &()) -> Option<bool> {
         None
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
             Timer::Lease => say!("lock.timer.lease"),
-            Timer::Ready => say!("lock.timer.ready"),
-            Timer::Again => say!("lock.timer.again"),
+            Timer::Prepare => say!("lock.timer.ready"),
+            Timer::Retry => say!("lock.timer.again"),
         }
     }
 }

@@ -13,19 +13,21 @@
 pub mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_core::say;
 
-use crate::common::state_machine::Store;
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::common::state_machine::KvStateMachine;
+use crate::{
+    Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext, TimerDuration,
+};
 pub use inspect::build;
 
 /// The configuration of the workers, the lock service and the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Lock {
+pub struct FencedLock {
     /// The number of workers.
-    pub nodes: u8,
+    pub workers: u8,
     /// The time after which a granted lock expires.
     pub lease: Micros,
     /// Disables the store's check of the fencing token.
@@ -36,18 +38,18 @@ pub struct Lock {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
     /// Lock service: the most recently issued fencing token.
-    pub number: u32,
+    pub last_token: u32,
     /// Lock service: the current lock holder.
     pub holder: Option<NodeId>,
     /// Store: the highest fencing token seen.
-    pub seen: u32,
+    pub highest_token: u32,
     /// Store: the data.
-    pub store: Store,
+    pub store: KvStateMachine,
     /// Store: the most recent write.
-    pub last: Option<(Slot, Decree)>,
+    pub last_write: Option<(Slot, LogCommand)>,
     /// Store: a write that was accepted despite a stale token, which violates the fencing
     /// invariant.
-    pub late: Option<Command>,
+    pub stale_write: Option<Command>,
 }
 
 /// Volatile state, lost on restart.
@@ -56,27 +58,27 @@ pub struct Volatile {
     /// Lock service: the workers waiting for the lock, in FIFO order.
     pub waiting: Vec<NodeId>,
     /// Worker: pending writes in FIFO order, at most one per client.
-    pub jobs: Vec<(RequestId, Command)>,
+    pub pending: Vec<(RequestId, Command)>,
     /// Worker: the token of the lock that it believes it holds.
-    pub lock: Option<u32>,
+    pub token: Option<u32>,
     /// Worker: whether it has finished preparing the write.
-    pub ready: bool,
+    pub prepared: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    Ask,
+    Acquire,
     /// Grants the lock with a fencing token.
     Granted(u32),
     /// Releases the lock that was granted with this token.
     Release(u32),
     Write {
-        lock: u32,
+        token: u32,
         id: RequestId,
         command: Command,
     },
     /// The store's response to a write. It is `Response::Failed` if the token was stale.
-    Settled(RequestId, Response),
+    WriteResult(RequestId, Response),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -84,35 +86,35 @@ pub enum Timer {
     /// The lease expires.
     Lease,
     /// The worker finishes preparing its write.
-    Ready,
+    Prepare,
     /// The worker resends an unanswered message.
-    Again,
+    Retry,
 }
 
-const READY: Wait = Wait::Exactly(Micros::from_millis(300));
-const AGAIN: Wait = Wait::Exactly(Micros::from_millis(400));
+const PREPARE_TIME: TimerDuration = TimerDuration::Exactly(Micros::from_millis(300));
+const RETRY_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 
-impl Lock {
+impl FencedLock {
     pub fn service(&self) -> NodeId {
-        NodeId(self.nodes)
+        NodeId(self.workers)
     }
 
     pub fn store(&self) -> NodeId {
-        NodeId(self.nodes + 1)
+        NodeId(self.workers + 1)
     }
 }
 
-impl Protocol for Lock {
+impl Protocol for FencedLock {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.nodes + 2
+        self.workers + 2
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable::default()
     }
 
@@ -121,37 +123,37 @@ impl Protocol for Lock {
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Lease) => turn.free(),
-            Input::Timeout(Timer::Ready) => {
-                turn.volatile.ready = true;
-                turn.go_on();
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Lease) => cx.free_lock(),
+            Input::Timeout(Timer::Prepare) => {
+                cx.volatile.prepared = true;
+                cx.advance();
             }
-            Input::Timeout(Timer::Again) => turn.go_on(),
-            Input::Order(_) => {}
+            Input::Timeout(Timer::Retry) => cx.advance(),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
-        NodeId(client.0 % self.nodes)
+    fn default_node(&self, client: ClientId) -> NodeId {
+        NodeId(client.0 % self.workers)
     }
 
-    fn never_fails(&self, node: NodeId) -> bool {
+    fn is_external_service(&self, node: NodeId) -> bool {
         node >= self.service()
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        match durable.last {
-            Some((last, decree)) if last == slot => Held::Value(decree),
-            Some((last, _)) if last > slot => Held::Forgotten,
-            _ => Held::Nothing,
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        match durable.last_write {
+            Some((last_slot, decree)) if last_slot == slot => SlotContent::Value(decree),
+            Some((last_slot, _)) if last_slot > slot => SlotContent::Compacted,
+            _ => SlotContent::Empty,
         }
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
         durable.store.value(key)
     }
 
@@ -159,32 +161,32 @@ impl Protocol for Lock {
         node == self.store()
     }
 
-    fn unsound(&self, durable: &Durable) -> Option<Say> {
-        let late = durable.late?;
-        Some(say!("broken.fenced", what = late))
+    fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
+        let command = durable.stale_write?;
+        Some(say!("broken.fenced", what = command))
     }
 
     /// The store never fails, so its data cannot be lost.
-    fn could_go_on_without(&self, _: NodeSet) -> Option<NodeSet> {
+    fn quorum_disjoint_from(&self, _: NodeSet) -> Option<NodeSet> {
         None
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
         let services = [self.service(), self.store()];
-        let there = services.iter().all(|service| group.contains(*service));
-        there && group.len() > services.len() as u8
+        let services_present = services.iter().all(|service| group.contains(*service));
+        services_present && group.len() > services.len() as u8
     }
 }
 
-impl Turn<'_, Lock> {
+impl StepContext<'_, FencedLock> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Ask => self.on_ask(from),
-            Message::Release(number) if number == self.durable.number => self.free(),
+            Message::Acquire => self.on_acquire(from),
+            Message::Release(token) if token == self.durable.last_token => self.free_lock(),
             Message::Release(_) => {}
-            Message::Granted(number) => self.on_granted(number),
-            Message::Write { lock, id, command } => self.on_write(from, lock, id, command),
-            Message::Settled(id, response) => self.on_settled(id, response),
+            Message::Granted(token) => self.on_granted(token),
+            Message::Write { token, id, command } => self.on_write(from, token, id, command),
+            Message::WriteResult(id, response) => self.on_write_result(id, response),
         }
     }
 
@@ -192,7 +194,7 @@ impl Turn<'_, Lock> {
     ///
     /// A request from the current holder means that it missed the grant or has restarted. It
     /// receives a new token, because a write with the old one may still be in flight.
-    fn on_ask(&mut self, from: NodeId) {
+    fn on_acquire(&mut self, from: NodeId) {
         let waiting = &mut self.volatile.waiting;
         if self.durable.holder == Some(from) {
             self.durable.holder = None;
@@ -200,123 +202,134 @@ impl Turn<'_, Lock> {
         } else if !waiting.contains(&from) {
             waiting.push(from);
         }
-        self.grant();
+        self.grant_next();
     }
 
     /// Frees the lock after a release or a lease expiry, and grants it to the next waiter.
-    fn free(&mut self) {
+    fn free_lock(&mut self) {
         self.durable.holder = None;
         self.out.persist();
         self.out.cancel_timer(Timer::Lease);
-        self.grant();
+        self.grant_next();
     }
 
-    fn grant(&mut self) {
+    fn grant_next(&mut self) {
         if self.durable.holder.is_none() && !self.volatile.waiting.is_empty() {
             let next = self.volatile.waiting.remove(0);
-            self.durable.number += 1;
+            self.durable.last_token += 1;
             self.durable.holder = Some(next);
             self.out.persist();
-            self.out.send(next, Message::Granted(self.durable.number));
-            let lease = Wait::Exactly(self.config.lease);
+            self.out
+                .send(next, Message::Granted(self.durable.last_token));
+            let lease = TimerDuration::Exactly(self.config.lease);
             self.out.set_timer(Timer::Lease, lease);
         }
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
         if !matches!(command, Command::Write { .. }) {
-            return self.out.answer(id, Response::Failed);
+            return self.out.respond(id, Response::Failed);
         }
-        if self.config.never_fails(self.me) {
-            let program = self.config.first_contact(id.client);
-            return self.out.answer(id, Response::Redirect(program));
+        if self.config.is_external_service(self.me) {
+            let worker = self.config.default_node(id.client);
+            return self.out.respond(id, Response::Redirect(worker));
         }
-        let jobs = &mut self.volatile.jobs;
-        match jobs.iter_mut().find(|(job, _)| job.client == id.client) {
-            Some(job) => *job = (id, command),
-            None => jobs.push((id, command)),
+        let pending = &mut self.volatile.pending;
+        match pending
+            .iter_mut()
+            .find(|(request, _)| request.client == id.client)
+        {
+            Some(request) => *request = (id, command),
+            None => pending.push((id, command)),
         }
-        if jobs.len() == 1 {
-            self.go_on();
+        if pending.len() == 1 {
+            self.advance();
         }
     }
 
     /// Requests the lock or, once it is held and the write is prepared, sends the write. Retries
     /// until answered.
-    fn go_on(&mut self) {
-        let Some(&(id, command)) = self.volatile.jobs.first() else {
+    fn advance(&mut self) {
+        let Some(&(id, command)) = self.volatile.pending.first() else {
             return;
         };
-        let (to, message) = match self.volatile.lock {
-            None => (self.config.service(), Message::Ask),
-            Some(_) if !self.volatile.ready => return,
-            Some(lock) => (self.config.store(), Message::Write { lock, id, command }),
+        let (to, message) = match self.volatile.token {
+            None => (self.config.service(), Message::Acquire),
+            Some(_) if !self.volatile.prepared => return,
+            Some(token) => (self.config.store(), Message::Write { token, id, command }),
         };
         self.out.send(to, message);
-        self.out.set_timer(Timer::Again, AGAIN);
+        self.out.set_timer(Timer::Retry, RETRY_INTERVAL);
     }
 
-    fn on_granted(&mut self, number: u32) {
-        if self.volatile.jobs.is_empty() {
-            let release = Message::Release(number);
+    fn on_granted(&mut self, token: u32) {
+        if self.volatile.pending.is_empty() {
+            let release = Message::Release(token);
             return self.out.send(self.config.service(), release);
         }
-        if self.volatile.lock < Some(number) {
-            self.volatile.lock = Some(number);
-            self.volatile.ready = false;
-            self.out.cancel_timer(Timer::Again);
-            self.out.set_timer(Timer::Ready, READY);
+        if self.volatile.token < Some(token) {
+            self.volatile.token = Some(token);
+            self.volatile.prepared = false;
+            self.out.cancel_timer(Timer::Retry);
+            self.out.set_timer(Timer::Prepare, PREPARE_TIME);
         }
     }
 
-    fn on_write(&mut self, from: NodeId, lock: u32, id: RequestId, command: Command) {
+    fn on_write(&mut self, from: NodeId, token: u32, id: RequestId, command: Command) {
         let store = &mut self.durable.store;
-        if store.is_past(id) {
+        if store.is_superseded(id) {
             // The client has already issued a later request.
-            return self.out.send(from, Message::Settled(id, Response::Unsure));
+            return self
+                .out
+                .send(from, Message::WriteResult(id, Response::Indeterminate));
         }
-        if let Some(response) = store.answered(id) {
-            return self.out.send(from, Message::Settled(id, response));
+        if let Some(response) = store.cached_response(id) {
+            return self.out.send(from, Message::WriteResult(id, response));
         }
-        if lock < self.durable.seen {
+        if token < self.durable.highest_token {
             if !self.config.no_fencing {
                 // Record the failure, since the client may have sent the same request to another
                 // worker.
-                store.settle(id, Response::Failed);
+                store.record_response(id, Response::Failed);
                 self.out.persist();
-                return self.out.send(from, Message::Settled(id, Response::Failed));
+                return self
+                    .out
+                    .send(from, Message::WriteResult(id, Response::Failed));
             }
-            self.durable.late = Some(command);
+            self.durable.stale_write = Some(command);
         }
-        self.durable.seen = self.durable.seen.max(lock);
+        self.durable.highest_token = self.durable.highest_token.max(token);
         let request = Some(id);
-        let decree = Decree { request, command };
-        let slot = self.durable.last.map_or(0, |(last, _)| last + 1);
-        self.durable.last = Some((slot, decree));
+        let decree = LogCommand { request, command };
+        let slot = self
+            .durable
+            .last_write
+            .map_or(0, |(last_slot, _)| last_slot + 1);
+        self.durable.last_write = Some((slot, decree));
         let response = self.durable.store.apply(decree);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
-        self.out.note(Note::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
         if let Some(response) = response {
-            self.out.send(from, Message::Settled(id, response));
+            self.out.send(from, Message::WriteResult(id, response));
         }
     }
 
     /// Relays the store's response to the client and releases the lock so that other workers get a
     /// turn. A stale lock needs no release.
-    fn on_settled(&mut self, id: RequestId, response: Response) {
-        let jobs = &mut self.volatile.jobs;
-        let Some(at) = jobs.iter().position(|(job, _)| *job == id) else {
+    fn on_write_result(&mut self, id: RequestId, response: Response) {
+        let pending = &mut self.volatile.pending;
+        let Some(index) = pending.iter().position(|(request, _)| *request == id) else {
             return;
         };
-        jobs.remove(at);
-        self.out.answer(id, response);
-        self.out.cancel_timer(Timer::Again);
-        let lock = self.volatile.lock.take();
-        if let Some(lock) = lock.filter(|_| response != Response::Failed) {
-            let release = Message::Release(lock);
+        pending.remove(index);
+        self.out.respond(id, response);
+        self.out.cancel_timer(Timer::Retry);
+        let token = self.volatile.token.take();
+        if let Some(token) = token.filter(|_| response != Response::Failed) {
+            let release = Message::Release(token);
             self.out.send(self.config.service(), release);
         }
-        self.go_on();
+        self.advance();
     }
 }

@@ -3,192 +3,215 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 
-use super::{ALIVE, FETCH, GONE, InSync, Message, POLL, Peer, Plan, Role, Timer, Turn};
-use crate::{Note, Wait};
+use super::{
+    FETCH_TIMEOUT, FollowerState, HEARTBEAT_INTERVAL, KafkaIsr, LONG_POLL_INTERVAL, LeaderAndIsr,
+    Message, Role, SESSION_TIMEOUT, StepContext, Timer,
+};
+use crate::{ProtocolEvent, TimerDuration};
 
-impl Turn<'_, InSync> {
+impl StepContext<'_, KafkaIsr> {
     /// Starts the controller. Every broker counts as alive until its session expires.
-    pub(super) fn watch_all(&mut self) {
+    pub(super) fn start_controller(&mut self) {
         let alive = NodeSet::all(self.config.nodes);
         self.volatile.role = Role::Controller { alive };
         for node in alive.iter() {
-            self.out.set_timer(Timer::Gone(node), GONE);
+            self.out
+                .set_timer(Timer::SessionExpiry(node), SESSION_TIMEOUT);
         }
     }
 
-    pub(super) fn on_alive_due(&mut self) {
-        let version = self.durable.plan.version;
-        let (anew, blank) = (self.volatile.role == Role::Back, self.durable.blank);
-        let alive = Message::Alive {
+    pub(super) fn send_heartbeat(&mut self) {
+        let version = self.durable.leader_and_isr.version;
+        let (restarted, disk_lost) = (
+            self.volatile.role == Role::Restarted,
+            self.durable.disk_lost,
+        );
+        let alive = Message::Heartbeat {
             version,
-            anew,
-            blank,
+            restarted,
+            disk_lost,
         };
         self.out.send(self.config.controller(), alive);
-        self.out.set_timer(Timer::Alive, ALIVE);
+        self.out.set_timer(Timer::Heartbeat, HEARTBEAT_INTERVAL);
     }
 
-    pub(super) fn on_alive(&mut self, from: NodeId, version: u32, anew: bool, blank: bool) {
-        let plan = self.durable.plan;
-        if blank && plan.list.contains(from) {
+    pub(super) fn on_heartbeat(
+        &mut self,
+        from: NodeId,
+        version: u32,
+        restarted: bool,
+        disk_lost: bool,
+    ) {
+        let state = self.durable.leader_and_isr;
+        if disk_lost && state.isr.contains(from) {
             // The replica has lost the records that qualified it for the ISR.
-            self.durable.plan.list.remove(from);
-            match plan.leader == Some(from) {
-                true => self.on_gone(from),
-                false => self.decree(self.durable.plan),
+            self.durable.leader_and_isr.isr.remove(from);
+            match state.leader == Some(from) {
+                true => self.on_session_expired(from),
+                false => self.publish(self.durable.leader_and_isr),
             }
-        } else if anew && plan.leader == Some(from) && plan.version == version {
-            self.on_gone(from);
+        } else if restarted && state.leader == Some(from) && state.version == version {
+            self.on_session_expired(from);
         }
         let Role::Controller { alive } = &mut self.volatile.role else {
             return;
         };
         alive.insert(from);
-        self.out.set_timer(Timer::Gone(from), GONE);
-        if self.durable.plan.leader.is_none() {
-            self.name_leader();
+        self.out
+            .set_timer(Timer::SessionExpiry(from), SESSION_TIMEOUT);
+        if self.durable.leader_and_isr.leader.is_none() {
+            self.elect_leader();
         }
-        let plan = self.durable.plan;
-        if version < plan.version {
-            self.out.send(from, Message::Follow(plan));
+        let state = self.durable.leader_and_isr;
+        if version < state.version {
+            self.out.send(from, Message::LeaderAndIsr(state));
         }
     }
 
-    pub(super) fn on_gone(&mut self, node: NodeId) {
+    pub(super) fn on_session_expired(&mut self, node: NodeId) {
         let Role::Controller { alive } = &mut self.volatile.role else {
             return;
         };
         alive.remove(node);
-        if self.durable.plan.leader == Some(node) {
-            self.name_leader();
+        if self.durable.leader_and_isr.leader == Some(node) {
+            self.elect_leader();
         }
     }
 
     /// Elects a live ISR member. If there is none, the ISR is left unchanged, because only its
     /// members are known to have every committed record.
-    fn name_leader(&mut self) {
+    fn elect_leader(&mut self) {
         let Role::Controller { alive } = self.volatile.role else {
             return;
         };
-        let plan = self.durable.plan;
-        let on_the_list = plan.list.intersection(alive);
-        let (leader, list) = match on_the_list.iter().next() {
-            None if self.config.broken.unclean => {
-                let anybody = alive.iter().next();
+        let state = self.durable.leader_and_isr;
+        let live_isr = state.isr.intersection(alive);
+        let (leader, isr) = match live_isr.iter().next() {
+            None if self.config.disabled.unclean_election => {
+                let candidate = alive.iter().next();
                 (
-                    anybody,
-                    anybody.map_or(plan.list, |node| NodeSet::EMPTY.with(node)),
+                    candidate,
+                    candidate.map_or(state.isr, |node| NodeSet::EMPTY.with(node)),
                 )
             }
             leader => (
                 leader,
                 if leader.is_some() {
-                    on_the_list
+                    live_isr
                 } else {
-                    plan.list
+                    state.isr
                 },
             ),
         };
-        if leader != plan.leader {
-            let epoch = plan.epoch + 1;
-            self.decree(Plan {
-                epoch,
+        if leader != state.leader {
+            let leader_epoch = state.leader_epoch + 1;
+            self.publish(LeaderAndIsr {
+                leader_epoch,
                 leader,
-                list,
-                ..plan
+                isr,
+                ..state
             });
         }
     }
 
     /// Accepts an ISR change from the current leader. A sender with a stale version receives the
     /// current state instead.
-    pub(super) fn on_change(&mut self, from: NodeId, version: u32, list: NodeSet) {
-        let plan = self.durable.plan;
-        if plan.leader == Some(from) && plan.version == version {
-            self.decree(Plan { list, ..plan });
+    pub(super) fn on_alter_isr(&mut self, from: NodeId, version: u32, isr: NodeSet) {
+        let state = self.durable.leader_and_isr;
+        if state.leader == Some(from) && state.version == version {
+            self.publish(LeaderAndIsr { isr, ..state });
         } else {
-            self.out.send(from, Message::Follow(plan));
+            self.out.send(from, Message::LeaderAndIsr(state));
         }
     }
 
     /// Persists a new leader and ISR under the next version and announces it to all brokers.
-    fn decree(&mut self, plan: Plan) {
-        let version = plan.version + 1;
-        self.durable.plan = Plan { version, ..plan };
+    fn publish(&mut self, state: LeaderAndIsr) {
+        let version = state.version + 1;
+        self.durable.leader_and_isr = LeaderAndIsr { version, ..state };
         self.out.persist();
-        let everybody = self.config.nodes + 1;
-        self.out
-            .broadcast(self.me, everybody, &Message::Follow(self.durable.plan));
+        let cluster_size = self.config.nodes + 1;
+        self.out.broadcast(
+            self.me,
+            cluster_size,
+            &Message::LeaderAndIsr(self.durable.leader_and_isr),
+        );
     }
 
     /// Applies an update from the controller, unless it is stale.
-    pub(super) fn on_follow(&mut self, plan: Plan) {
-        let known = self.durable.plan;
-        if plan.version <= known.version {
+    pub(super) fn on_leader_and_isr(&mut self, state: LeaderAndIsr) {
+        let previous = self.durable.leader_and_isr;
+        if state.version <= previous.version {
             return;
         }
-        self.durable.plan = plan;
-        self.durable.blank &= plan.list.contains(self.me);
+        self.durable.leader_and_isr = state;
+        self.durable.disk_lost &= state.isr.contains(self.me);
         self.out.persist();
-        if plan.epoch > known.epoch {
-            return self.take_place(false);
+        if state.leader_epoch > previous.leader_epoch {
+            return self.assume_role(false);
         }
         if let Role::Leader {
-            peers, asked_for, ..
+            followers,
+            pending_isr,
+            ..
         } = &mut self.volatile.role
         {
-            *asked_for = NodeSet::EMPTY;
+            *pending_isr = NodeSet::EMPTY;
             // A replica that was removed without lagging has lost its disk, so its recorded offset
             // is invalid.
-            for node in known.list.difference(plan.list).iter() {
-                let peer = &mut peers[node.index()];
-                peer.end = peer.end.filter(|_| peer.late);
+            for node in previous.isr.difference(state.isr).iter() {
+                let follower = &mut followers[node.index()];
+                follower.log_end_offset = follower.log_end_offset.filter(|_| follower.lagging);
             }
-            self.commit_what_all_have();
+            self.advance_high_watermark();
         }
     }
 
     /// Becomes leader or follower according to the stored leader and ISR. A leader that has
     /// restarted or lost its disk waits for a new epoch instead.
-    pub(super) fn take_place(&mut self, again: bool) {
-        let plan = self.durable.plan;
-        if plan.leader == Some(self.me) && (again || self.durable.blank) {
-            self.volatile.role = Role::Back;
+    pub(super) fn assume_role(&mut self, restarted: bool) {
+        let state = self.durable.leader_and_isr;
+        if state.leader == Some(self.me) && (restarted || self.durable.disk_lost) {
+            self.volatile.role = Role::Restarted;
             return;
         }
-        if plan.leader == Some(self.me) {
-            let peer = Peer {
-                end: None,
-                aim: 0,
-                late: false,
-                waits: false,
+        if state.leader == Some(self.me) {
+            let follower = FollowerState {
+                log_end_offset: None,
+                leader_end_at_last_fetch: 0,
+                lagging: false,
+                fetch_pending: false,
             };
-            let peers = vec![peer; self.config.nodes.into()];
+            let followers = vec![follower; self.config.nodes.into()];
             for node in NodeSet::all(self.config.nodes).without(self.me).iter() {
-                self.out
-                    .set_timer(Timer::Late(node), Wait::Exactly(self.config.lag));
+                self.out.set_timer(
+                    Timer::ReplicaLag(node),
+                    TimerDuration::Exactly(self.config.max_lag),
+                );
             }
             self.volatile.role = Role::Leader {
-                peers,
-                began: self.durable.log.end(),
-                asked_for: NodeSet::EMPTY,
+                followers,
+                epoch_start_offset: self.durable.log.end(),
+                pending_isr: NodeSet::EMPTY,
             };
-            self.out.note(Note::Leads { term: plan.epoch });
+            self.out.emit(ProtocolEvent::BecameLeader {
+                term: state.leader_epoch,
+            });
             self.out.cancel_timer(Timer::Fetch);
-            self.out.set_timer(Timer::Poll, POLL);
-            return self.commit_what_all_have();
+            self.out.set_timer(Timer::LongPoll, LONG_POLL_INTERVAL);
+            return self.advance_high_watermark();
         }
         self.volatile.role = Role::Follower;
-        self.out.cancel_timer(Timer::Poll);
+        self.out.cancel_timer(Timer::LongPoll);
         for node in NodeSet::all(self.config.nodes).iter() {
-            self.out.cancel_timer(Timer::Late(node));
+            self.out.cancel_timer(Timer::ReplicaLag(node));
         }
-        if self.config.broken.cut_at_commit && !again {
-            self.cut_off(self.volatile.commit);
+        if self.config.disabled.truncate_to_high_watermark && !restarted {
+            self.truncate_log(self.volatile.high_watermark);
         }
-        match plan.leader {
+        match state.leader {
             Some(_) => self.fetch(),
-            None => self.out.set_timer(Timer::Fetch, FETCH),
+            None => self.out.set_timer(Timer::Fetch, FETCH_TIMEOUT),
         }
     }
 }

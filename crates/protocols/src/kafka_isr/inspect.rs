@@ -1,39 +1,48 @@
 //! Parameters, metadata and view model of Kafka's ISR replication.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
 
-use super::{Broken, Durable, InSync, Message, Peer, Role, Timer, Volatile};
+use super::{DisabledRules, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
 use crate::any::AnyProtocol;
-use crate::common::log::{copied_by, sent};
+use crate::common::log::{append_label, replicas_of};
 use crate::inspect::{
-    AGREEMENT, COMMITS, Count, Face, Label, ONE_LEADER, SURVIVAL, ShownLog, Teach, number,
+    AGREEMENT, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER, SURVIVAL,
+    VoteCount, number_field,
 };
-use crate::param_reader::{Form, SESSIONS};
-use crate::params::BadParam;
-use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::param_reader::{ParamReader, SESSIONS};
+use crate::params::ParamError;
+use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Slot, param, phase, rule, spec};
 
-const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
+const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(insync, nodes), 1..=15, 3)?;
-    let min = form.nodes(param!(insync, min), 1..=nodes, 1)?;
-    let lag = form.millis(param!(insync, lag_ms), 500..=60_000, 2_000)?;
-    let sessions = form.switch(SESSIONS, true)?;
-    let broken = Broken {
-        unclean: form.broken(rule!(insync, unclean), ALL, true),
-        cut_at_commit: form.broken(rule!(insync, cut_at_commit), ALL, true),
-        rejoin_at_commit: form.broken(rule!(insync, rejoin_at_commit), ALL, true),
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let nodes = reader.node_count(param!(insync, nodes), 1..=15, 3)?;
+    let min_insync_replicas = reader.node_count(param!(insync, min), 1..=nodes, 1)?;
+    let max_lag = reader.duration(param!(insync, lag_ms), 500..=60_000, 2_000)?;
+    let sessions = reader.switch(SESSIONS, true)?;
+    let disabled = DisabledRules {
+        unclean_election: reader.rule_disabled(rule!(insync, unclean), SAFETY_PROPERTIES, true),
+        truncate_to_high_watermark: reader.rule_disabled(
+            rule!(insync, cut_at_commit),
+            SAFETY_PROPERTIES,
+            true,
+        ),
+        rejoin_at_high_watermark: reader.rule_disabled(
+            rule!(insync, rejoin_at_commit),
+            SAFETY_PROPERTIES,
+            true,
+        ),
     };
-    let config = InSync {
+    let config = KafkaIsr {
         nodes,
-        min,
-        lag,
+        min_insync_replicas,
+        max_lag,
         sessions,
-        broken,
+        disabled,
     };
     Ok(config.into())
 }
@@ -44,16 +53,16 @@ const PHASES: [Phase; 4] = [
     phase!(insync, copy),
     Phase::ANSWER,
 ];
-const LIST: usize = 0;
-const COPY: usize = 2;
+const ISR_PHASE: usize = 0;
+const REPLICATE_PHASE: usize = 2;
 
-impl Teach for InSync {
+impl Inspect for KafkaIsr {
     /// The slot whose replicas are being counted.
-    type Question = Slot;
+    type VoteSubject = Slot;
 
-    fn spec(&self) -> Spec {
-        Spec {
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        ProtocolInfo {
+            simplifications: &[
                 key!("insync.simplified.controller"),
                 key!("insync.simplified.gone"),
                 key!("insync.simplified.eligible"),
@@ -62,44 +71,49 @@ impl Teach for InSync {
                 key!("settings.honest"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
-            appends: true,
+            properties: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
+            supports_append: true,
             ..spec!(insync)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Slot> {
-        let plan = durable.plan;
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<Slot> {
+        let state = durable.leader_and_isr;
         let mut counts = Vec::new();
         let (role, tone) = match &volatile.role {
-            Role::Controller { .. } => (say!("insync.role.controller"), Tone::Plain),
-            Role::Leader { peers, .. } => {
-                counts.extend(copies(me, durable, volatile, peers));
-                (say!("raft.role.leader"), Tone::Accent)
+            Role::Controller { .. } => (say!("insync.role.controller"), SemanticColor::Neutral),
+            Role::Leader { followers, .. } => {
+                counts.extend(replication_count(me, durable, volatile, followers));
+                (say!("raft.role.leader"), SemanticColor::Accent)
             }
-            Role::Follower | Role::Back if plan.list.contains(me) => {
-                (say!("insync.role.listed"), Tone::Plain)
+            Role::Follower | Role::Restarted if state.isr.contains(me) => {
+                (say!("insync.role.listed"), SemanticColor::Neutral)
             }
-            Role::Follower | Role::Back => (say!("insync.role.behind"), Tone::Wait),
+            Role::Follower | Role::Restarted => (say!("insync.role.behind"), SemanticColor::Wait),
         };
         // Use bare node numbers, because the caption must fit next to the node.
-        let list: Vec<_> = plan
-            .list
+        let isr: Vec<_> = state
+            .isr
             .iter()
             .map(|node| node.label().to_string())
             .collect();
         let caption = match volatile.role {
-            Role::Controller { .. } => Some(say!("insync.caption.list", list = list.join(", "))),
+            Role::Controller { .. } => Some(say!("insync.caption.list", list = isr.join(", "))),
             _ => None,
         };
         let fields = vec![
-            number(say!("insync.field.epoch"), plan.epoch),
-            Field {
+            number_field(say!("insync.field.epoch"), state.leader_epoch),
+            InspectorField {
                 name: say!("insync.field.list"),
-                value: say!("plain.nodes", nodes = plan.list),
+                value: say!("plain.nodes", nodes = state.isr),
             },
         ];
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
@@ -108,59 +122,61 @@ impl Teach for InSync {
         }
     }
 
-    fn kept_by(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
-        let list = leader.plan.list;
-        Some((list, list.len()))
+    fn commit_quorum(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
+        let isr = leader.leader_and_isr.isr;
+        Some((isr, isr.len()))
     }
 
-    fn log(&self, durable: &Durable, volatile: &Volatile) -> Option<ShownLog> {
+    fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         (!matches!(volatile.role, Role::Controller { .. })).then(|| {
-            durable
-                .log
-                .shown(volatile.commit, |epoch| say!("log.epoch", epoch = epoch))
+            durable.log.to_view(volatile.high_watermark, |epoch| {
+                say!("log.epoch", epoch = epoch)
+            })
         })
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Fetch { from, .. } => (
-                say!("insync.message.fetch", end = *from),
-                Tone::Yes,
-                Some(COPY),
+            Message::Fetch { fetch_offset, .. } => (
+                say!("insync.message.fetch", end = *fetch_offset),
+                SemanticColor::Yes,
+                Some(REPLICATE_PHASE),
             ),
-            Message::Records { entries, .. } => {
-                match sent(entries, |one| {
-                    say!("plain.command", what = one.decree.command)
+            Message::FetchResponse { entries, .. } => {
+                match append_label(entries, |entry| {
+                    say!("plain.command", what = entry.decree.command)
                 }) {
-                    Some(text) => (text, Tone::Accent, Some(COPY)),
-                    None => (say!("insync.message.nothing"), Tone::Plain, None),
+                    Some(text) => (text, SemanticColor::Accent, Some(REPLICATE_PHASE)),
+                    None => (say!("insync.message.nothing"), SemanticColor::Neutral, None),
                 }
             }
-            Message::Differs { at, .. } => (
-                say!("insync.message.differs", end = *at),
-                Tone::No,
-                Some(COPY),
+            Message::Diverged { truncate_to, .. } => (
+                say!("insync.message.differs", end = *truncate_to),
+                SemanticColor::No,
+                Some(REPLICATE_PHASE),
             ),
-            Message::Install { snapshot, .. } => {
+            Message::InstallSnapshot { snapshot, .. } => {
                 let text = say!("log.message.install", end = snapshot.end);
-                (text, Tone::Accent, Some(COPY))
+                (text, SemanticColor::Accent, Some(REPLICATE_PHASE))
             }
-            Message::Alive { .. } => (say!("insync.message.alive"), Tone::Plain, None),
-            Message::Change { list, .. } => (
-                say!("insync.message.change", list = *list),
-                Tone::Wait,
-                Some(LIST),
+            Message::Heartbeat { .. } => {
+                (say!("insync.message.alive"), SemanticColor::Neutral, None)
+            }
+            Message::AlterIsr { isr, .. } => (
+                say!("insync.message.change", list = *isr),
+                SemanticColor::Wait,
+                Some(ISR_PHASE),
             ),
-            Message::Follow(plan) => {
-                let text = match plan.leader {
-                    Some(who) => say!("insync.message.follow", who = who, list = plan.list),
-                    None => say!("insync.message.nobody", list = plan.list),
+            Message::LeaderAndIsr(state) => {
+                let text = match state.leader {
+                    Some(leader) => say!("insync.message.follow", who = leader, list = state.isr),
+                    None => say!("insync.message.nobody", list = state.isr),
                 };
-                (text, Tone::Accent, Some(LIST))
+                (text, SemanticColor::Accent, Some(ISR_PHASE))
             }
         };
         let fields = Vec::new();
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -168,43 +184,46 @@ impl Teach for InSync {
         }
     }
 
-    fn answer(&self, message: &Message, slot: &Slot) -> Option<bool> {
-        matches!(message, Message::Fetch { from, .. } if from > slot).then_some(true)
+    fn vote_in(&self, message: &Message, slot: &Slot) -> Option<bool> {
+        matches!(message, Message::Fetch { fetch_offset, .. } if fetch_offset > slot)
+            .then_some(true)
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Alive => say!("insync.timer.alive"),
+            Timer::Heartbeat => say!("insync.timer.alive"),
             Timer::Fetch => say!("insync.timer.fetch"),
-            Timer::Poll => say!("insync.timer.poll"),
-            Timer::Late(node) => say!("insync.timer.late", who = node),
-            Timer::Gone(node) => say!("insync.timer.gone", who = node),
+            Timer::LongPoll => say!("insync.timer.poll"),
+            Timer::ReplicaLag(node) => say!("insync.timer.late", who = node),
+            Timer::SessionExpiry(node) => say!("insync.timer.gone", who = node),
         }
     }
 }
 
 /// Counts the ISR members that have the first uncommitted record.
-fn copies(
+fn replication_count(
     me: NodeId,
     durable: &Durable,
     volatile: &Volatile,
-    peers: &[Peer],
-) -> Option<Count<Slot>> {
-    let slot = volatile.commit;
+    followers: &[FollowerState],
+) -> Option<VoteCount<Slot>> {
+    let slot = volatile.high_watermark;
     let decree = durable.log.get(slot)?.decree;
-    let ends = peers.iter().map(|peer| peer.end.unwrap_or_default());
-    let yes = copied_by(me, slot, ends);
-    let list = durable.plan.list;
-    Some(Count {
-        question: slot,
-        what: say!("log.counts.copies", what = decree.command, slot = slot + 1),
-        phase: COPY,
-        age: durable.plan.epoch.into(),
+    let end_offsets = followers
+        .iter()
+        .map(|follower| follower.log_end_offset.unwrap_or_default());
+    let yes = replicas_of(me, slot, end_offsets);
+    let isr = durable.leader_and_isr.isr;
+    Some(VoteCount {
+        subject: slot,
+        title: say!("log.counts.copies", what = decree.command, slot = slot + 1),
+        phase: REPLICATE_PHASE,
+        term: durable.leader_and_isr.leader_epoch.into(),
         request: decree.request,
-        yes: yes.intersection(list),
+        yes: yes.intersection(isr),
         no: NodeSet::EMPTY,
-        members: list,
-        need: list.len(),
-        heavy: None,
+        members: isr,
+        quorum_size: isr.len(),
+        weighted_voter: None,
     })
 }

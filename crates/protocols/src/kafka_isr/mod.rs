@@ -8,7 +8,7 @@
 //!   truncate to.
 //! - *Commit rule*. A record is committed once **every** member of the ISR has it, whatever the
 //!   size of the ISR. Majorities play no role. The high watermark is the end of the committed
-//!   prefix. Writes are rejected while the ISR is smaller than `min`.
+//!   prefix. Writes are rejected while the ISR is smaller than `min_insync_replicas`.
 //! - *ISR changes*. The leader asks the controller to remove replicas that lag and to add those
 //!   that have caught up. Until a change is confirmed, it waits for the members of both the old and
 //!   the proposed ISR. A new leader's high watermark may be stale, so a rejoining replica must also
@@ -25,58 +25,61 @@ pub mod inspect;
 pub mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
 use crate::common::log::{Entry, Log, Snapshot};
-use crate::common::state_machine::Store;
-use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::common::state_machine::KvStateMachine;
+use crate::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
+    TimerDuration,
+};
 pub use inspect::build;
 
 /// The configuration of a Kafka partition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct InSync {
+pub struct KafkaIsr {
     /// The number of replicas, not counting the controller.
     pub nodes: u8,
-    /// Writes are rejected while the ISR is smaller than this (`min.insync.replicas`).
-    pub min: u8,
-    /// A follower that has not caught up for this long leaves the ISR (`replica.lag.time.max.ms`).
-    pub lag: Micros,
+    /// Writes are rejected while the ISR is smaller than this (`min_insync_replicas.insync.replicas`).
+    pub min_insync_replicas: u8,
+    /// A follower that has not caught up for this long leaves the ISR (`replica.max_lag.time.max.ms`).
+    pub max_lag: Micros,
     /// Deduplicates retried requests, like Kafka's idempotent producer.
     pub sessions: bool,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
 }
 
 /// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// Elects a replica outside the ISR if no member is alive (unclean leader election).
-    pub unclean: bool,
+    pub unclean_election: bool,
     /// Followers of a new leader truncate to their own high watermark, as before KIP-101.
-    pub cut_at_commit: bool,
+    pub truncate_to_high_watermark: bool,
     /// A replica rejoins the ISR as soon as it reaches the leader's high watermark, as before
     /// KAFKA-7128.
-    pub rejoin_at_commit: bool,
+    pub rejoin_at_high_watermark: bool,
 }
 
 /// The partition's leader and ISR, as decided by the controller.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Plan {
+pub struct LeaderAndIsr {
     /// Incremented on every change.
     pub version: u32,
     /// Incremented whenever the leader changes.
-    pub epoch: u32,
+    pub leader_epoch: u32,
     pub leader: Option<NodeId>,
-    pub list: NodeSet,
+    pub isr: NodeSet,
 }
 
 /// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
     /// The latest leader and ISR known to this node.
-    pub plan: Plan,
+    pub leader_and_isr: LeaderAndIsr,
     pub log: Log,
     /// The disk was lost, and the controller may still consider this replica to be in sync.
-    pub blank: bool,
+    pub disk_lost: bool,
 }
 
 /// State that is lost on restart.
@@ -84,9 +87,9 @@ pub struct Durable {
 pub struct Volatile {
     pub role: Role,
     /// All slots below this one are committed.
-    pub commit: Slot,
+    pub high_watermark: Slot,
     /// The state machine, with all committed records applied.
-    pub store: Store,
+    pub store: KvStateMachine,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -97,100 +100,107 @@ pub enum Role {
     },
     Follower,
     /// A former leader that has restarted and is waiting for the controller to start a new epoch.
-    Back,
+    Restarted,
     Leader {
         /// Indexed by node. The leader's own entry is unused.
-        peers: Vec<Peer>,
+        followers: Vec<FollowerState>,
         /// The leader's log end offset when its epoch began.
-        began: Slot,
+        epoch_start_offset: Slot,
         /// The union of all ISRs proposed since the last update from the controller. Any of them
         /// may have been accepted.
-        asked_for: NodeSet,
+        pending_isr: NodeSet,
     },
 }
 
 /// The leader's view of one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Peer {
+pub struct FollowerState {
     /// The follower's log end offset, or `None` until it has fetched in this epoch.
-    pub end: Option<Slot>,
+    pub log_end_offset: Option<Slot>,
     /// The leader's log end offset at the follower's previous fetch. Reaching it counts as caught
     /// up, since a follower never reaches the current end under a continuous write load.
-    pub aim: Slot,
+    pub leader_end_at_last_fetch: Slot,
     /// The follower has not caught up within the maximum lag time.
-    pub late: bool,
+    pub lagging: bool,
     /// The follower has a long-polling fetch that has not been answered yet.
-    pub waits: bool,
+    pub fetch_pending: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Requests records starting at `from`, and acknowledges all earlier ones. `last` is the epoch
+    /// Requests records starting at `from`, and acknowledges all earlier ones. `last_fetched_epoch` is the epoch
     /// of the follower's last record.
-    Fetch { epoch: u32, from: Slot, last: u32 },
-    /// The records starting at `from`, and the leader's high watermark.
-    Records {
-        epoch: u32,
-        from: Slot,
-        entries: Vec<Entry>,
-        commit: Slot,
+    Fetch {
+        leader_epoch: u32,
+        fetch_offset: Slot,
+        last_fetched_epoch: u32,
     },
-    /// Rejects the fetch identified by `from` and `last`: the follower must truncate its log to
-    /// `at`.
-    Differs {
-        epoch: u32,
-        from: Slot,
-        last: u32,
-        at: Slot,
+    /// The records starting at `from`, and the leader's high watermark.
+    FetchResponse {
+        leader_epoch: u32,
+        base_offset: Slot,
+        entries: Vec<Entry>,
+        high_watermark: Slot,
+    },
+    /// Rejects the fetch identified by `from` and `last_fetched_epoch`: the follower must truncate its log to
+    /// `truncate_to`.
+    Diverged {
+        leader_epoch: u32,
+        fetch_offset: Slot,
+        last_fetched_epoch: u32,
+        truncate_to: Slot,
     },
     /// Replaces records that the leader has already compacted.
-    Install { epoch: u32, snapshot: Box<Snapshot> },
+    InstallSnapshot {
+        leader_epoch: u32,
+        snapshot: Box<Snapshot>,
+    },
     /// A broker's heartbeat to the controller.
-    Alive {
+    Heartbeat {
         /// The version of the leader and ISR known to the broker.
         version: u32,
         /// The broker is a restarted leader. It has forgotten which ISRs it proposed, so its epoch
         /// must end.
-        anew: bool,
+        restarted: bool,
         /// The broker lost its disk and must leave the ISR (KIP-966).
-        blank: bool,
+        disk_lost: bool,
     },
     /// The leader proposes a new ISR.
-    Change { version: u32, list: NodeSet },
+    AlterIsr { version: u32, isr: NodeSet },
     /// The controller announces the current leader and ISR.
-    Follow(Plan),
+    LeaderAndIsr(LeaderAndIsr),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// A broker sends its next heartbeat.
-    Alive,
+    Heartbeat,
     /// A follower retries an unanswered fetch.
     Fetch,
     /// The leader answers pending fetches, even with no new records.
-    Poll,
+    LongPoll,
     /// The given follower has exceeded the maximum lag time.
-    Late(NodeId),
+    ReplicaLag(NodeId),
     /// The controller has received no heartbeat from the given broker.
-    Gone(NodeId),
+    SessionExpiry(NodeId),
 }
 
-const ALIVE: Wait = Wait::Exactly(Micros::from_millis(150));
-const GONE: Wait = Wait::Exactly(Micros::from_millis(600));
-const POLL: Wait = Wait::Exactly(Micros::from_millis(100));
-const FETCH: Wait = Wait::Exactly(Micros::from_millis(400));
+const HEARTBEAT_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(150));
+const SESSION_TIMEOUT: TimerDuration = TimerDuration::Exactly(Micros::from_millis(600));
+const LONG_POLL_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(100));
+const FETCH_TIMEOUT: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 
 /// The leader rejects writes while this many records are uncommitted.
-const OPEN_MAX: Slot = 192;
+const MAX_UNCOMMITTED: Slot = 192;
 
-impl InSync {
+impl KafkaIsr {
     /// Returns the last node, which stands in for ZooKeeper or the KRaft quorum.
     pub fn controller(&self) -> NodeId {
         NodeId(self.nodes)
     }
 }
 
-impl Protocol for InSync {
+impl Protocol for KafkaIsr {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
@@ -207,17 +217,17 @@ impl Protocol for InSync {
         }
     }
 
-    fn blank(&self) -> Durable {
-        let plan = Plan {
+    fn initial_durable(&self) -> Durable {
+        let leader_and_isr = LeaderAndIsr {
             version: 0,
-            epoch: 0,
+            leader_epoch: 0,
             leader: None,
-            list: NodeSet::EMPTY,
+            isr: NodeSet::EMPTY,
         };
         Durable {
-            plan,
-            log: Log::with(self.sessions, ()),
-            blank: true,
+            leader_and_isr,
+            log: Log::new(self.sessions, ()),
+            disk_lost: true,
         }
     }
 
@@ -225,66 +235,66 @@ impl Protocol for InSync {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        restarted: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if !again {
+        if !restarted {
             // On first boot, every node knows the initial leader and ISR.
-            durable.blank = false;
-            durable.plan = Plan {
+            durable.disk_lost = false;
+            durable.leader_and_isr = LeaderAndIsr {
                 version: 1,
-                epoch: 1,
+                leader_epoch: 1,
                 leader: Some(NodeId(0)),
-                list: NodeSet::all(self.nodes),
+                isr: NodeSet::all(self.nodes),
             };
         }
         let mut volatile = Volatile {
             role: Role::Follower,
-            commit: durable.log.base().end,
-            store: durable.log.base().store.clone(),
+            high_watermark: durable.log.snapshot().end,
+            store: durable.log.snapshot().state_machine.clone(),
         };
         let state = State {
             durable,
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         if me == self.controller() {
-            turn.watch_all();
+            cx.start_controller();
         } else {
-            turn.out.set_timer(Timer::Alive, ALIVE);
-            turn.take_place(again);
+            cx.out.set_timer(Timer::Heartbeat, HEARTBEAT_INTERVAL);
+            cx.assume_role(restarted);
         }
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Alive) => turn.on_alive_due(),
-            Input::Timeout(Timer::Fetch) => turn.fetch(),
-            Input::Timeout(Timer::Poll) => turn.on_poll_due(),
-            Input::Timeout(Timer::Late(node)) => turn.on_late(node),
-            Input::Timeout(Timer::Gone(node)) => turn.on_gone(node),
-            Input::Order(_) => {}
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),
+            Input::Timeout(Timer::Fetch) => cx.fetch(),
+            Input::Timeout(Timer::LongPoll) => cx.on_long_poll_timeout(),
+            Input::Timeout(Timer::ReplicaLag(node)) => cx.on_replica_lag(node),
+            Input::Timeout(Timer::SessionExpiry(node)) => cx.on_session_expired(node),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn never_fails(&self, node: NodeId) -> bool {
+    fn is_external_service(&self, node: NodeId) -> bool {
         node == self.controller()
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn stored(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
         volatile.store.value(key)
     }
 
@@ -293,89 +303,96 @@ impl Protocol for InSync {
     }
 
     /// Every eligible leader has all committed records, so a record is lost only if every copy is.
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        keepers.is_empty().then(|| NodeSet::all(self.nodes))
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        holders.is_empty().then(|| NodeSet::all(self.nodes))
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        let copies = group.without(self.controller());
-        copies != group && copies.len() >= self.min.max(1)
+        let replicas = group.without(self.controller());
+        replicas != group && replicas.len() >= self.min_insync_replicas.max(1)
     }
 }
 
-impl Turn<'_, InSync> {
+impl StepContext<'_, KafkaIsr> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Fetch {
-                epoch,
-                from: slot,
-                last,
-            } => self.on_fetch(from, epoch, slot, last),
-            Message::Records {
-                epoch,
-                from,
+                leader_epoch,
+                fetch_offset: slot,
+                last_fetched_epoch,
+            } => self.on_fetch(from, leader_epoch, slot, last_fetched_epoch),
+            Message::FetchResponse {
+                leader_epoch,
+                base_offset,
                 entries,
-                commit,
+                high_watermark,
             } => {
-                self.on_records(epoch, from, entries, commit);
+                self.on_fetch_response(leader_epoch, base_offset, entries, high_watermark);
             }
-            Message::Differs {
-                epoch,
-                from,
-                last,
-                at,
-            } => self.on_differs(epoch, (from, last), at),
-            Message::Install { epoch, snapshot } => self.on_install(epoch, &snapshot),
-            Message::Alive {
+            Message::Diverged {
+                leader_epoch,
+                fetch_offset,
+                last_fetched_epoch,
+                truncate_to,
+            } => self.on_diverged(
+                leader_epoch,
+                (fetch_offset, last_fetched_epoch),
+                truncate_to,
+            ),
+            Message::InstallSnapshot {
+                leader_epoch,
+                snapshot,
+            } => self.on_install_snapshot(leader_epoch, &snapshot),
+            Message::Heartbeat {
                 version,
-                anew,
-                blank,
-            } => self.on_alive(from, version, anew, blank),
-            Message::Change { version, list } => self.on_change(from, version, list),
-            Message::Follow(plan) => self.on_follow(plan),
+                restarted,
+                disk_lost,
+            } => self.on_heartbeat(from, version, restarted, disk_lost),
+            Message::AlterIsr { version, isr } => self.on_alter_isr(from, version, isr),
+            Message::LeaderAndIsr(leader_and_isr) => self.on_leader_and_isr(leader_and_isr),
         }
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
-        let plan = self.durable.plan;
+        let leader_and_isr = self.durable.leader_and_isr;
         if !matches!(self.volatile.role, Role::Leader { .. }) {
-            let leader = plan.leader.filter(|leader| *leader != self.me);
+            let leader = leader_and_isr.leader.filter(|leader| *leader != self.me);
             return self
                 .out
-                .answer(id, leader.map_or(Response::Busy, Response::Redirect));
+                .respond(id, leader.map_or(Response::Busy, Response::Redirect));
         }
         if let Command::Read { key } = command {
             let value = self.volatile.store.value(key);
-            return self.out.answer(id, Response::Done { value });
+            return self.out.respond(id, Response::Done { value });
         }
-        if let Some(response) = self.volatile.store.answered(id) {
-            return self.out.answer(id, response);
+        if let Some(response) = self.volatile.store.cached_response(id) {
+            return self.out.respond(id, response);
         }
-        if self.volatile.store.is_past(id) || self.durable.log.slot_of(id).is_some() {
+        if self.volatile.store.is_superseded(id) || self.durable.log.slot_of(id).is_some() {
             // The request is obsolete or already being replicated.
             return;
         }
-        if plan.list.len() < self.config.min {
-            return self.out.answer(id, Response::Failed);
+        if leader_and_isr.isr.len() < self.config.min_insync_replicas {
+            return self.out.respond(id, Response::Failed);
         }
-        if self.durable.log.end() - self.volatile.commit >= OPEN_MAX {
-            return self.out.answer(id, Response::Busy);
+        if self.durable.log.end() - self.volatile.high_watermark >= MAX_UNCOMMITTED {
+            return self.out.respond(id, Response::Busy);
         }
         let request = Some(id);
-        self.write(Entry {
-            term: plan.epoch,
-            decree: Decree { request, command },
+        self.append_entry(Entry {
+            term: leader_and_isr.leader_epoch,
+            decree: LogCommand { request, command },
             extra: (),
         });
         self.out.persist();
-        self.hand_out();
-        self.commit_what_all_have();
+        self.send_new_records();
+        self.advance_high_watermark();
     }
 
     /// Appends an entry to the log. The caller must persist it.
-    fn write(&mut self, entry: Entry) {
+    fn append_entry(&mut self, entry: Entry) {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         self.durable.log.push(entry);
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 }

@@ -3,97 +3,132 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Response;
 
-use super::{FETCH, InSync, Message, POLL, Role, Timer, Turn};
-use crate::common::log::{COMMITTED_MAX, Entry, Snapshot};
-use crate::{Note, Slot, Wait};
+use super::{FETCH_TIMEOUT, KafkaIsr, LONG_POLL_INTERVAL, Message, Role, StepContext, Timer};
+use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry, Snapshot};
+use crate::{ProtocolEvent, Slot, TimerDuration};
 
 /// The maximum number of records in a fetch response.
-const BATCH: usize = 64;
+const MAX_BATCH: usize = 64;
 
-impl Turn<'_, InSync> {
+impl StepContext<'_, KafkaIsr> {
     /// Requests the next records from the leader, which also acknowledges the local log.
     pub(super) fn fetch(&mut self) {
-        let Some(leader) = self.durable.plan.leader.filter(|leader| *leader != self.me) else {
+        let Some(leader) = self
+            .durable
+            .leader_and_isr
+            .leader
+            .filter(|leader| *leader != self.me)
+        else {
             return;
         };
         let log = &self.durable.log;
         let fetch = Message::Fetch {
-            epoch: self.durable.plan.epoch,
-            from: log.end(),
-            last: log.last_term(),
+            leader_epoch: self.durable.leader_and_isr.leader_epoch,
+            fetch_offset: log.end(),
+            last_fetched_epoch: log.last_term(),
         };
         self.out.send(leader, fetch);
-        self.out.set_timer(Timer::Fetch, FETCH);
+        self.out.set_timer(Timer::Fetch, FETCH_TIMEOUT);
     }
 
-    pub(super) fn on_fetch(&mut self, node: NodeId, epoch: u32, from: Slot, last: u32) {
+    pub(super) fn on_fetch(
+        &mut self,
+        node: NodeId,
+        leader_epoch: u32,
+        offset: Slot,
+        last_fetched_epoch: u32,
+    ) {
         let log = &self.durable.log;
-        let Role::Leader { peers, .. } = &mut self.volatile.role else {
+        let Role::Leader { followers, .. } = &mut self.volatile.role else {
             return;
         };
-        if epoch != self.durable.plan.epoch {
+        if leader_epoch != self.durable.leader_and_isr.leader_epoch {
             // One side has missed a controller update. Its next heartbeat will fetch it.
             return;
         }
-        if from < log.base().end {
-            let snapshot = Box::new(log.base().clone());
-            return self.out.send(node, Message::Install { epoch, snapshot });
-        }
-        if log.term_before(from) != Some(last) {
-            // Skip back over the records from epochs later than the follower's last one.
-            let mut at = from.saturating_sub(1).min(log.end());
-            while log.term_before(at).is_some_and(|term| term > last) && at > log.base().end {
-                at -= 1;
-            }
+        if offset < log.snapshot().end {
+            let snapshot = Box::new(log.snapshot().clone());
             return self.out.send(
                 node,
-                Message::Differs {
-                    epoch,
-                    from,
-                    last,
-                    at,
+                Message::InstallSnapshot {
+                    leader_epoch,
+                    snapshot,
                 },
             );
         }
-        let peer = &mut peers[node.index()];
-        peer.end = Some(from);
-        peer.waits = true;
-        if from >= peer.aim {
-            peer.late = false;
-            self.out
-                .set_timer(Timer::Late(node), Wait::Exactly(self.config.lag));
+        if log.term_before(offset) != Some(last_fetched_epoch) {
+            // Skip back over the records from epochs later than the follower's last one.
+            let mut truncate_to = offset.saturating_sub(1).min(log.end());
+            while log
+                .term_before(truncate_to)
+                .is_some_and(|term| term > last_fetched_epoch)
+                && truncate_to > log.snapshot().end
+            {
+                truncate_to -= 1;
+            }
+            return self.out.send(
+                node,
+                Message::Diverged {
+                    leader_epoch,
+                    fetch_offset: offset,
+                    last_fetched_epoch,
+                    truncate_to,
+                },
+            );
         }
-        peer.aim = log.end();
-        self.commit_what_all_have();
-        self.hand_out();
+        let follower = &mut followers[node.index()];
+        follower.log_end_offset = Some(offset);
+        follower.fetch_pending = true;
+        if offset >= follower.leader_end_at_last_fetch {
+            follower.lagging = false;
+            self.out.set_timer(
+                Timer::ReplicaLag(node),
+                TimerDuration::Exactly(self.config.max_lag),
+            );
+        }
+        follower.leader_end_at_last_fetch = log.end();
+        self.advance_high_watermark();
+        self.send_new_records();
     }
 
     /// Answers the pending fetches for which there are new records.
-    pub(super) fn hand_out(&mut self) {
+    pub(super) fn send_new_records(&mut self) {
         let end = self.durable.log.end();
-        self.serve(|has| has < end);
+        self.complete_fetches(|offset| offset < end);
     }
 
     /// Answers each pending fetch whose offset satisfies the predicate.
-    fn serve(&mut self, whom: impl Fn(Slot) -> bool) {
-        let (epoch, commit) = (self.durable.plan.epoch, self.volatile.commit);
-        let Role::Leader { peers, .. } = &mut self.volatile.role else {
+    fn complete_fetches(&mut self, should_answer: impl Fn(Slot) -> bool) {
+        let (leader_epoch, high_watermark) = (
+            self.durable.leader_and_isr.leader_epoch,
+            self.volatile.high_watermark,
+        );
+        let Role::Leader { followers, .. } = &mut self.volatile.role else {
             return;
         };
-        let waiting = (0u8..).map(NodeId).zip(peers);
-        for (node, peer) in waiting {
-            let Some(from) = peer.end.filter(|end| peer.waits && whom(*end)) else {
+        let waiting = (0u8..).map(NodeId).zip(followers);
+        for (node, follower) in waiting {
+            let Some(offset) = follower
+                .log_end_offset
+                .filter(|end| follower.fetch_pending && should_answer(*end))
+            else {
                 continue;
             };
-            peer.waits = false;
-            let entries = self.durable.log.from(from).take(BATCH).cloned().collect();
+            follower.fetch_pending = false;
+            let entries = self
+                .durable
+                .log
+                .entries_from(offset)
+                .take(MAX_BATCH)
+                .cloned()
+                .collect();
             self.out.send(
                 node,
-                Message::Records {
-                    epoch,
-                    from,
+                Message::FetchResponse {
+                    leader_epoch,
+                    base_offset: offset,
                     entries,
-                    commit,
+                    high_watermark,
                 },
             );
         }
@@ -101,146 +136,177 @@ impl Turn<'_, InSync> {
 
     /// Answers all pending fetches, even with no records. The followers then fetch again, which
     /// shows that they are alive.
-    pub(super) fn on_poll_due(&mut self) {
-        self.serve(|_| true);
-        self.look_at_the_list();
-        self.out.set_timer(Timer::Poll, POLL);
+    pub(super) fn on_long_poll_timeout(&mut self) {
+        self.complete_fetches(|_| true);
+        self.maybe_alter_isr();
+        self.out.set_timer(Timer::LongPoll, LONG_POLL_INTERVAL);
     }
 
-    pub(super) fn on_late(&mut self, node: NodeId) {
-        if let Role::Leader { peers, .. } = &mut self.volatile.role {
-            peers[node.index()].late = true;
-            self.look_at_the_list();
+    pub(super) fn on_replica_lag(&mut self, node: NodeId) {
+        if let Role::Leader { followers, .. } = &mut self.volatile.role {
+            followers[node.index()].lagging = true;
+            self.maybe_alter_isr();
         }
     }
 
     /// Asks the controller to remove lagging replicas from the ISR and to add those that have
     /// caught up.
-    fn look_at_the_list(&mut self) {
-        let plan = self.durable.plan;
+    fn maybe_alter_isr(&mut self) {
+        let state = self.durable.leader_and_isr;
         let Role::Leader {
-            peers,
-            began,
-            asked_for,
+            followers,
+            epoch_start_offset,
+            pending_isr,
         } = &mut self.volatile.role
         else {
             return;
         };
-        let done = match self.config.broken.rejoin_at_commit {
-            true => self.volatile.commit,
-            false => self.volatile.commit.max(*began),
+        let required_offset = match self.config.disabled.rejoin_at_high_watermark {
+            true => self.volatile.high_watermark,
+            false => self.volatile.high_watermark.max(*epoch_start_offset),
         };
-        let keeps_up = |node: &NodeId| {
-            let peer = peers[node.index()];
-            let has_all = peer.end.is_some_and(|end| end >= done);
-            *node == self.me || !peer.late && (has_all || plan.list.contains(*node))
+        let is_in_sync = |node: &NodeId| {
+            let follower = followers[node.index()];
+            let caught_up = follower
+                .log_end_offset
+                .is_some_and(|end| end >= required_offset);
+            *node == self.me || !follower.lagging && (caught_up || state.isr.contains(*node))
         };
-        let copies = NodeSet::all(self.config.nodes);
-        let list: NodeSet = copies.iter().filter(keeps_up).collect();
-        if list != plan.list {
-            *asked_for = asked_for.union(list);
-            let version = plan.version;
+        let replicas = NodeSet::all(self.config.nodes);
+        let isr: NodeSet = replicas.iter().filter(is_in_sync).collect();
+        if isr != state.isr {
+            *pending_isr = pending_isr.union(isr);
+            let version = state.version;
             let controller = self.config.controller();
-            self.out.send(controller, Message::Change { version, list });
+            self.out
+                .send(controller, Message::AlterIsr { version, isr });
         }
     }
 
     /// Advances the high watermark to the lowest log end offset in the union of the current and
     /// pending ISRs.
-    pub(super) fn commit_what_all_have(&mut self) {
-        let list = self.durable.plan.list;
+    pub(super) fn advance_high_watermark(&mut self) {
+        let isr = self.durable.leader_and_isr.isr;
         let Role::Leader {
-            peers, asked_for, ..
+            followers,
+            pending_isr,
+            ..
         } = &self.volatile.role
         else {
             return;
         };
-        let needed = list.union(*asked_for).without(self.me);
-        let ends = needed
+        let required = isr.union(*pending_isr).without(self.me);
+        let end_offsets = required
             .iter()
-            .map(|node| peers[node.index()].end.unwrap_or(0));
-        let to = ends.min().unwrap_or(Slot::MAX).min(self.durable.log.end());
-        self.commit_up_to(to);
+            .map(|node| followers[node.index()].log_end_offset.unwrap_or(0));
+        let target = end_offsets
+            .min()
+            .unwrap_or(Slot::MAX)
+            .min(self.durable.log.end());
+        self.commit_up_to(target);
     }
 
-    /// Applies the records below `to`. A leader also answers their clients.
-    fn commit_up_to(&mut self, to: Slot) {
-        let leads = matches!(self.volatile.role, Role::Leader { .. });
-        let enough = self.durable.plan.list.len() >= self.config.min;
-        while self.volatile.commit < to {
-            let slot = self.volatile.commit;
+    /// Applies the records below `target`. A leader also answers their clients.
+    fn commit_up_to(&mut self, target: Slot) {
+        let is_leader = matches!(self.volatile.role, Role::Leader { .. });
+        let has_min_isr = self.durable.leader_and_isr.isr.len() >= self.config.min_insync_replicas;
+        while self.volatile.high_watermark < target {
+            let slot = self.volatile.high_watermark;
             let decree = self
                 .durable
                 .log
                 .get(slot)
                 .expect("committed slots are in the log")
                 .decree;
-            self.out.note(Note::Decided { slot, decree });
+            self.out.emit(ProtocolEvent::Decided { slot, decree });
             let response = self.volatile.store.apply(decree);
-            self.volatile.commit += 1;
-            if let (true, Some(id), Some(response)) = (leads, decree.request, response) {
+            self.volatile.high_watermark += 1;
+            if let (true, Some(id), Some(response)) = (is_leader, decree.request, response) {
                 // The ISR may have shrunk below the minimum since the write was accepted.
-                let response = if enough { response } else { Response::Unsure };
-                self.out.answer(id, response);
+                let response = if has_min_isr {
+                    response
+                } else {
+                    Response::Indeterminate
+                };
+                self.out.respond(id, response);
             }
         }
-        let commit = self.volatile.commit;
-        self.durable.log.keep_short(commit, COMMITTED_MAX, self.out);
+        let high_watermark = self.volatile.high_watermark;
+        self.durable
+            .log
+            .maybe_compact(high_watermark, DEFAULT_COMPACTION_THRESHOLD, self.out);
     }
 
-    pub(super) fn on_records(&mut self, epoch: u32, from: Slot, entries: Vec<Entry>, commit: Slot) {
-        if epoch != self.durable.plan.epoch || from != self.durable.log.end() {
+    pub(super) fn on_fetch_response(
+        &mut self,
+        epoch: u32,
+        offset: Slot,
+        entries: Vec<Entry>,
+        high_watermark: Slot,
+    ) {
+        if epoch != self.durable.leader_and_isr.leader_epoch || offset != self.durable.log.end() {
             return; // Stale or duplicate response.
         }
         if !entries.is_empty() {
-            entries.into_iter().for_each(|entry| self.write(entry));
+            entries
+                .into_iter()
+                .for_each(|entry| self.append_entry(entry));
             self.out.persist();
         }
-        self.commit_up_to(commit.min(self.durable.log.end()));
+        self.commit_up_to(high_watermark.min(self.durable.log.end()));
         self.fetch();
     }
 
-    pub(super) fn on_differs(&mut self, epoch: u32, asked: (Slot, u32), at: Slot) {
+    pub(super) fn on_diverged(
+        &mut self,
+        epoch: u32,
+        fetch_position: (Slot, u32),
+        truncate_to: Slot,
+    ) {
         let log = &self.durable.log;
-        if epoch != self.durable.plan.epoch || asked != (log.end(), log.last_term()) {
+        if epoch != self.durable.leader_and_isr.leader_epoch
+            || fetch_position != (log.end(), log.last_term())
+        {
             return; // Stale or duplicate response: the log has changed since that fetch.
         }
-        self.cut_off(at);
+        self.truncate_log(truncate_to);
         self.fetch();
     }
 
     /// Removes the records from `from` on, except those already compacted.
-    pub(super) fn cut_off(&mut self, from: Slot) {
+    pub(super) fn truncate_log(&mut self, offset: Slot) {
         let log = &mut self.durable.log;
-        let from = from.max(log.base().end);
-        if from >= log.end() {
+        let offset = offset.max(log.snapshot().end);
+        if offset >= log.end() {
             return;
         }
-        log.truncate(from, self.out);
+        log.truncate(offset, self.out);
         self.out.persist();
-        if from < self.volatile.commit {
+        if offset < self.volatile.high_watermark {
             // Committed records were truncated, which requires a disabled safety rule. Rebuild the
             // state machine.
-            self.volatile.commit = log.base().end;
-            self.volatile.store = log.base().store.clone();
+            self.volatile.high_watermark = log.snapshot().end;
+            self.volatile.store = log.snapshot().state_machine.clone();
         }
     }
 
-    pub(super) fn on_install(&mut self, epoch: u32, snapshot: &Snapshot) {
-        if epoch != self.durable.plan.epoch || snapshot.end <= self.durable.log.base().end {
+    pub(super) fn on_install_snapshot(&mut self, epoch: u32, snapshot: &Snapshot) {
+        if epoch != self.durable.leader_and_isr.leader_epoch
+            || snapshot.end <= self.durable.log.snapshot().end
+        {
             return;
         }
-        self.durable.log.install(snapshot);
+        self.durable.log.install_snapshot(snapshot);
         self.out.persist();
-        self.out.note(Note::Settled {
+        self.out.emit(ProtocolEvent::Compacted {
             below: snapshot.end,
         });
-        self.out.note(Note::Cleared {
+        self.out.emit(ProtocolEvent::Truncated {
             from: self.durable.log.end(),
         });
-        if snapshot.end > self.volatile.commit {
-            self.volatile.commit = snapshot.end;
-            self.volatile.store = snapshot.store.clone();
+        if snapshot.end > self.volatile.high_watermark {
+            self.volatile.high_watermark = snapshot.end;
+            self.volatile.store = snapshot.state_machine.clone();
         }
         self.fetch();
     }

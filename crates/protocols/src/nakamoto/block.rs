@@ -4,11 +4,11 @@ use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId};
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
 
-use super::finality::{EPOCH, Finality};
+use super::finality::{EPOCH_LENGTH, FinalityState};
 use crate::Slot;
-use crate::view_model::blocktree::{BlockFace, BlockName};
+use crate::view_model::blocktree::{BlockId, BlockView};
 
 /// A write, modeled as a transaction. Each key is a coin, and a write spends the key's previous
 /// payment, which may happen only once.
@@ -18,7 +18,7 @@ pub struct Payment {
     pub key: Key,
     pub value: u32,
     /// The payment that this one spends, or `None` for a key's first payment.
-    pub over: Option<RequestId>,
+    pub spends: Option<RequestId>,
 }
 
 impl Payment {
@@ -29,20 +29,20 @@ impl Payment {
 }
 
 /// The Casper FFG votes for a link from a justified checkpoint to a later one.
-struct Link<'a> {
+struct VoteLink<'a> {
     source: Slot,
     target: &'a Block,
-    by: NodeSet,
+    voters: NodeSet,
 }
 
-impl Link<'_> {
+impl VoteLink<'_> {
     /// The first slashing condition: different targets at the same height.
-    fn is_twice(&self, other: &Link) -> bool {
+    fn is_double_vote(&self, other: &VoteLink) -> bool {
         self.target.height == other.target.height && self.target != other.target
     }
 
     /// The second slashing condition: this link strictly surrounds the other.
-    fn is_around(&self, other: &Link) -> bool {
+    fn surrounds(&self, other: &VoteLink) -> bool {
         self.source < other.source && other.target.height < self.target.height
     }
 }
@@ -50,51 +50,52 @@ impl Link<'_> {
 /// An immutable block. Equality and hashing use only the block hash.
 pub struct Block {
     /// Derived from the parent's hash, the miner, the payment's request id and the votes.
-    name: u64,
-    before: Option<Rc<Block>>,
+    id: u64,
+    parent: Option<Rc<Block>>,
     /// The distance from the genesis block. The difficulty is constant, so the highest chain has
     /// the most work.
     pub height: Slot,
     pub miner: NodeId,
     pub payment: Option<Payment>,
-    pub finality: Finality,
+    pub finality: FinalityState,
     /// The unspent payment of each key as of this block (the UTXO set).
     coins: [Option<Payment>; Key::COUNT as usize],
 }
 
 impl Block {
     /// Returns the genesis block.
-    pub fn first() -> Rc<Block> {
+    pub fn genesis() -> Rc<Block> {
         Rc::new(Block {
-            name: 0,
-            before: None,
+            id: 0,
+            parent: None,
             height: 0,
             miner: NodeId(0),
             payment: None,
-            finality: Finality::default(),
+            finality: FinalityState::default(),
             coins: [None; Key::COUNT as usize],
         })
     }
 
-    /// Creates a child of `before`.
-    pub fn on(
-        before: &Rc<Block>,
+    /// Creates a child of `parent`.
+    pub fn child_of(
+        parent: &Rc<Block>,
         miner: NodeId,
         payment: Option<Payment>,
-        finality: Finality,
+        finality: FinalityState,
     ) -> Rc<Block> {
-        let mut coins = before.coins;
+        let mut coins = parent.coins;
         if let Some(payment) = payment {
             coins[usize::from(payment.key.0 % Key::COUNT)] = Some(payment);
         }
-        let (client, number) =
-            payment.map_or((0, 0), |it| (u64::from(it.id.client.0) + 1, it.id.number));
+        let (client, number) = payment.map_or((0, 0), |payment| {
+            (u64::from(payment.id.client.0) + 1, payment.id.number)
+        });
         let parts = [u64::from(miner.0) + 1, client, number.into()];
         let votes = finality.votes.iter().map(|node| node.0.into());
         Rc::new(Block {
-            name: parts.into_iter().chain(votes).fold(before.name, stir),
-            height: before.height + 1,
-            before: Some(before.clone()),
+            id: parts.into_iter().chain(votes).fold(parent.id, mix),
+            height: parent.height + 1,
+            parent: Some(parent.clone()),
             miner,
             payment,
             finality,
@@ -108,109 +109,117 @@ impl Block {
     }
 
     /// Iterates from this block back to the genesis block, inclusive.
-    pub fn all(&self) -> impl Iterator<Item = &Block> {
-        std::iter::successors(Some(self), |block| block.before.as_deref())
+    pub fn ancestors(&self) -> impl Iterator<Item = &Block> {
+        std::iter::successors(Some(self), |block| block.parent.as_deref())
     }
 
     /// Iterates from this block back to `height`, exclusive.
-    pub fn back_to(&self, height: Slot) -> impl Iterator<Item = &Block> {
-        self.all().take_while(move |block| block.height > height)
+    pub fn ancestors_above(&self, height: Slot) -> impl Iterator<Item = &Block> {
+        self.ancestors()
+            .take_while(move |block| block.height > height)
     }
 
     /// Returns the block at `height` in this chain. Never returns the genesis block.
-    pub fn at(&self, height: Slot) -> Option<&Block> {
-        let block = self.back_to(height.checked_sub(1)?).last();
+    pub fn block_at(&self, height: Slot) -> Option<&Block> {
+        let block = self.ancestors_above(height.checked_sub(1)?).last();
         block.filter(|block| block.height == height)
     }
 
     /// Returns the height of the block that contains a request.
-    pub fn place_of(&self, id: RequestId) -> Option<Slot> {
-        let mut blocks = self.back_to(0);
+    pub fn height_of(&self, id: RequestId) -> Option<Slot> {
+        let mut blocks = self.ancestors_above(0);
         let found = blocks.find(|block| block.payment.is_some_and(|payment| payment.id == id))?;
         Some(found.height)
     }
 
     /// Returns whether a payment is valid in the next block: it is not in the chain yet, and its
     /// coin is unspent.
-    pub fn takes(&self, payment: &Payment) -> bool {
+    pub fn accepts(&self, payment: &Payment) -> bool {
         let coin = self.coin(payment.key).map(|coin| coin.id);
-        coin == payment.over && self.place_of(payment.id).is_none()
+        coin == payment.spends && self.height_of(payment.id).is_none()
     }
 
     /// Returns this block's payment if it was not valid on the parent chain.
-    pub fn spent_twice(&self) -> Option<Payment> {
-        let before = self.before.as_ref()?;
-        self.payment.filter(|payment| !before.takes(payment))
+    pub fn double_spend(&self) -> Option<Payment> {
+        let parent = self.parent.as_ref()?;
+        self.payment.filter(|payment| !parent.accepts(payment))
     }
 
     /// Returns the latest checkpoint at or below this block.
     pub fn checkpoint(self: &Rc<Block>) -> &Rc<Block> {
-        match &self.before {
-            Some(before) if !self.height.is_multiple_of(EPOCH) => before.checkpoint(),
+        match &self.parent {
+            Some(parent) if !self.height.is_multiple_of(EPOCH_LENGTH) => parent.checkpoint(),
             _ => self,
         }
     }
 
     /// Returns the height of the last common ancestor of two chains.
-    pub fn shared_with(&self, other: &Block) -> Slot {
+    pub fn common_height(&self, other: &Block) -> Slot {
         let lower = self.height.min(other.height);
-        let ours = self.back_to(0).skip_while(|block| block.height > lower);
-        let theirs = other.back_to(0).skip_while(|block| block.height > lower);
+        let ours = self
+            .ancestors_above(0)
+            .skip_while(|block| block.height > lower);
+        let theirs = other
+            .ancestors_above(0)
+            .skip_while(|block| block.height > lower);
         let common = ours.zip(theirs).find(|(left, right)| left == right);
         common.map_or(0, |(ancestor, _)| ancestor.height)
     }
 
     /// Returns the validators whose votes in the two chains violate a slashing condition.
-    pub fn caught_with(&self, other: &Block) -> NodeSet {
-        let shared = self.shared_with(other);
-        let (ours, theirs) = (self.links_above(shared), other.links_above(shared));
+    pub fn slashable_validators(&self, other: &Block) -> NodeSet {
+        let fork_height = self.common_height(other);
+        let (ours, theirs) = (
+            self.links_above(fork_height),
+            other.links_above(fork_height),
+        );
         let pairs = ours
             .iter()
             .flat_map(|left| theirs.iter().map(move |right| (left, right)));
         let conflicts = pairs.filter(|(left, right)| {
-            left.is_twice(right) || left.is_around(right) || right.is_around(left)
+            left.is_double_vote(right) || left.surrounds(right) || right.surrounds(left)
         });
         conflicts.fold(NodeSet::EMPTY, |slashable, (left, right)| {
-            slashable.union(left.by.intersection(right.by))
+            slashable.union(left.voters.intersection(right.voters))
         })
     }
 
     /// Returns the links voted for in the blocks above `height`.
-    fn links_above(&self, height: Slot) -> Vec<Link<'_>> {
-        let blocks = self.back_to(height);
+    fn links_above(&self, height: Slot) -> Vec<VoteLink<'_>> {
+        let blocks = self.ancestors_above(height);
         let with_votes = blocks.filter(|block| !block.finality.votes.is_empty());
         let links = with_votes.filter_map(|block| {
-            let target = block.before.as_ref()?.checkpoint();
-            Some(Link {
+            let target = block.parent.as_ref()?.checkpoint();
+            Some(VoteLink {
                 source: target.finality.justified,
                 target,
-                by: block.finality.votes,
+                voters: block.finality.votes,
             })
         });
         links.collect()
     }
 
-    pub fn name(&self) -> BlockName {
-        BlockName(self.name)
+    pub fn id(&self) -> BlockId {
+        BlockId(self.id)
     }
 
-    pub fn face(&self) -> BlockFace {
+    pub fn view(&self) -> BlockView {
         let payment = self.payment;
-        BlockFace {
-            name: self.name(),
-            before: self.before.as_ref().map(|before| before.name()),
+        BlockView {
+            id: self.id(),
+            parent: self.parent.as_ref().map(|parent| parent.id()),
             height: self.height,
             miner: self.miner,
             payment: payment.map(|payment| (payment.id, payment.command())),
             justified: self.finality.justified,
-            done: self.finality.done,
+            confirmed: self.finality.confirmed_height,
         }
     }
 
     /// Returns the block's payment as a log command for the UI and the property checkers. An empty
     /// block is a no-op.
-    pub fn decree(&self) -> Decree {
-        self.payment.map_or(Decree::GAP, |payment| Decree {
+    pub fn log_command(&self) -> LogCommand {
+        self.payment.map_or(LogCommand::NOOP, |payment| LogCommand {
             request: Some(payment.id),
             command: payment.command(),
         })
@@ -218,14 +227,14 @@ impl Block {
 }
 
 /// Mixes a value into a block hash. Not cryptographic, since simulated nodes never forge blocks.
-fn stir(name: u64, part: u64) -> u64 {
-    let stirred = (name ^ part).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    stirred ^ stirred >> 29
+fn mix(hash: u64, part: u64) -> u64 {
+    let mixed = (hash ^ part).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    mixed ^ mixed >> 29
 }
 
 impl PartialEq for Block {
     fn eq(&self, other: &Block) -> bool {
-        self.name == other.name
+        self.id == other.id
     }
 }
 
@@ -233,22 +242,22 @@ impl Eq for Block {}
 
 impl Hash for Block {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.name.hash(state);
+        self.id.hash(state);
     }
 }
 
 impl std::fmt::Debug for Block {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "block {} {:016x}", self.height, self.name)
+        write!(f, "block {} {:016x}", self.height, self.id)
     }
 }
 
 impl Drop for Block {
     /// Drops the ancestors iteratively, because recursion would overflow the stack on a long chain.
     fn drop(&mut self) {
-        let mut before = self.before.take();
-        while let Some(mut block) = before.and_then(Rc::into_inner) {
-            before = block.before.take();
+        let mut parent = self.parent.take();
+        while let Some(mut block) = parent.and_then(Rc::into_inner) {
+            parent = block.parent.take();
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Checkpoint finality (Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017).
 //!
-//! Blocks are mined as usual, and every [`EPOCH`]-th block is a *checkpoint*. Every node is a
+//! Blocks are mined as usual, and every [`EPOCH_LENGTH`]-th block is a *checkpoint*. Every node is a
 //! validator with the same initial stake. It votes for a link from its chain's last justified
 //! checkpoint (the *source*) to the newest checkpoint (the *target*), and miners include the votes
 //! in later blocks. A target with votes from two thirds of the stake is *justified*, and becomes
@@ -22,143 +22,158 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 
-use super::{Block, Chain, Message, Payment, Volatile};
-use crate::{Slot, Turn};
+use super::{Block, Message, Nakamoto, Payment, Volatile};
+use crate::{Slot, StepContext};
 
 /// The number of blocks from one checkpoint to the next.
-pub const EPOCH: Slot = 2;
+pub const EPOCH_LENGTH: Slot = 2;
 
 /// The inactivity leak starts after more than this many epochs without finality.
-const PATIENCE: Slot = 4;
+const LEAK_DELAY_EPOCHS: Slot = 4;
 
 /// A validator's initial stake, in thousandths of a coin.
-const STAKE: u32 = 32_000;
+const INITIAL_STAKE: u32 = 32_000;
 
 /// The increase of the inactivity score per missed epoch. Ethereum uses the same value.
-const SCORE: u32 = 4;
+const INACTIVITY_SCORE_BIAS: u32 = 4;
 /// Each missed epoch costs `score / LEAK` of the remaining stake. Ethereum uses 2²⁶, so its leak
 /// takes weeks.
-const LEAK: u32 = 64;
+const INACTIVITY_QUOTIENT: u32 = 64;
 
 /// The inactivity score and remaining stake of a validator affected by the leak.
 #[derive(Clone, Copy, Debug)]
-pub struct Absent {
+pub struct Inactivity {
     score: u32,
     stake: u32,
 }
 
 /// The finality state of a chain as of one block.
 #[derive(Clone, Debug, Default)]
-pub struct Finality {
+pub struct FinalityState {
     /// The validators whose votes for the parent's checkpoint are included in this block.
     pub votes: NodeSet,
     /// The height of the last justified checkpoint.
     pub justified: Slot,
     /// The height up to which payments are confirmed: finalized or, without Casper FFG, buried deep
     /// enough.
-    pub done: Slot,
-    pub absent: BTreeMap<NodeId, Absent>,
+    pub confirmed_height: Slot,
+    pub inactive: BTreeMap<NodeId, Inactivity>,
 }
 
-impl Finality {
+impl FinalityState {
     fn stake(&self, node: NodeId) -> u32 {
-        let absent = self.absent.get(&node);
-        absent.map_or(STAKE, |absent| absent.stake)
+        let inactive = self.inactive.get(&node);
+        inactive.map_or(INITIAL_STAKE, |inactive| inactive.stake)
     }
 
     /// Returns the percentage of its initial stake that a validator still has.
-    pub fn left(&self, node: NodeId) -> u32 {
-        self.stake(node) * 100 / STAKE
+    pub fn remaining_stake_percent(&self, node: NodeId) -> u32 {
+        self.stake(node) * 100 / INITIAL_STAKE
     }
 
     /// Returns the validators that have lost stake to the leak.
-    pub fn losers(&self) -> NodeSet {
-        let losers = self.absent.iter().filter(|(_, one)| one.stake < STAKE);
+    pub fn penalized(&self) -> NodeSet {
+        let losers = self
+            .inactive
+            .iter()
+            .filter(|(_, inactivity)| inactivity.stake < INITIAL_STAKE);
         losers.map(|(node, _)| *node).collect()
     }
 }
 
-impl Chain {
+impl Nakamoto {
     /// Returns the number of nodes needed to confirm a payment while all validators have their full
     /// stake.
     pub fn quorum(&self) -> u8 {
         match self.finality {
-            true => self.need(&Finality::default()),
+            true => self.votes_needed(&FinalityState::default()),
             false => 1,
         }
     }
 
     /// Returns the number of nodes needed to confirm a payment eventually. With the leak, one is
     /// enough.
-    pub fn quorum_in_the_end(&self) -> u8 {
-        if self.leak { 1 } else { self.quorum() }
+    pub fn eventual_quorum(&self) -> u8 {
+        if self.inactivity_leak {
+            1
+        } else {
+            self.quorum()
+        }
     }
 
     /// Returns whether `votes` hold two thirds of the remaining stake.
-    fn is_enough(&self, chain: &Finality, votes: NodeSet) -> bool {
-        let stake = |nodes: NodeSet| nodes.iter().map(|node| chain.stake(node)).sum::<u32>();
-        let (have, all) = (stake(votes), stake(NodeSet::all(self.nodes)));
-        match self.half {
-            false => 3 * have >= 2 * all,
-            true => 2 * have >= all,
+    fn is_supermajority(&self, state: &FinalityState, votes: NodeSet) -> bool {
+        let stake = |nodes: NodeSet| nodes.iter().map(|node| state.stake(node)).sum::<u32>();
+        let (voting_stake, total_stake) = (stake(votes), stake(NodeSet::all(self.nodes)));
+        match self.half_stake_quorum {
+            false => 3 * voting_stake >= 2 * total_stake,
+            true => 2 * voting_stake >= total_stake,
         }
     }
 
     /// Returns the smallest number of validators that can justify a checkpoint in this chain.
-    pub fn need(&self, chain: &Finality) -> u8 {
+    pub fn votes_needed(&self, state: &FinalityState) -> u8 {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.nodes).iter().collect();
-        nodes.sort_by_key(|node| Reverse(chain.stake(*node)));
+        nodes.sort_by_key(|node| Reverse(state.stake(*node)));
         let mut votes = NodeSet::EMPTY;
-        let missing = nodes.into_iter().take_while(|node| {
-            let is_missing = !self.is_enough(chain, votes);
+        let needed = nodes.into_iter().take_while(|node| {
+            let is_needed = !self.is_supermajority(state, votes);
             votes.insert(*node);
-            is_missing
+            is_needed
         });
-        missing.count() as u8
+        needed.count() as u8
     }
 
     /// Applies the inactivity leak at the end of an epoch in which `votes` voted.
-    fn leak(&self, was: &Finality, waits: Slot, votes: NodeSet) -> BTreeMap<NodeId, Absent> {
-        let mut absent = was.absent.clone();
-        if waits <= PATIENCE {
-            absent.values_mut().for_each(|one| one.score = 0);
-            return absent;
+    fn apply_leak(
+        &self,
+        previous: &FinalityState,
+        epochs_since_finality: Slot,
+        votes: NodeSet,
+    ) -> BTreeMap<NodeId, Inactivity> {
+        let mut inactive = previous.inactive.clone();
+        if epochs_since_finality <= LEAK_DELAY_EPOCHS {
+            inactive
+                .values_mut()
+                .for_each(|inactivity| inactivity.score = 0);
+            return inactive;
         }
         for node in NodeSet::all(self.nodes).iter() {
             if !votes.contains(node) {
-                let (score, stake) = (0, STAKE);
-                let one = absent.entry(node).or_insert(Absent { score, stake });
-                one.score = (one.score + SCORE).min(LEAK);
-                one.stake -= one.stake * one.score / LEAK;
-            } else if let Some(one) = absent.get_mut(&node) {
-                one.score = one.score.saturating_sub(1);
+                let (score, stake) = (0, INITIAL_STAKE);
+                let inactivity = inactive.entry(node).or_insert(Inactivity { score, stake });
+                inactivity.score =
+                    (inactivity.score + INACTIVITY_SCORE_BIAS).min(INACTIVITY_QUOTIENT);
+                inactivity.stake -= inactivity.stake * inactivity.score / INACTIVITY_QUOTIENT;
+            } else if let Some(inactivity) = inactive.get_mut(&node) {
+                inactivity.score = inactivity.score.saturating_sub(1);
             }
         }
-        absent
+        inactive
     }
 
     /// Returns the finality state of a child of `tip` that includes `votes`.
-    fn count(&self, tip: &Rc<Block>, votes: NodeSet) -> Finality {
-        let (target, was) = (tip.checkpoint().height, &tip.finality);
-        let justified = match self.is_enough(was, votes) {
+    fn next_finality_state(&self, tip: &Rc<Block>, votes: NodeSet) -> FinalityState {
+        let (target, previous) = (tip.checkpoint().height, &tip.finality);
+        let justified = match self.is_supermajority(previous, votes) {
             true => target,
-            false => was.justified,
+            false => previous.justified,
         };
-        let done = match self.finality {
-            false => (tip.height + 2).saturating_sub(self.depth.into()),
-            true if justified == was.justified + EPOCH => was.justified,
-            true => was.done,
+        let confirmed_height = match self.finality {
+            false => (tip.height + 2).saturating_sub(self.confirmations.into()),
+            true if justified == previous.justified + EPOCH_LENGTH => previous.justified,
+            true => previous.confirmed_height,
         };
-        let is_over = (tip.height + 1).is_multiple_of(EPOCH);
-        let absent = match self.leak && is_over {
-            true => self.leak(was, (target - done) / EPOCH, votes),
-            false => was.absent.clone(),
+        let ends_epoch = (tip.height + 1).is_multiple_of(EPOCH_LENGTH);
+        let inactive = match self.inactivity_leak && ends_epoch {
+            true => self.apply_leak(previous, (target - confirmed_height) / EPOCH_LENGTH, votes),
+            false => previous.inactive.clone(),
         };
-        Finality {
+        FinalityState {
             votes,
             justified,
-            done,
-            absent,
+            confirmed_height,
+            inactive,
         }
     }
 }
@@ -168,14 +183,19 @@ impl Volatile {
     pub fn votes_for(&self, target: &Rc<Block>) -> NodeSet {
         let votes = self.votes.iter().filter(|(_, vote)| *vote == target);
         let votes: NodeSet = votes.map(|(node, _)| *node).collect();
-        votes.difference(self.guilty)
+        votes.difference(self.slashed)
     }
 }
 
-impl Turn<'_, Chain> {
+impl StepContext<'_, Nakamoto> {
     pub(super) fn next_block(&self, tip: &Rc<Block>, payment: Option<Payment>) -> Rc<Block> {
         let votes = self.volatile.votes_for(tip.checkpoint());
-        Block::on(tip, self.me, payment, self.config.count(tip, votes))
+        Block::child_of(
+            tip,
+            self.me,
+            payment,
+            self.config.next_finality_state(tip, votes),
+        )
     }
 
     /// Votes for the current checkpoint after a new chain has been adopted, at most once per
@@ -184,11 +204,11 @@ impl Turn<'_, Chain> {
     /// These votes never surround each other, because the fork choice never lowers the justified
     /// height.
     pub(super) fn vote(&mut self) {
-        let (tip, voted) = (&self.durable.tip, self.durable.voted);
+        let (tip, voted_height) = (&self.durable.tip, self.durable.voted_height);
         let target = tip.checkpoint().clone();
-        let is_open = target.height > tip.finality.justified && target.height > voted;
-        if self.config.finality && is_open {
-            self.durable.voted = target.height;
+        let should_vote = target.height > tip.finality.justified && target.height > voted_height;
+        if self.config.finality && should_vote {
+            self.durable.voted_height = target.height;
             self.volatile.votes.insert(self.me, target.clone());
             let message = Message::Vote(target);
             self.out.broadcast(self.me, self.config.nodes, &message);

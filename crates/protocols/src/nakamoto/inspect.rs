@@ -3,103 +3,118 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, say};
 
-use super::finality::EPOCH;
-use super::{Attack, Block, Chain, Durable, Message, Payment, Timer, Volatile};
+use super::finality::EPOCH_LENGTH;
+use super::{Attack, Block, Durable, Message, Nakamoto, Payment, Timer, Volatile};
 use crate::any::AnyProtocol;
-use crate::common::intersection::Overlap;
+use crate::common::intersection::QuorumIntersection;
 use crate::extensions::{ChainView, DecisionLabels, NodeRef};
 use crate::inspect::{
-    AGREEMENT, COMMITS, CONVERGES, Count, FINAL, Face, Label, SPENT_ONCE, SURVIVAL, ShownLog,
-    Teach, number,
+    AGREEMENT, COMMITS, CONVERGES, FINAL, Inspect, LogView, MessageReport, NodeReport, SPENT_ONCE,
+    SURVIVAL, VoteCount, number_field,
 };
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::blocktree::{BlockFace, BlockName, Site};
-use crate::view_model::tally::blocks;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use crate::view_model::tally::block_seats;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol as _, Slot, param, phase, rule, spec, words};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(chain, nodes), 2..=21, 5)?;
-    let finality = form.switch(param!(chain, finality), false)?;
-    let leak = form.switch(param!(chain, leak), false)?;
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let nodes = reader.node_count(param!(chain, nodes), 2..=21, 5)?;
+    let finality = reader.switch(param!(chain, finality), false)?;
+    let leak = reader.switch(param!(chain, leak), false)?;
     if !finality {
-        form.hide_last();
+        reader.hide_last();
     }
-    let depth = form.nodes(param!(chain, depth), 1..=12, 3)?;
+    let confirmations = reader.node_count(param!(chain, depth), 1..=12, 3)?;
     if finality {
-        form.hide_last();
+        reader.hide_last();
     }
-    let every = form.millis(param!(chain, every_ms), 100..=600_000, 1_000)?;
+    let block_interval = reader.duration(param!(chain, every_ms), 100..=600_000, 1_000)?;
     let attacks = words!(chain, attack: none = Attack::None, double_spend = Attack::DoubleSpend,
-        withhold = Attack::Withhold);
-    let attack = form.choice(param!(chain, attack), attacks)?;
-    let share = form.nodes(param!(chain, share), 1..=90, 30)?;
+        withhold = Attack::SelfishMining);
+    let attack = reader.choice(param!(chain, attack), attacks)?;
+    let attacker_share = reader.node_count(param!(chain, share), 1..=90, 30)?;
     if attack == Attack::None {
-        form.hide_last();
+        reader.hide_last();
     }
-    let unchecked = form.broken(rule!(chain, unchecked), &[PropertyId::SpentOnce], true);
-    let breaks = &[
+    let skip_validation =
+        reader.rule_disabled(rule!(chain, unchecked), &[PropertyId::SpentOnce], true);
+    let affected = &[
         PropertyId::Agreement,
         PropertyId::Survival,
         PropertyId::Final,
     ];
     // With the inactivity leak, these properties are not guaranteed in the first place.
-    let half = form.broken(rule!(chain, half), breaks, finality && !leak);
-    let chain = Chain {
+    let half_stake_quorum = reader.rule_disabled(rule!(chain, half), affected, finality && !leak);
+    let chain = Nakamoto {
         nodes,
         finality,
-        leak: leak && finality,
-        depth,
-        every,
+        inactivity_leak: leak && finality,
+        confirmations,
+        block_interval,
         attack,
-        share,
-        unchecked,
-        half,
+        attacker_share,
+        skip_validation,
+        half_stake_quorum,
     };
     Ok(chain.into())
 }
 
-const FIND: usize = 1;
+const MINE_PHASE: usize = 1;
 /// The phase in which a payment gathers confirmations or votes.
-const BURY: usize = 2;
+const CONFIRM_PHASE: usize = 2;
 
 /// The maximum number of blocks in the log view.
-const SHOWN_MAX: u32 = 40;
+const MAX_SHOWN_BLOCKS: u32 = 40;
 
-impl Teach for Chain {
+impl Inspect for Nakamoto {
     /// The checkpoint whose votes are being counted. Without finality, the count shows
     /// confirmations and no message answers it.
-    type Question = Rc<Block>;
+    type VoteSubject = Rc<Block>;
 
-    fn spec(&self) -> Spec {
-        let is_final = self.finality && !self.leak;
-        let mut promises = vec![SPENT_ONCE, FINAL.made(is_final), CONVERGES, COMMITS];
-        let bury = phase!(chain, bury);
+    fn info(&self) -> ProtocolInfo {
+        let is_final = self.finality && !self.inactivity_leak;
+        let mut properties = vec![
+            SPENT_ONCE,
+            FINAL.guaranteed_if(is_final),
+            CONVERGES,
+            COMMITS,
+        ];
+        let confirm_phase = phase!(chain, bury);
         if self.finality {
-            promises.extend([AGREEMENT.made(is_final), SURVIVAL.made(is_final)]);
+            properties.extend([
+                AGREEMENT.guaranteed_if(is_final),
+                SURVIVAL.guaranteed_if(is_final),
+            ]);
         }
         // Quorum intersection applies only with finality.
-        let votes = || Overlap::of_votes(self.quorum(), self.nodes);
-        Spec {
-            simplified: &[
+        let votes = || QuorumIntersection::for_votes(self.quorum(), self.nodes);
+        ProtocolInfo {
+            simplifications: &[
                 key!("chain.simplified.block"),
                 key!("chain.simplified.work"),
                 key!("chain.simplified.whole"),
                 key!("chain.simplified.coins"),
                 key!("chain.simplified.votes"),
             ],
-            phases: vec![Phase::REQUEST, phase!(chain, find), bury, Phase::ANSWER],
-            promises,
-            answer_within: Micros::from_millis(60_000).max(self.capabilities().slowest_answer),
-            led: false,
-            overlaps: self.finality.then(votes).into_iter().collect(),
-            keeps: self.quorum(),
+            phases: vec![
+                Phase::REQUEST,
+                phase!(chain, find),
+                confirm_phase,
+                Phase::ANSWER,
+            ],
+            properties,
+            response_deadline: Micros::from_millis(60_000)
+                .max(self.capabilities().max_response_time),
+            has_leader: false,
+            intersections: self.finality.then(votes).into_iter().collect(),
+            commit_quorum_size: self.quorum(),
             ..spec!(chain)
         }
     }
@@ -108,77 +123,102 @@ impl Teach for Chain {
         self
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Rc<Block>> {
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<Rc<Block>> {
         let tip = &durable.tip;
-        let heard = volatile.heard.iter();
-        let waiting = heard.filter(|payment| volatile.asked.contains(&payment.id));
-        let count = |payment| self.count_for(payment, tip, volatile);
+        let mempool = volatile.mempool.iter();
+        let waiting = mempool.filter(|payment| volatile.pending_requests.contains(&payment.id));
+        let count = |payment| self.confirmation_count(payment, tip, volatile);
         let counts: Vec<_> = waiting.map(count).collect();
-        let secret = volatile.secret.as_ref().filter(|secret| !secret.shown);
-        let secret = secret.map(|secret| {
-            let count = secret.tip.height - secret.tip.shared_with(tip);
+        let private_fork = volatile
+            .private_fork
+            .as_ref()
+            .filter(|private_fork| !private_fork.published);
+        let private_fork = private_fork.map(|private_fork| {
+            let count = private_fork.tip.height - private_fork.tip.common_height(tip);
             say!("chain.caption.secret", count = count)
         });
-        let losers = tip.finality.losers();
-        let least = losers.iter().map(|node| tip.finality.left(node)).min();
-        let voted = || match (volatile.guilty, least) {
-            (NodeSet::EMPTY, None) => say!("chain.caption.final", height = durable.done),
-            (NodeSet::EMPTY, Some(least)) => {
-                say!("chain.caption.leak", who = losers, percent = least)
+        let penalized = tip.finality.penalized();
+        let min_stake_percent = penalized
+            .iter()
+            .map(|node| tip.finality.remaining_stake_percent(node))
+            .min();
+        let finality_caption = || match (volatile.slashed, min_stake_percent) {
+            (NodeSet::EMPTY, None) => {
+                say!("chain.caption.final", height = durable.confirmed_height)
             }
-            (guilty, _) => say!("chain.caption.guilty", who = guilty),
+            (NodeSet::EMPTY, Some(min_stake_percent)) => {
+                say!(
+                    "chain.caption.leak",
+                    who = penalized,
+                    percent = min_stake_percent
+                )
+            }
+            (slashed, _) => say!("chain.caption.guilty", who = slashed),
         };
-        let tone = counts.first().map_or(Tone::Plain, |_| Tone::Accent);
+        let tone = counts
+            .first()
+            .map_or(SemanticColor::Neutral, |_| SemanticColor::Accent);
         let (role, tone) = match self.attacker() {
-            Some(attacker) if attacker == me => (say!("chain.role.attacker"), Tone::No),
+            Some(attacker) if attacker == me => (say!("chain.role.attacker"), SemanticColor::No),
             _ if self.finality => (say!("chain.role.validator"), tone),
             _ => (say!("chain.role.miner"), tone),
         };
-        Face {
+        NodeReport {
             role,
             tone,
-            caption: secret.or_else(|| self.finality.then(voted)),
+            caption: private_fork.or_else(|| self.finality.then(finality_caption)),
             counts,
-            fields: vec![number(say!("chain.field.share"), self.mining_share(me))],
+            fields: vec![number_field(
+                say!("chain.field.share"),
+                self.mining_share(me),
+            )],
         }
     }
 
     /// For an attacker with a private fork, shows that fork.
-    fn log(&self, durable: &Durable, volatile: &Volatile) -> Option<ShownLog> {
-        let secret = volatile.secret.as_ref().map(|secret| &secret.tip);
-        let tip = secret.unwrap_or(&durable.tip);
-        let first = tip.height.saturating_sub(SHOWN_MAX);
-        let shown = |block: &Block| (block.miner.label(), block.decree().command);
-        let mut entries: Vec<_> = tip.back_to(first).map(shown).collect();
+    fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
+        let private_fork = volatile
+            .private_fork
+            .as_ref()
+            .map(|private_fork| &private_fork.tip);
+        let tip = private_fork.unwrap_or(&durable.tip);
+        let first_slot = tip.height.saturating_sub(MAX_SHOWN_BLOCKS);
+        let to_entry = |block: &Block| (block.miner.label(), block.log_command().command);
+        let mut entries: Vec<_> = tip.ancestors_above(first_slot).map(to_entry).collect();
         entries.reverse();
-        Some(ShownLog {
-            first,
+        Some(LogView {
+            first_slot,
             entries,
-            attempt: |miner| say!("chain.mined_by", who = NodeId(miner as u8 - 1)),
-            commit: durable.done.min(durable.tip.shared_with(tip)),
+            term_label: |miner| say!("chain.mined_by", who = NodeId(miner as u8 - 1)),
+            commit_index: durable.confirmed_height.min(durable.tip.common_height(tip)),
         })
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Payment(payment) => {
                 let text = say!("chain.message.payment", what = payment.command());
-                (text, Tone::Plain, FIND)
+                (text, SemanticColor::Neutral, MINE_PHASE)
             }
             Message::Vote(target) => {
                 let text = say!("chain.message.vote", height = target.height);
-                (text, Tone::Yes, BURY)
+                (text, SemanticColor::Yes, CONFIRM_PHASE)
             }
             Message::Chain(tip) => {
-                let (height, what) = (tip.height, tip.decree().command);
-                let text = match what {
-                    Command::Nothing => say!("chain.message.empty", height = height),
-                    _ => say!("chain.message.block", height = height, what = what),
+                let (height, command) = (tip.height, tip.log_command().command);
+                let text = match command {
+                    Command::Noop => say!("chain.message.empty", height = height),
+                    _ => say!("chain.message.block", height = height, what = command),
                 };
-                (text, Tone::Accent, BURY)
+                (text, SemanticColor::Accent, CONFIRM_PHASE)
             }
         };
-        Label {
+        MessageReport {
             text,
             tone,
             phase: Some(phase),
@@ -186,40 +226,44 @@ impl Teach for Chain {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Rc<Block>) -> Option<bool> {
-        matches!(message, Message::Vote(target) if target == question).then_some(true)
+    fn vote_in(&self, message: &Message, checkpoint: &Rc<Block>) -> Option<bool> {
+        matches!(message, Message::Vote(target) if target == checkpoint).then_some(true)
     }
 
-    fn timer(&self, _: Timer) -> Say {
+    fn timer_label(&self, _: Timer) -> LocalizedMsg {
         say!("chain.timer.block")
     }
 }
 
-impl DecisionLabels for Chain {
-    fn slot_label(&self, slot: Slot) -> Say {
+impl DecisionLabels for Nakamoto {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         say!("place.block", height = slot + 1)
     }
 }
 
-impl ChainView for NodeRef<'_, Chain> {
-    fn tip(&self) -> Site {
-        match &self.volatile.secret {
-            Some(secret) => Site {
-                end: secret.tip.name(),
-                is_secret: !secret.shown,
+impl ChainView for NodeRef<'_, Nakamoto> {
+    fn tip(&self) -> ChainTip {
+        match &self.volatile.private_fork {
+            Some(private_fork) => ChainTip {
+                block: private_fork.tip.id(),
+                is_secret: !private_fork.published,
             },
-            None => Site {
-                end: self.durable.tip.name(),
+            None => ChainTip {
+                block: self.durable.tip.id(),
                 is_secret: false,
             },
         }
     }
 
-    fn new_blocks(&self, is_known: impl Fn(BlockName) -> bool) -> Vec<BlockFace> {
-        let secret = self.volatile.secret.as_ref().map(|secret| &secret.tip);
-        let blocks = secret.unwrap_or(&self.durable.tip).all();
-        let new = blocks.take_while(|block| !is_known(block.name()));
-        new.map(Block::face).collect()
+    fn new_blocks(&self, is_known: impl Fn(BlockId) -> bool) -> Vec<BlockView> {
+        let private_fork = self
+            .volatile
+            .private_fork
+            .as_ref()
+            .map(|private_fork| &private_fork.tip);
+        let blocks = private_fork.unwrap_or(&self.durable.tip).ancestors();
+        let new = blocks.take_while(|block| !is_known(block.id()));
+        new.map(Block::view).collect()
     }
 
     fn mining_share(&self) -> u32 {
@@ -227,41 +271,54 @@ impl ChainView for NodeRef<'_, Chain> {
     }
 }
 
-impl Chain {
+impl Nakamoto {
     /// Returns a node's share of the total mining power, in percent.
     fn mining_share(&self, node: NodeId) -> u32 {
-        let (part, all) = self.work(node);
-        part * 100 / all
+        let (numerator, denominator) = self.hash_power(node);
+        numerator * 100 / denominator
     }
 
     /// Counts the confirmations or checkpoint votes that a pending payment needs.
-    fn count_for(&self, payment: &Payment, tip: &Rc<Block>, heard: &Volatile) -> Count<Rc<Block>> {
-        let place = tip.place_of(payment.id);
-        let have = place.map_or(0, |height| tip.height + 1 - height);
-        let question = tip.checkpoint().clone();
-        let (what, need, (yes, members)) = if self.finality {
-            let (height, yes) = match question.height > tip.finality.justified {
-                true => (question.height, heard.votes_for(&question)),
-                false => (question.height + EPOCH, NodeSet::EMPTY),
+    fn confirmation_count(
+        &self,
+        payment: &Payment,
+        tip: &Rc<Block>,
+        volatile: &Volatile,
+    ) -> VoteCount<Rc<Block>> {
+        let payment_height = tip.height_of(payment.id);
+        let confirmations = payment_height.map_or(0, |height| tip.height + 1 - height);
+        let checkpoint = tip.checkpoint().clone();
+        let (label, quorum_size, (yes, members)) = if self.finality {
+            let (height, yes) = match checkpoint.height > tip.finality.justified {
+                true => (checkpoint.height, volatile.votes_for(&checkpoint)),
+                false => (checkpoint.height + EPOCH_LENGTH, NodeSet::EMPTY),
             };
-            let what = say!("tally.votes_for_block", height = height);
-            let need = self.need(&tip.finality);
-            (what, need, (yes, NodeSet::all(self.nodes)))
+            let label = say!("tally.votes_for_block", height = height);
+            let need = self.votes_needed(&tip.finality);
+            (label, need, (yes, NodeSet::all(self.nodes)))
         } else {
-            let what = say!("tally.blocks", what = payment.command());
-            (what, self.depth, blocks(have, self.depth))
+            let label = say!("tally.blocks", what = payment.command());
+            (
+                label,
+                self.confirmations,
+                block_seats(confirmations, self.confirmations),
+            )
         };
-        Count {
-            question,
-            what,
-            phase: if have == 0 { FIND } else { BURY },
-            age: 0,
+        VoteCount {
+            subject: checkpoint,
+            title: label,
+            phase: if confirmations == 0 {
+                MINE_PHASE
+            } else {
+                CONFIRM_PHASE
+            },
+            term: 0,
             request: Some(payment.id),
             yes,
             no: NodeSet::EMPTY,
             members,
-            need,
-            heavy: None,
+            quorum_size,
+            weighted_voter: None,
         }
     }
 }

@@ -23,36 +23,39 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_core::say;
 
-use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
-pub use attack::{Attack, Secret};
+use crate::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
+    TimerDuration,
+};
+pub use attack::{Attack, PrivateFork};
 pub use block::{Block, Payment};
 pub use inspect::build;
 
 /// The configuration of a proof-of-work network.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Chain {
+pub struct Nakamoto {
     pub nodes: u8,
     /// Enables Casper FFG. A payment is then confirmed when its block is finalized.
     pub finality: bool,
     /// Enables the inactivity leak: validators that do not vote lose stake while finality is
     /// stalled.
-    pub leak: bool,
+    pub inactivity_leak: bool,
     /// Without finality, the number of confirmations that a payment needs, counting its own block.
-    pub depth: u8,
+    pub confirmations: u8,
     /// The mean time between blocks, over the whole network.
-    pub every: Micros,
+    pub block_interval: Micros,
     /// The strategy of the last node.
     pub attack: Attack,
     /// The attacker's share of the hash power, in percent. Honest miners split the rest equally.
-    pub share: u8,
+    pub attacker_share: u8,
     /// Disabled rule: miners include payments without checking that the coin is unspent.
-    pub unchecked: bool,
+    pub skip_validation: bool,
     /// Disabled rule: half of the stake justifies a checkpoint, instead of two thirds.
-    pub half: bool,
+    pub half_stake_quorum: bool,
 }
 
 /// State that survives a restart.
@@ -61,9 +64,9 @@ pub struct Durable {
     /// The tip of the best known chain. Ties go to the chain received first.
     pub tip: Rc<Block>,
     /// Payments up to this height are confirmed.
-    pub done: Slot,
+    pub confirmed_height: Slot,
     /// The height of the last checkpoint that this node voted for.
-    pub voted: Slot,
+    pub voted_height: Slot,
 }
 
 /// State that is lost on restart.
@@ -71,15 +74,15 @@ pub struct Durable {
 pub struct Volatile {
     /// Known payments, oldest first. They remain here after being mined, because their block may be
     /// orphaned.
-    pub heard: Vec<Payment>,
+    pub mempool: Vec<Payment>,
     /// Client requests that this node must answer once they are confirmed.
-    pub asked: Vec<RequestId>,
+    pub pending_requests: Vec<RequestId>,
     /// The most recently received checkpoint vote of each validator.
     pub votes: BTreeMap<NodeId, Rc<Block>>,
     /// Validators seen to violate a slashing condition. Their votes no longer count.
-    pub guilty: NodeSet,
+    pub slashed: NodeSet,
     /// The attacker's private fork.
-    pub secret: Option<Secret>,
+    pub private_fork: Option<PrivateFork>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -96,20 +99,20 @@ pub enum Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// This node finds a block.
-    Block,
+    Mine,
 }
 
 /// The mempool's capacity.
-const HEARD_MAX: usize = 64;
+const MAX_MEMPOOL: usize = 64;
 
-impl Chain {
+impl Nakamoto {
     pub fn attacker(&self) -> Option<NodeId> {
         (self.attack != Attack::None).then(|| NodeId(self.nodes - 1))
     }
 
     /// Returns a node's share of the hash power as `(numerator, denominator)`.
-    fn work(&self, node: NodeId) -> (u32, u32) {
-        let (nodes, share) = (u32::from(self.nodes), u32::from(self.share));
+    fn hash_power(&self, node: NodeId) -> (u32, u32) {
+        let (nodes, share) = (u32::from(self.nodes), u32::from(self.attacker_share));
         match self.attacker() {
             None => (1, nodes),
             Some(attacker) if attacker == node => (share, 100),
@@ -118,13 +121,15 @@ impl Chain {
     }
 
     /// Returns the distribution of the time that a node needs to find a block.
-    fn search(&self, node: NodeId) -> Wait {
-        let (part, all) = self.work(node);
-        Wait::Exponential(Micros(self.every.0 * u64::from(all) / u64::from(part)))
+    fn mining_time(&self, node: NodeId) -> TimerDuration {
+        let (numerator, denominator) = self.hash_power(node);
+        TimerDuration::Exponential(Micros(
+            self.block_interval.0 * u64::from(denominator) / u64::from(numerator),
+        ))
     }
 }
 
-impl Protocol for Chain {
+impl Protocol for Nakamoto {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
@@ -138,95 +143,103 @@ impl Protocol for Chain {
         Capabilities {
             max_byzantine: u8::from(self.finality) * ((self.nodes - 1) / 3),
             // Long enough for the inactivity leak to finish with a single miner left.
-            slowest_answer: Micros(self.every.0 * 60 * u64::from(self.nodes)),
-            confirmation_depth: (!self.finality).then_some(self.depth),
+            max_response_time: Micros(self.block_interval.0 * 60 * u64::from(self.nodes)),
+            confirmation_depth: (!self.finality).then_some(self.confirmations),
             ..Capabilities::default()
         }
     }
 
-    fn blank(&self) -> Durable {
-        let tip = Block::first();
-        let (done, voted) = (0, 0);
-        Durable { tip, done, voted }
+    fn initial_durable(&self) -> Durable {
+        let tip = Block::genesis();
+        let (confirmed_height, voted_height) = (0, 0);
+        Durable {
+            tip,
+            confirmed_height,
+            voted_height,
+        }
     }
 
     fn start(&self, me: NodeId, _: &mut Durable, _: bool, out: &mut Outbox<Self>) -> Volatile {
-        out.set_timer(Timer::Block, self.search(me));
+        out.set_timer(Timer::Mine, self.mining_time(me));
         Volatile::default()
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
+            Input::Request { id, command } => cx.on_request(id, command),
             Input::Message { from, message } => match message {
-                Message::Payment(payment) => turn.on_payment(payment),
-                Message::Chain(tip) => turn.on_chain(tip),
+                Message::Payment(payment) => cx.on_payment(payment),
+                Message::Chain(tip) => cx.on_chain(tip),
                 Message::Vote(target) => {
-                    turn.volatile.votes.insert(from, target);
+                    cx.volatile.votes.insert(from, target);
                 }
             },
-            Input::Timeout(Timer::Block) => turn.on_found(),
-            Input::Order(_) => {}
+            Input::Timeout(Timer::Mine) => cx.on_block_found(),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        let block = durable.tip.at(slot + 1);
-        block.map_or(Held::Nothing, |block| Held::Value(block.decree()))
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        let block = durable.tip.block_at(slot + 1);
+        block.map_or(SlotContent::Empty, |block| {
+            SlotContent::Value(block.log_command())
+        })
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
         durable.tip.coin(key).map(|coin| coin.value)
     }
 
-    fn unsound(&self, durable: &Durable) -> Option<Say> {
-        let what = durable.tip.spent_twice()?.command();
-        Some(say!("broken.spent_once", what = what))
+    fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
+        let command = durable.tip.double_spend()?.command();
+        Some(say!("broken.spent_once", what = command))
     }
 
     /// Without finality, or with the inactivity leak, any single node can continue alone and build
     /// a conflicting history.
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.nodes).difference(keepers);
-        (rest.len() >= self.quorum_in_the_end()).then_some(rest)
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.nodes).difference(holders);
+        (rest.len() >= self.eventual_quorum()).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        group.len() >= self.quorum_in_the_end()
+        group.len() >= self.eventual_quorum()
     }
 }
 
-impl Turn<'_, Chain> {
+impl StepContext<'_, Nakamoto> {
     fn on_request(&mut self, id: RequestId, command: Command) {
         let tip = &self.durable.tip;
         let (key, value) = match command {
             Command::Write { key, value } => (key, value),
             Command::Read { key } => {
-                let coin = tip.at(self.durable.done).and_then(|block| block.coin(key));
+                let coin = tip
+                    .block_at(self.durable.confirmed_height)
+                    .and_then(|block| block.coin(key));
                 let value = coin.map(|coin| coin.value);
-                return self.out.answer(id, Response::Done { value });
+                return self.out.respond(id, Response::Done { value });
             }
-            _ => return self.out.answer(id, Response::Failed),
+            _ => return self.out.respond(id, Response::Failed),
         };
-        let height = tip.place_of(id);
-        if height.is_some_and(|height| height <= self.durable.done) {
-            return self.out.answer(id, Response::Done { value: None });
+        let height = tip.height_of(id);
+        if height.is_some_and(|height| height <= self.durable.confirmed_height) {
+            return self.out.respond(id, Response::Done { value: None });
         }
-        if !self.volatile.asked.contains(&id) {
-            self.volatile.asked.push(id);
+        if !self.volatile.pending_requests.contains(&id) {
+            self.volatile.pending_requests.push(id);
         }
-        let mut heard = self.volatile.heard.iter();
-        if height.is_none() && !heard.any(|payment| payment.id == id && tip.takes(payment)) {
+        let mut mempool = self.volatile.mempool.iter();
+        if height.is_none() && !mempool.any(|payment| payment.id == id && tip.accepts(payment)) {
             let payment = Payment {
                 id,
                 key,
                 value,
-                over: tip.coin(key).map(|coin| coin.id),
+                spends: tip.coin(key).map(|coin| coin.id),
             };
             let message = Message::Payment(payment);
             self.out.broadcast(self.me, self.config.nodes, &message);
@@ -235,19 +248,19 @@ impl Turn<'_, Chain> {
     }
 
     fn on_payment(&mut self, payment: Payment) {
-        let heard = &mut self.volatile.heard;
-        heard.retain(|known| known.id != payment.id);
-        if heard.len() == HEARD_MAX {
-            heard.remove(0);
+        let mempool = &mut self.volatile.mempool;
+        mempool.retain(|known| known.id != payment.id);
+        if mempool.len() == MAX_MEMPOOL {
+            mempool.remove(0);
         }
-        heard.push(payment);
-        self.begin_to_steal(payment);
+        mempool.push(payment);
+        self.start_double_spend(payment);
     }
 
-    fn on_found(&mut self) {
+    fn on_block_found(&mut self) {
         self.out
-            .set_timer(Timer::Block, self.config.search(self.me));
-        if !self.found_in_secret() {
+            .set_timer(Timer::Mine, self.config.mining_time(self.me));
+        if !self.mine_privately() {
             let tip = self.next_block(&self.durable.tip, self.next_payment());
             self.publish(tip);
         }
@@ -256,24 +269,26 @@ impl Turn<'_, Chain> {
     /// Returns the oldest payment that is valid on the current chain, or the newest payment if
     /// validation is disabled.
     fn next_payment(&self) -> Option<Payment> {
-        let mut heard = self.volatile.heard.iter();
-        match self.config.unchecked {
-            true => heard.last().copied(),
-            false => heard.find(|it| self.durable.tip.takes(it)).copied(),
+        let mut mempool = self.volatile.mempool.iter();
+        match self.config.skip_validation {
+            true => mempool.last().copied(),
+            false => mempool
+                .find(|payment| self.durable.tip.accepts(payment))
+                .copied(),
         }
     }
 
     fn publish(&mut self, tip: Rc<Block>) {
-        self.take(tip.clone());
+        self.try_adopt(tip.clone());
         let message = Message::Chain(tip);
         self.out.broadcast(self.me, self.config.nodes, &message);
     }
 
     fn on_chain(&mut self, tip: Rc<Block>) {
-        let caught = self.durable.tip.caught_with(&tip);
-        self.volatile.guilty = self.volatile.guilty.union(caught);
-        if self.take(tip) {
-            self.others_found();
+        let slashable = self.durable.tip.slashable_validators(&tip);
+        self.volatile.slashed = self.volatile.slashed.union(slashable);
+        if self.try_adopt(tip) {
+            self.on_public_block();
         }
     }
 
@@ -281,39 +296,53 @@ impl Turn<'_, Chain> {
     ///
     /// The chain with the later justified checkpoint wins, and among equals the longer one.
     /// Switching branches reverts the payments of the abandoned blocks.
-    fn take(&mut self, tip: Rc<Block>) -> bool {
+    fn try_adopt(&mut self, tip: Rc<Block>) -> bool {
         let weight = |tip: &Block| (tip.finality.justified, tip.height);
         if weight(&tip) <= weight(&self.durable.tip) {
             return false;
         }
         let old = std::mem::replace(&mut self.durable.tip, tip.clone());
         self.out.persist();
-        let (shared, done) = (old.shared_with(&tip), self.durable.done);
-        if shared < old.height {
-            self.out.note(Note::Cleared { from: shared });
+        let (fork_height, confirmed_height) =
+            (old.common_height(&tip), self.durable.confirmed_height);
+        if fork_height < old.height {
+            self.out
+                .emit(ProtocolEvent::Truncated { from: fork_height });
         }
-        let gone = old.back_to(shared).filter(|block| block.height <= done);
-        for (block, payment) in gone.filter_map(|block| Some((block, block.payment?))) {
-            let (slot, decree) = (block.height - 1, block.decree());
-            let lost = tip.place_of(payment.id).is_none();
-            self.out.note(Note::TakenBack { slot, decree, lost });
+        let reverted = old
+            .ancestors_above(fork_height)
+            .filter(|block| block.height <= confirmed_height);
+        for (block, payment) in reverted.filter_map(|block| Some((block, block.payment?))) {
+            let (slot, decree) = (block.height - 1, block.log_command());
+            let lost = tip.height_of(payment.id).is_none();
+            self.out
+                .emit(ProtocolEvent::Reverted { slot, decree, lost });
         }
-        let done = done.min(shared);
-        let new: Vec<&Block> = tip.back_to(done).collect();
-        for block in new.iter().rev().filter(|block| block.height > shared) {
-            let (slot, decree) = (block.height - 1, block.decree());
-            self.out.note(Note::Holds { slot, decree });
+        let confirmed_height = confirmed_height.min(fork_height);
+        let unconfirmed: Vec<&Block> = tip.ancestors_above(confirmed_height).collect();
+        for block in unconfirmed
+            .iter()
+            .rev()
+            .filter(|block| block.height > fork_height)
+        {
+            let (slot, decree) = (block.height - 1, block.log_command());
+            self.out.emit(ProtocolEvent::Stored { slot, decree });
         }
         // Confirm the blocks that are now deep enough (revocably) or finalized (permanently).
-        let done = done.max(tip.finality.done);
-        self.durable.done = done;
-        let paid = new.iter().rev().filter(|block| block.height <= done);
-        for (block, payment) in paid.filter_map(|block| Some((block, block.payment?))) {
-            let (slot, decree) = (block.height - 1, block.decree());
-            self.out.note(Note::Decided { slot, decree });
-            if self.volatile.asked.contains(&payment.id) {
-                self.volatile.asked.retain(|id| *id != payment.id);
-                self.out.answer(payment.id, Response::Done { value: None });
+        let confirmed_height = confirmed_height.max(tip.finality.confirmed_height);
+        self.durable.confirmed_height = confirmed_height;
+        let confirmed = unconfirmed
+            .iter()
+            .rev()
+            .filter(|block| block.height <= confirmed_height);
+        for (block, payment) in confirmed.filter_map(|block| Some((block, block.payment?))) {
+            let (slot, decree) = (block.height - 1, block.log_command());
+            self.out.emit(ProtocolEvent::Decided { slot, decree });
+            if self.volatile.pending_requests.contains(&payment.id) {
+                self.volatile
+                    .pending_requests
+                    .retain(|id| *id != payment.id);
+                self.out.respond(payment.id, Response::Done { value: None });
             }
         }
         self.vote();

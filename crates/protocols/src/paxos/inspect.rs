@@ -1,87 +1,91 @@
 //! Parameters and introspection shared by single-decree Paxos and Multi-Paxos.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{NODES_MAX, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Decree, RequestId};
+use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{LogCommand, RequestId};
 use quorate_core::say;
 
 use super::multi::MultiPaxos;
-use super::quorums::{Quorums, System};
+use super::quorums::{QuorumSystem, Quorums};
 use super::single::SinglePaxos;
-use super::{Accepted, Ballot, Broken, Config};
+use super::{AcceptedValue, Ballot, Config, DisabledRules};
 use crate::any::AnyProtocol;
 use crate::common::quorum::{Quorum, majority};
-use crate::inspect::{AGREEMENT, ANSWERED, COMMITS, Count, LINEARIZABLE, SURVIVAL, answer_within};
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::Spec;
+use crate::inspect::{
+    AGREEMENT, ANSWERED, COMMITS, LINEARIZABLE, SURVIVAL, VoteCount, response_deadline,
+};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::ProtocolInfo;
 use crate::{PropertyId, Slot, param, rule, spec, words};
 
 /// The properties at risk when a proposer can miss a chosen value.
-const BREAKS: &[PropertyId] = &[
+const SAFETY_PROPERTIES: &[PropertyId] = &[
     PropertyId::Agreement,
     PropertyId::Survival,
     PropertyId::Linearizable,
 ];
 
 /// Constructs single-decree Paxos or Multi-Paxos from the parameters of a scenario.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let forget_promise = form.broken(rule!(paxos, forget_promise), BREAKS, true);
-    let apart = form.broken(rule!(paxos, quorums_apart), BREAKS, true);
-    let ignore_learnt = form.broken(rule!(paxos, ignore_learnt), BREAKS, true);
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let forget_promise =
+        reader.rule_disabled(rule!(paxos, forget_promise), SAFETY_PROPERTIES, true);
+    let allow_disjoint = reader.rule_disabled(rule!(paxos, quorums_apart), SAFETY_PROPERTIES, true);
+    let ignore_accepted =
+        reader.rule_disabled(rule!(paxos, ignore_learnt), SAFETY_PROPERTIES, true);
     let modes = words!(paxos, mode: single = false, multi = true);
-    let has_log = form.choice(param!(paxos, mode), modes)?;
-    let nodes = form.nodes(param!(paxos, nodes), 1..=NODES_MAX, 5)?;
+    let is_multi = reader.choice(param!(paxos, mode), modes)?;
+    let nodes = reader.node_count(param!(paxos, nodes), 1..=MAX_NODES, 5)?;
     // The zeros are placeholders for the parameters read below.
-    let systems = words!(paxos, quorums: majority = System::Majority,
-        sizes = System::Sizes { q1: 0, q2: 0 }, grid = System::Grid,
-        weighted = System::Weighted { weight: 0 });
-    let system = form.choice(param!(paxos, quorums), systems)?;
+    let systems = words!(paxos, quorums: majority = QuorumSystem::Majority,
+        sizes = QuorumSystem::Sizes { q1: 0, q2: 0 }, grid = QuorumSystem::Grid,
+        weighted = QuorumSystem::Weighted { weight: 0 });
+    let system = reader.choice(param!(paxos, quorums), systems)?;
     let (has_sizes, has_weight) = (
-        matches!(system, System::Sizes { .. }),
-        matches!(system, System::Weighted { .. }),
+        matches!(system, QuorumSystem::Sizes { .. }),
+        matches!(system, QuorumSystem::Weighted { .. }),
     );
-    let q1 = form.nodes(param!(paxos, q1), 1..=nodes, majority(nodes))?;
+    let q1 = reader.node_count(param!(paxos, q1), 1..=nodes, majority(nodes))?;
     if !has_sizes {
-        form.hide_last();
+        reader.hide_last();
     }
-    let rest = nodes - q1 + 1;
-    let least = if apart { 1 } else { rest };
-    let q2 = form.nodes(param!(paxos, q2), least..=nodes, rest)?;
+    let min_intersecting = nodes - q1 + 1;
+    let min_q2 = if allow_disjoint { 1 } else { min_intersecting };
+    let q2 = reader.node_count(param!(paxos, q2), min_q2..=nodes, min_intersecting)?;
     if !has_sizes {
-        form.hide_last();
+        reader.hide_last();
     }
-    let weight = form.nodes(param!(paxos, weight), 2..=9, 3)?;
+    let weight = reader.node_count(param!(paxos, weight), 2..=9, 3)?;
     if !has_weight {
-        form.hide_last();
+        reader.hide_last();
     }
     let system = match system {
-        System::Sizes { .. } => System::Sizes { q1, q2 },
-        System::Weighted { .. } => System::Weighted { weight },
-        System::Majority | System::Grid => system,
+        QuorumSystem::Sizes { .. } => QuorumSystem::Sizes { q1, q2 },
+        QuorumSystem::Weighted { .. } => QuorumSystem::Weighted { weight },
+        QuorumSystem::Majority | QuorumSystem::Grid => system,
     };
     let config = Config {
         quorums: Quorums {
             nodes,
             system,
-            apart,
+            allow_disjoint,
         },
-        back_off: form.switch(param!(paxos, back_off), true)?,
-        broken: Broken {
+        back_off: reader.switch(param!(paxos, back_off), true)?,
+        disabled: DisabledRules {
             forget_promise,
-            ignore_learnt,
+            ignore_accepted,
         },
-        patience: form.millis(param!(paxos, patience_ms), 20..=10_000, 250)?,
+        timeout: reader.duration(param!(paxos, patience_ms), 20..=10_000, 250)?,
     };
-    Ok(match has_log {
+    Ok(match is_multi {
         true => MultiPaxos(config).into(),
         false => SinglePaxos(config).into(),
     })
 }
 
 // Indices into the phase charts. In Multi-Paxos, phase 1 precedes the client's request.
-pub(super) const LEAD: usize = 0;
+pub(super) const ELECT: usize = 0;
 pub(super) const PREPARE: usize = 1;
 pub(super) const ACCEPT: usize = 2;
 pub(super) const CHOSEN: usize = 3;
@@ -89,86 +93,90 @@ pub(super) const CHOSEN: usize = 3;
 /// The subject of a vote: the index of its phase, its ballot and its slot. Single-decree Paxos uses
 /// the key as the slot. Multi-Paxos uses slot 0 for phase 1, which covers the whole log.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Question(pub usize, pub Ballot, pub Slot);
+pub struct PaxosVote(pub usize, pub Ballot, pub Slot);
 
 impl Ballot {
     /// Formats the ballot as round and node, such as `3.2`.
-    pub(super) fn say(self) -> Say {
+    pub(super) fn label(self) -> LocalizedMsg {
         say!("paxos.ballot", round = self.round, who = self.node)
     }
 }
 
 impl Config {
     /// Returns the metadata common to both variants.
-    pub(super) fn spec(&self, essay: TextKey) -> Spec {
-        let mut promises = vec![AGREEMENT, SURVIVAL, LINEARIZABLE, COMMITS];
+    pub(super) fn info(&self, essay: TextKey) -> ProtocolInfo {
+        let mut properties = vec![AGREEMENT, SURVIVAL, LINEARIZABLE, COMMITS];
         // Without backoff, dueling proposers can livelock.
         if self.back_off {
-            promises.push(ANSWERED);
+            properties.push(ANSWERED);
         }
-        Spec {
-            promises,
-            overlaps: vec![self.quorums.overlap()],
-            answer_within: answer_within(self.patience),
-            keeps: self.quorums.second().smallest(),
+        ProtocolInfo {
+            properties,
+            intersections: vec![self.quorums.intersection()],
+            response_deadline: response_deadline(self.timeout),
+            commit_quorum_size: self.quorums.phase2().min_size(),
             ..spec!(paxos, essay)
         }
     }
 
-    fn quorum(&self, question: &Question) -> Quorum {
-        match question.0 {
-            ACCEPT => self.quorums.second(),
-            _ => self.quorums.first(),
+    fn quorum(&self, subject: &PaxosVote) -> Quorum {
+        match subject.0 {
+            ACCEPT => self.quorums.phase2(),
+            _ => self.quorums.phase1(),
         }
     }
 
     /// Returns the rows or columns of a grid quorum system, and nothing for other systems.
-    pub(super) fn groups(&self, question: &Question) -> Vec<NodeSet> {
-        match self.quorum(question) {
-            Quorum::Lines(lines) => lines,
+    pub(super) fn explicit_quorums(&self, subject: &PaxosVote) -> Vec<NodeSet> {
+        match self.quorum(subject) {
+            Quorum::Sets(sets) => sets,
             Quorum::Votes { .. } => Vec::new(),
         }
     }
 
     /// Describes the promises or, if `decree` is given, the acceptances that a proposer has
     /// received.
-    pub(super) fn count(
+    pub(super) fn vote_count(
         &self,
-        question: Question,
-        decree: Option<Decree>,
+        subject: PaxosVote,
+        decree: Option<LogCommand>,
         request: Option<RequestId>,
         (yes, no): (NodeSet, NodeSet),
-    ) -> Count<Question> {
-        let Question(phase, ballot, _) = question;
-        let what = match decree {
+    ) -> VoteCount<PaxosVote> {
+        let PaxosVote(phase, ballot, _) = subject;
+        let title = match decree {
             Some(decree) => {
-                let what = decree.command;
-                say!("paxos.counts.accepted", what = what, ballot = ballot.say())
+                let title = decree.command;
+                say!(
+                    "paxos.counts.accepted",
+                    what = title,
+                    ballot = ballot.label()
+                )
             }
-            None => say!("paxos.counts.promises", ballot = ballot.say()),
+            None => say!("paxos.counts.promises", ballot = ballot.label()),
         };
-        let (what, need, heavy) = match self.quorum(&question) {
-            Quorum::Votes { need, weight } => (what, need, Some((NodeId(0), weight))),
-            // The quorum size is taken from `groups` instead.
-            Quorum::Lines(_) => (say!("paxos.counts.line", what = what), 0, None),
+        let (title, quorum_size, weighted_voter) = match self.quorum(&subject) {
+            Quorum::Votes { required, weight } => (title, required, Some((NodeId(0), weight))),
+            // The quorum size is taken from `explicit_quorums` instead.
+            Quorum::Sets(_) => (say!("paxos.counts.line", what = title), 0, None),
         };
-        Count {
-            question,
-            what,
+        VoteCount {
+            subject,
+            title,
             phase,
-            age: u64::from(ballot.round) << 8 | u64::from(ballot.node.0),
+            term: u64::from(ballot.round) << 8 | u64::from(ballot.node.0),
             request,
             yes,
             no,
             members: NodeSet::all(self.nodes()),
-            need,
-            heavy,
+            quorum_size,
+            weighted_voter,
         }
     }
 }
 
 /// Formats an accepted value, such as `3.2: x = 7`.
-pub(super) fn in_ballot((ballot, decree): Accepted) -> Say {
-    let what = decree.command;
-    say!("paxos.in_ballot", ballot = ballot.say(), what = what)
+pub(super) fn accepted_label((ballot, decree): AcceptedValue) -> LocalizedMsg {
+    let label = decree.command;
+    say!("paxos.in_ballot", ballot = ballot.label(), what = label)
 }

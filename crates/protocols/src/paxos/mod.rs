@@ -8,7 +8,7 @@
 //!   lower ballots, and reports the value it last accepted, with its ballot.
 //! - **Phase 2.** With promises from a quorum Q1, the proposer sends `Accept` for the reported
 //!   value with the highest ballot, or for its own value if none was reported. An acceptor replies
-//!   `Accepted` unless it has promised a higher ballot. A value is chosen once a quorum Q2 has
+//!   `AcceptedValue` unless it has promised a higher ballot. A value is chosen once a quorum Q2 has
 //!   accepted it in the same ballot.
 //!
 //! [`single`] decides each key once. [`multi`] runs phase 1 once for a whole log, which makes the
@@ -22,7 +22,7 @@
 //! # Assumptions
 //!
 //! Messages may be lost, delayed, reordered or duplicated. Nodes may crash and restart with their
-//! durable state intact, but are not Byzantine. [`Broken`] disables individual safety rules.
+//! durable state intact, but are not Byzantine. [`DisabledRules`] disables individual safety rules.
 //!
 //! # Simplifications
 //!
@@ -35,7 +35,7 @@ pub mod quorums;
 pub mod single;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::Decree;
+use quorate_core::op::LogCommand;
 
 use self::quorums::Quorums;
 pub use inspect::build;
@@ -56,21 +56,21 @@ impl Ballot {
 }
 
 /// An accepted value and the ballot in which it was accepted.
-pub type Accepted = (Ballot, Decree);
+pub type AcceptedValue = (Ballot, LogCommand);
 
 /// Returns the accepted value with the higher ballot.
-fn later(one: Option<Accepted>, other: Option<Accepted>) -> Option<Accepted> {
-    let both = one.into_iter().chain(other);
+fn highest_accepted(a: Option<AcceptedValue>, b: Option<AcceptedValue>) -> Option<AcceptedValue> {
+    let both = a.into_iter().chain(b);
     both.max_by_key(|&(ballot, _)| ballot)
 }
 
 /// Safety rules that are disabled to demonstrate the resulting failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// An acceptor loses its promises and accepted values on restart.
     pub forget_promise: bool,
     /// A proposer ignores the accepted values reported in phase 1.
-    pub ignore_learnt: bool,
+    pub ignore_accepted: bool,
 }
 
 /// The parameters shared by single-decree Paxos and Multi-Paxos.
@@ -79,29 +79,29 @@ pub struct Config {
     pub quorums: Quorums,
     /// Whether a rejected proposer waits for a random time before trying a higher ballot.
     pub back_off: bool,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
     /// The retransmission timeout. All other timeouts are multiples of it.
-    pub patience: Micros,
+    pub timeout: Micros,
 }
 
 /// The maximum election timeout, as a percentage of the base timeout.
-const SILENCE_MAX: u64 = 800;
+const MAX_ELECTION_PERCENT: u64 = 800;
 
 impl Config {
     pub fn nodes(&self) -> u8 {
         self.quorums.nodes
     }
 
-    fn promised(&self, group: NodeSet) -> bool {
-        self.quorums.first().is_met(group)
+    fn is_phase1_quorum(&self, group: NodeSet) -> bool {
+        self.quorums.phase1().is_met(group)
     }
 
-    fn accepted(&self, group: NodeSet) -> bool {
-        self.quorums.second().is_met(group)
+    fn is_phase2_quorum(&self, group: NodeSet) -> bool {
+        self.quorums.phase2().is_met(group)
     }
 
     /// Returns a percentage of the base timeout, at least one microsecond.
-    fn percent(&self, percent: u64) -> Micros {
-        Micros((self.patience.0 * percent / 100).max(1))
+    fn scaled_timeout(&self, percent: u64) -> Micros {
+        Micros((self.timeout.0 * percent / 100).max(1))
     }
 }

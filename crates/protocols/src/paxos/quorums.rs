@@ -7,11 +7,11 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 
-use crate::common::intersection::Overlap;
+use crate::common::intersection::QuorumIntersection;
 use crate::common::quorum::{Quorum, majority};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum System {
+pub enum QuorumSystem {
     /// A majority in both phases.
     Majority,
     /// Any `q1` nodes in phase 1 and any `q2` nodes in phase 2.
@@ -26,72 +26,84 @@ pub enum System {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Quorums {
     pub nodes: u8,
-    pub system: System,
+    pub system: QuorumSystem,
     /// Disables the intersection rule by changing the quorums so that Q1 and Q2 can be disjoint.
-    pub apart: bool,
+    pub allow_disjoint: bool,
 }
 
 impl Quorums {
     /// Returns the quorum of promises that a proposer needs before it proposes a value.
-    pub fn first(&self) -> Quorum {
+    pub fn phase1(&self) -> Quorum {
         let n = self.nodes;
-        let (need, weight) = match self.system {
-            System::Majority if self.apart => ((n / 2).max(1), 1),
-            System::Majority => (majority(n), 1),
-            System::Sizes { q1, .. } if self.apart => (q1.min(n - 1).max(1), 1),
-            System::Sizes { q1, .. } => (q1, 1),
+        let (required, weight) = match self.system {
+            QuorumSystem::Majority if self.allow_disjoint => ((n / 2).max(1), 1),
+            QuorumSystem::Majority => (majority(n), 1),
+            QuorumSystem::Sizes { q1, .. } if self.allow_disjoint => (q1.min(n - 1).max(1), 1),
+            QuorumSystem::Sizes { q1, .. } => (q1, 1),
             // An incomplete last row does not intersect every column, so it normally does not
             // count.
-            System::Grid => return Quorum::Lines(rows(n, self.apart)),
-            System::Weighted { weight } => {
-                let all = weight + n - 1;
-                let half = (all / 2).clamp(1, (n - 1).max(1));
-                (if self.apart { half } else { majority(all) }, weight)
+            QuorumSystem::Grid => return Quorum::Sets(rows(n, self.allow_disjoint)),
+            QuorumSystem::Weighted { weight } => {
+                let total_votes = weight + n - 1;
+                let half = (total_votes / 2).clamp(1, (n - 1).max(1));
+                (
+                    if self.allow_disjoint {
+                        half
+                    } else {
+                        majority(total_votes)
+                    },
+                    weight,
+                )
             }
         };
-        Quorum::Votes { need, weight }
+        Quorum::Votes { required, weight }
     }
 
     /// Returns the quorum of acceptances that makes a value chosen.
-    pub fn second(&self) -> Quorum {
+    pub fn phase2(&self) -> Quorum {
         let n = self.nodes;
-        let need = match self.system {
+        let required = match self.system {
             // Shrink Q2 just enough to fit outside Q1.
-            System::Sizes { q1, q2 } if self.apart => q2.min(n.saturating_sub(q1)).max(1),
-            System::Sizes { q2, .. } => q2,
-            System::Grid if !self.apart => return Quorum::Lines(columns(n)),
-            _ => return self.first(),
+            QuorumSystem::Sizes { q1, q2 } if self.allow_disjoint => {
+                q2.min(n.saturating_sub(q1)).max(1)
+            }
+            QuorumSystem::Sizes { q2, .. } => q2,
+            QuorumSystem::Grid if !self.allow_disjoint => return Quorum::Sets(columns(n)),
+            _ => return self.phase1(),
         };
-        Quorum::Votes { need, weight: 1 }
+        Quorum::Votes {
+            required,
+            weight: 1,
+        }
     }
 
     /// Returns the intersection requirement between Q1 and Q2.
-    pub fn overlap(&self) -> Overlap {
-        Overlap {
-            one: (key!("paxos.meeting.promise"), self.first()),
-            other: (key!("paxos.meeting.accept"), self.second()),
+    pub fn intersection(&self) -> QuorumIntersection {
+        QuorumIntersection {
+            first: (key!("paxos.meeting.promise"), self.phase1()),
+            second: (key!("paxos.meeting.accept"), self.phase2()),
             nodes: self.nodes,
-            liars: 0,
+            max_byzantine: 0,
         }
     }
 }
 
 /// Returns the number of columns in a grid of `n` nodes, ⌈√n⌉.
-pub fn width(n: u8) -> u8 {
+pub fn grid_width(n: u8) -> u8 {
     (1..=n).find(|c| c * c >= n).unwrap_or(1)
 }
 
-/// Returns the rows of the grid. An incomplete last row is included only if `with_short` is set.
-fn rows(n: u8, with_short: bool) -> Vec<NodeSet> {
-    let width = width(n);
+/// Returns the rows of the grid. An incomplete last row is included only if `include_partial` is set.
+fn rows(n: u8, include_partial: bool) -> Vec<NodeSet> {
+    let width = grid_width(n);
     let starts = (0..n).step_by(width.into());
     let rows = starts.map(|start| (start..n).take(width.into()).map(NodeId).collect());
-    rows.filter(|row: &NodeSet| with_short || row.len() == width)
+    rows.filter(|row: &NodeSet| include_partial || row.len() == width)
         .collect()
 }
 
 fn columns(n: u8) -> Vec<NodeSet> {
-    let width = width(n);
+    let width = grid_width(n);
     let column = |start| (start..n).step_by(width.into()).map(NodeId).collect();
     (0..width).map(column).collect()
 }
@@ -100,7 +112,7 @@ fn columns(n: u8) -> Vec<NodeSet> {
 mod tests {
     use super::*;
 
-    fn groups(n: u8) -> Vec<NodeSet> {
+    fn subsets(n: u8) -> Vec<NodeSet> {
         let bits = 0u32..1 << n;
         bits.map(|bits| (0..n).filter(|i| bits >> i & 1 == 1).map(NodeId).collect())
             .collect()
@@ -108,66 +120,76 @@ mod tests {
 
     /// Returns all quorum systems for `n` nodes, with and without the intersection rule.
     fn systems(n: u8) -> Vec<Quorums> {
-        let mut systems = vec![System::Majority, System::Grid];
-        systems.extend((1..=5).map(|weight| System::Weighted { weight }));
-        let sizes = (1..=n).flat_map(|q1| (1..=n).map(move |q2| System::Sizes { q1, q2 }));
+        let mut systems = vec![QuorumSystem::Majority, QuorumSystem::Grid];
+        systems.extend((1..=5).map(|weight| QuorumSystem::Weighted { weight }));
+        let sizes = (1..=n).flat_map(|q1| (1..=n).map(move |q2| QuorumSystem::Sizes { q1, q2 }));
         systems.extend(sizes);
         let quorums = |system| {
-            [false, true].map(|apart| Quorums {
+            [false, true].map(|allow_disjoint| Quorums {
                 nodes: n,
                 system,
-                apart,
+                allow_disjoint,
             })
         };
         systems.into_iter().flat_map(quorums).collect()
     }
 
     #[test]
-    fn kinds_meet_exactly_when_no_two_groups_are_apart() {
+    fn intersection_check_matches_brute_force() {
         for n in 1..=6 {
-            let groups = groups(n);
+            let groups = subsets(n);
             for quorums in systems(n) {
-                let (first, second) = (quorums.first(), quorums.second());
-                let mut firsts = groups.iter().filter(|g| first.is_met(**g));
-                let apart = firsts.any(|one| {
-                    let mut seconds = groups.iter().filter(|g| second.is_met(**g));
-                    seconds.any(|other| one.intersection(*other).is_empty())
+                let (first, second) = (quorums.phase1(), quorums.phase2());
+                let mut phase1_quorums = groups.iter().filter(|g| first.is_met(**g));
+                let has_disjoint_pair = phase1_quorums.any(|q1| {
+                    let mut phase2_quorums = groups.iter().filter(|g| second.is_met(**g));
+                    phase2_quorums.any(|q2| q1.intersection(*q2).is_empty())
                 });
-                assert_eq!(quorums.overlap().is_given(), !apart, "{quorums:?}");
-                let sizes = matches!(quorums.system, System::Sizes { .. });
-                assert!(quorums.apart || sizes || !apart, "{quorums:?}");
-                let can_be_apart = n > 2 || n == 2 && quorums.system != System::Grid;
-                assert!(!quorums.apart || apart || !can_be_apart, "{quorums:?}");
+                assert_eq!(
+                    quorums.intersection().is_guaranteed(),
+                    !has_disjoint_pair,
+                    "{quorums:?}"
+                );
+                let sizes = matches!(quorums.system, QuorumSystem::Sizes { .. });
+                assert!(
+                    quorums.allow_disjoint || sizes || !has_disjoint_pair,
+                    "{quorums:?}"
+                );
+                let can_be_disjoint = n > 2 || n == 2 && quorums.system != QuorumSystem::Grid;
+                assert!(
+                    !quorums.allow_disjoint || has_disjoint_pair || !can_be_disjoint,
+                    "{quorums:?}"
+                );
             }
         }
     }
 
     #[test]
-    fn the_smallest_quorum_is_the_fewest_nodes_that_are_enough() {
+    fn min_size_matches_brute_force() {
         for n in 1..=6 {
             for quorums in systems(n) {
-                for quorum in [quorums.first(), quorums.second()] {
-                    let groups = groups(n).into_iter().filter(|group| quorum.is_met(*group));
-                    let fewest = groups.map(NodeSet::len).min();
-                    assert_eq!(Some(quorum.smallest()), fewest, "{quorums:?} {quorum:?}");
+                for quorum in [quorums.phase1(), quorums.phase2()] {
+                    let groups = subsets(n).into_iter().filter(|group| quorum.is_met(*group));
+                    let min_size = groups.map(NodeSet::len).min();
+                    assert_eq!(Some(quorum.min_size()), min_size, "{quorums:?} {quorum:?}");
                 }
             }
         }
     }
 
     #[test]
-    fn a_grid_of_seven_has_two_whole_rows_and_three_columns() {
+    fn grid_of_seven_has_two_full_rows_and_three_columns() {
         let quorums = Quorums {
             nodes: 7,
-            system: System::Grid,
-            apart: false,
+            system: QuorumSystem::Grid,
+            allow_disjoint: false,
         };
-        let (row, column) = (quorums.first(), quorums.second());
+        let (row, column) = (quorums.phase1(), quorums.phase2());
         let nodes = |nodes: &[u8]| nodes.iter().copied().map(NodeId).collect();
         assert!(row.is_met(nodes(&[0, 1, 2])) && row.is_met(nodes(&[3, 4, 5])));
         assert!(!row.is_met(nodes(&[0, 4, 2])) && !row.is_met(nodes(&[6])));
         assert!(column.is_met(nodes(&[0, 3, 6])) && column.is_met(nodes(&[2, 5])));
         assert!(!column.is_met(nodes(&[0, 3])));
-        assert_eq!((row.smallest(), column.smallest()), (3, 2));
+        assert_eq!((row.min_size(), column.min_size()), (3, 2));
     }
 }

@@ -1,33 +1,33 @@
 //! Parameters, metadata and view model of PBFT.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::Decree;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::LogCommand;
 use quorate_core::{key, say};
 
-use super::{Broken, Durable, Message, Pbft, Timer, Volatile, who_said};
+use super::{DisabledRules, Durable, Message, Pbft, Timer, Volatile, voters_for};
 use crate::any::AnyProtocol;
-use crate::common::intersection::Overlap;
+use crate::common::intersection::QuorumIntersection;
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, Count, Face, LINEARIZABLE, Label, SURVIVAL, ShownLog, Teach,
-    number,
+    AGREEMENT, ANSWERED, COMMITS, Inspect, LINEARIZABLE, LogView, MessageReport, NodeReport,
+    SURVIVAL, VoteCount, number_field,
 };
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let f = form.nodes(param!(pbft, f), 1..=3, 1)?;
-    let kept = form.nodes(param!(pbft, kept), 1..=64, 64)?;
-    let broken = Broken {
-        too_few: form.broken(
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let f = reader.node_count(param!(pbft, f), 1..=3, 1)?;
+    let retained_slots = reader.node_count(param!(pbft, kept), 1..=64, 64)?;
+    let disabled = DisabledRules {
+        too_few_nodes: reader.rule_disabled(
             rule!(pbft, too_few),
             &[PropertyId::Agreement, PropertyId::Linearizable],
             true,
         ),
-        skip_commit: form.broken(
+        skip_commit: reader.rule_disabled(
             rule!(pbft, skip_commit),
             &[
                 PropertyId::Agreement,
@@ -36,19 +36,23 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
             ],
             true,
         ),
-        no_proof: form.broken(
+        skip_certificates: reader.rule_disabled(
             rule!(pbft, no_proof),
             &[PropertyId::Agreement, PropertyId::Linearizable],
             true,
         ),
-        first_answer: form.broken(rule!(pbft, first_answer), &[PropertyId::Linearizable], true),
+        trust_first_reply: reader.rule_disabled(
+            rule!(pbft, first_answer),
+            &[PropertyId::Linearizable],
+            true,
+        ),
     };
-    let hasty = false;
+    let replies_early = false;
     let pbft = Pbft {
         f,
-        kept,
-        broken,
-        hasty,
+        retained_slots,
+        disabled,
+        replies_early,
     };
     Ok(pbft.into())
 }
@@ -68,99 +72,106 @@ const COMMIT: usize = 4;
 
 /// Identifies the votes being counted: prepares or commits for a slot, or view-change messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Question {
+pub struct VoteSubject {
     phase: usize,
     view: u32,
     /// The slot and value, or `None` for a view change.
-    about: Option<(Slot, Decree)>,
+    proposal: Option<(Slot, LogCommand)>,
 }
 
-impl Teach for Pbft {
-    type Question = Question;
+impl Inspect for Pbft {
+    type VoteSubject = VoteSubject;
 
-    fn spec(&self) -> Spec {
-        Spec {
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        ProtocolInfo {
+            simplifications: &[
                 key!("pbft.simplified.signatures"),
                 key!("pbft.simplified.checkpoints"),
                 key!("pbft.simplified.liars"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![AGREEMENT, SURVIVAL, LINEARIZABLE, ANSWERED, COMMITS],
-            swaps: true,
-            appends: true,
-            answer_within: Micros::from_millis(60_000),
-            overlaps: vec![Overlap {
-                liars: self.f,
-                ..Overlap::of_votes(self.quorum(), self.size())
+            properties: vec![AGREEMENT, SURVIVAL, LINEARIZABLE, ANSWERED, COMMITS],
+            supports_swap: true,
+            supports_append: true,
+            response_deadline: Micros::from_millis(60_000),
+            intersections: vec![QuorumIntersection {
+                max_byzantine: self.f,
+                ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
-            keeps: self.quorum(),
-            leader: key!("pbft.role.primary"),
+            commit_quorum_size: self.quorum(),
+            leader_name: key!("pbft.role.primary"),
             ..spec!(pbft)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<VoteSubject> {
         let view = durable.view;
-        let (role, tone) = match durable.changing {
-            true => (say!("pbft.role.changing", view = view), Tone::Wait),
-            false if self.primary(view) == me => (say!("pbft.role.primary"), Tone::Accent),
-            false => (say!("role.backup"), Tone::Plain),
+        let (role, tone) = match durable.in_view_change {
+            true => (say!("pbft.role.changing", view = view), SemanticColor::Wait),
+            false if self.primary(view) == me => (say!("pbft.role.primary"), SemanticColor::Accent),
+            false => (say!("role.backup"), SemanticColor::Neutral),
         };
-        Face {
+        NodeReport {
             role,
             tone,
             caption: None,
-            counts: self.count(durable, volatile).into_iter().collect(),
-            fields: vec![number(say!("pbft.field.view"), view)],
+            counts: self.vote_count(durable, volatile).into_iter().collect(),
+            fields: vec![number_field(say!("pbft.field.view"), view)],
         }
     }
 
-    fn log(&self, durable: &Durable, _: &Volatile) -> Option<ShownLog> {
+    fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         let log = &durable.log;
-        Some(log.shown(|view| view, |view| say!("log.view", view = view)))
+        Some(log.to_view(|view| view, |view| say!("log.view", view = view)))
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Request { command, .. } => (
                 say!("message.request", what = *command),
-                Tone::Client,
+                SemanticColor::Client,
                 Some(1),
             ),
             Message::PrePrepare { decree, .. } => {
                 let text = say!("pbft.message.propose", what = decree.command);
-                (text, Tone::Accent, Some(PROPOSE))
+                (text, SemanticColor::Accent, Some(PROPOSE))
             }
             Message::Prepare { decree, .. } => {
                 let text = say!("pbft.message.prepare", what = decree.command);
-                (text, Tone::Wait, Some(PREPARE))
+                (text, SemanticColor::Wait, Some(PREPARE))
             }
             Message::Commit { decree, .. } => {
                 let text = say!("pbft.message.commit", what = decree.command);
-                (text, Tone::Yes, Some(COMMIT))
+                (text, SemanticColor::Yes, Some(COMMIT))
             }
-            Message::ViewChange(change) => {
-                let text = say!("pbft.message.change", view = change.view);
-                (text, Tone::Wait, Some(VIEW))
+            Message::ViewChange(view_change) => {
+                let text = say!("pbft.message.change", view = view_change.view);
+                (text, SemanticColor::Wait, Some(VIEW))
             }
             Message::NewView { view, .. } => {
                 let text = say!("pbft.message.begin", view = *view);
-                (text, Tone::Accent, Some(VIEW))
+                (text, SemanticColor::Accent, Some(VIEW))
             }
-            Message::Status { .. } => (say!("pbft.message.status"), Tone::Plain, None),
-            Message::Learn { .. } => (say!("message.decided"), Tone::Plain, None),
+            Message::Status { .. } => (say!("pbft.message.status"), SemanticColor::Neutral, None),
+            Message::StateTransfer { .. } => {
+                (say!("message.decided"), SemanticColor::Neutral, None)
+            }
         };
         let fields = match message {
             Message::PrePrepare { view, slot, .. }
             | Message::Prepare { view, slot, .. }
             | Message::Commit { view, slot, .. } => vec![
-                number(say!("pbft.field.view"), *view),
-                number(say!("field.slot"), slot + 1),
+                number_field(say!("pbft.field.view"), *view),
+                number_field(say!("field.slot"), slot + 1),
             ],
             _ => Vec::new(),
         };
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -168,25 +179,25 @@ impl Teach for Pbft {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
+    fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
         let (phase, view, slot, decree) = match *message {
-            Message::ViewChange(ref change) => {
-                let same = question.phase == VIEW && question.view == change.view;
-                return same.then_some(true);
+            Message::ViewChange(ref view_change) => {
+                let matches = subject.phase == VIEW && subject.view == view_change.view;
+                return matches.then_some(true);
             }
             Message::PrePrepare { view, slot, decree }
             | Message::Prepare { view, slot, decree } => (PREPARE, view, slot, decree),
             Message::Commit { view, slot, decree } => (COMMIT, view, slot, decree),
             _ => return None,
         };
-        let (of, this) = question.about?;
-        let same = (question.phase, question.view, of) == (phase, view, slot);
-        same.then_some(this == decree)
+        let (counted_slot, counted_value) = subject.proposal?;
+        let matches = (subject.phase, subject.view, counted_slot) == (phase, view, slot);
+        matches.then_some(counted_value == decree)
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Request => say!("pbft.timer.patience"),
+            Timer::ViewChange => say!("pbft.timer.patience"),
             Timer::Status => say!("pbft.timer.status"),
         }
     }
@@ -195,11 +206,14 @@ impl Teach for Pbft {
 impl Pbft {
     /// Counts the view-change messages during a view change, and otherwise the votes for the first
     /// undecided slot.
-    fn count(&self, durable: &Durable, volatile: &Volatile) -> Option<Count<Question>> {
+    fn vote_count(&self, durable: &Durable, volatile: &Volatile) -> Option<VoteCount<VoteSubject>> {
         let view = durable.view;
-        let (phase, about, what, yes, no) = if durable.changing {
-            let wanted = volatile.changes.iter().filter(|(_, one)| one.view == view);
-            let yes = wanted.map(|(node, _)| *node).collect();
+        let (phase, proposal, label, yes, no) = if durable.in_view_change {
+            let view_changes = volatile
+                .view_changes
+                .iter()
+                .filter(|(_, view_change)| view_change.view == view);
+            let yes = view_changes.map(|(node, _)| *node).collect();
             (
                 VIEW,
                 None,
@@ -208,46 +222,53 @@ impl Pbft {
                 NodeSet::EMPTY,
             )
         } else {
-            let mut open = durable.log.from(durable.log.applied());
-            let (slot, entry) = open.find(|(_, entry)| entry.ballot == view && !entry.decided)?;
-            let tally = durable.tallies.get(&slot)?;
+            let mut unapplied = durable.log.entries_from(durable.log.applied_end());
+            let (slot, entry) =
+                unapplied.find(|(_, entry)| entry.ballot == view && !entry.decided)?;
+            let slot_votes = durable.slot_votes.get(&slot)?;
             let (decree, command) = (entry.decree, entry.decree.command);
-            let prepared = tally.proof.is_some_and(|proof| proof.view == view);
-            let (phase, votes, what) = match prepared {
+            let prepared = slot_votes
+                .certificate
+                .is_some_and(|certificate| certificate.view == view);
+            let (phase, votes, label) = match prepared {
                 true => (
                     COMMIT,
-                    &tally.commits,
+                    &slot_votes.commits,
                     say!("pbft.counts.commits", what = command),
                 ),
                 false => (
                     PREPARE,
-                    &tally.prepares,
+                    &slot_votes.prepares,
                     say!("pbft.counts.prepares", what = command),
                 ),
             };
-            let others = votes
+            let conflicting = votes
                 .iter()
-                .filter(|(_, said)| said.0 == view && said.1 != decree);
-            let no = others.map(|(node, _)| *node).collect();
+                .filter(|(_, vote)| vote.0 == view && vote.1 != decree);
+            let no = conflicting.map(|(node, _)| *node).collect();
             (
                 phase,
                 Some((slot, decree)),
-                what,
-                who_said(votes, (view, decree)),
+                label,
+                voters_for(votes, (view, decree)),
                 no,
             )
         };
-        Some(Count {
-            question: Question { phase, view, about },
-            what,
+        Some(VoteCount {
+            subject: VoteSubject {
+                phase,
+                view,
+                proposal,
+            },
+            title: label,
             phase,
-            age: view.into(),
-            request: about.and_then(|(_, decree)| decree.request),
+            term: view.into(),
+            request: proposal.and_then(|(_, decree)| decree.request),
             yes,
             no,
             members: NodeSet::all(self.size()),
-            need: self.quorum(),
-            heavy: None,
+            quorum_size: self.quorum(),
+            weighted_voter: None,
         })
     }
 }

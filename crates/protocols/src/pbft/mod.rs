@@ -26,10 +26,13 @@ pub mod view_change;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
-use crate::common::slots::{Entry, Slots, Snapshot};
-use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::common::slots::{Entry, SlotLog, Snapshot};
+use crate::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
+    TimerDuration,
+};
 pub use inspect::build;
 
 /// The configuration of a PBFT cluster.
@@ -38,52 +41,52 @@ pub struct Pbft {
     /// The number of Byzantine replicas tolerated.
     pub f: u8,
     /// The number of applied slots retained before they are compacted into a checkpoint.
-    pub kept: u8,
-    pub broken: Broken,
+    pub retained_slots: u8,
+    pub disabled: DisabledRules,
     /// Selects the Byzantine behavior of reporting success to clients before their requests commit.
-    pub hasty: bool,
+    pub replies_early: bool,
 }
 
 /// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// Uses 3f replicas instead of 3f + 1, still with quorums of n − f.
-    pub too_few: bool,
+    pub too_few_nodes: bool,
     /// Decides a slot as soon as it is prepared.
     pub skip_commit: bool,
     /// View changes report pre-prepared requests without certificates.
-    pub no_proof: bool,
+    pub skip_certificates: bool,
     /// Clients accept the first reply instead of waiting for f + 1.
-    pub first_answer: bool,
+    pub trust_first_reply: bool,
 }
 
 /// A set of replicas that signed matching Prepare or Commit messages. Valid if they form a quorum.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Proof {
+pub struct Certificate {
     pub view: u32,
-    pub decree: Decree,
-    pub by: NodeSet,
+    pub decree: LogCommand,
+    pub signers: NodeSet,
 }
 
 /// Each replica's latest vote as `(view, value)`.
-type Votes = BTreeMap<NodeId, (u32, Decree)>;
+type Votes = BTreeMap<NodeId, (u32, LogCommand)>;
 
 /// The votes received for one slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Tally {
+pub struct SlotVotes {
     pub prepares: Votes,
     pub commits: Votes,
     /// The prepared certificate, replaced by the commit certificate once the slot is decided.
-    pub proof: Option<Proof>,
+    pub certificate: Option<Certificate>,
 }
 
 /// A replica's request to move to a new view.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Change {
+pub struct ViewChange {
     pub view: u32,
     /// The replica's checkpoint: all lower slots are decided and compacted.
-    pub base: Slot,
-    pub proofs: Vec<(Slot, Proof)>,
+    pub checkpoint: Slot,
+    pub certificates: Vec<(Slot, Certificate)>,
 }
 
 /// State that survives a restart.
@@ -91,26 +94,26 @@ pub struct Change {
 pub struct Durable {
     pub view: u32,
     /// A view change to `view` is in progress.
-    pub changing: bool,
-    pub log: Slots<u32>,
-    pub tallies: BTreeMap<Slot, Tally>,
+    pub in_view_change: bool,
+    pub log: SlotLog<u32>,
+    pub slot_votes: BTreeMap<Slot, SlotVotes>,
     /// The view-change messages that started the last view, kept for replicas that missed its
     /// NewView.
-    pub founding: Vec<(NodeId, Change)>,
+    pub view_change_quorum: Vec<(NodeId, ViewChange)>,
 }
 
 /// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
     /// Each client's latest request that has not been executed, as `(sequence number, command)`.
-    pub waiting: BTreeMap<ClientId, (u32, Command)>,
+    pub pending: BTreeMap<ClientId, (u32, Command)>,
     /// The latest view-change message from each replica, for views that have not started.
-    pub changes: BTreeMap<NodeId, Change>,
+    pub view_changes: BTreeMap<NodeId, ViewChange>,
     /// The number of view changes since a request was last executed. Determines the timeout
     /// backoff.
-    tries: u32,
-    patient: bool,
-    reporting: bool,
+    view_change_attempts: u32,
+    view_timer_running: bool,
+    status_timer_running: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -123,51 +126,51 @@ pub enum Message {
     PrePrepare {
         view: u32,
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     Prepare {
         view: u32,
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     Commit {
         view: u32,
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
-    ViewChange(Change),
+    ViewChange(ViewChange),
     NewView {
         view: u32,
-        founding: Vec<(NodeId, Change)>,
+        view_change_quorum: Vec<(NodeId, ViewChange)>,
     },
     /// Reports the sender's progress, so that its peers retransmit what it is missing.
     Status {
         view: u32,
-        changing: bool,
+        in_view_change: bool,
         applied: Slot,
     },
     /// Decided slots with their certificates, and a checkpoint if the recipient needs one.
-    Learn {
+    StateTransfer {
         snapshot: Option<Box<Snapshot>>,
-        proofs: Vec<(Slot, Proof)>,
+        certificates: Vec<(Slot, Certificate)>,
     },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// A request was not executed in time, or a new view did not start in time.
-    Request,
+    ViewChange,
     /// Broadcasts a status message while work is pending.
     Status,
 }
 
 /// The base view change timeout. It doubles with each unsuccessful view change, up to three times.
-const PATIENCE: Micros = Micros::from_millis(600);
-const STATUS: Wait = Wait::Exactly(Micros::from_millis(400));
+const VIEW_CHANGE_TIMEOUT: Micros = Micros::from_millis(600);
+const STATUS_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 /// The distance from the last applied slot to the paper's high water mark.
-const AHEAD_MAX: Slot = 32;
+const WATERMARK_WINDOW: Slot = 32;
 /// The maximum number of slots retransmitted in response to one status message.
-const TOLD_MAX: usize = 16;
+const MAX_RETRANSMITTED_SLOTS: usize = 16;
 
 impl Pbft {
     /// Returns n − f, the most messages that a replica can wait for.
@@ -181,8 +184,8 @@ impl Pbft {
     }
 
     /// Returns whether a certificate has a quorum of signers.
-    fn proves(&self, proof: &Proof) -> bool {
-        proof.by.len() >= self.quorum()
+    fn is_valid_certificate(&self, certificate: &Certificate) -> bool {
+        certificate.signers.len() >= self.quorum()
     }
 }
 
@@ -193,13 +196,13 @@ impl Protocol for Pbft {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        3 * self.f + u8::from(!self.broken.too_few)
+        3 * self.f + u8::from(!self.disabled.too_few_nodes)
     }
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             max_byzantine: self.f,
-            replies_needed: if self.broken.first_answer {
+            replies_needed: if self.disabled.trust_first_reply {
                 1
             } else {
                 self.f + 1
@@ -208,7 +211,7 @@ impl Protocol for Pbft {
         }
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         let view = 1;
         Durable {
             view,
@@ -220,7 +223,7 @@ impl Protocol for Pbft {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        restarted: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
         let mut volatile = Volatile::default();
@@ -229,47 +232,47 @@ impl Protocol for Pbft {
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        let mut turn = Turn::new(self, me, state, out);
-        if again {
-            turn.come_back();
-        } else if turn.leads() {
-            turn.out.note(Note::Leads { term: 1 });
+        let mut cx = StepContext::new(self, me, state, out);
+        if restarted {
+            cx.recover();
+        } else if cx.is_active_primary() {
+            cx.out.emit(ProtocolEvent::BecameLeader { term: 1 });
         }
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Request) => turn.on_impatient(),
-            Input::Timeout(Timer::Status) => turn.on_status_due(),
-            Input::Order(_) => {}
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::ViewChange) => cx.on_view_timeout(),
+            Input::Timeout(Timer::Status) => cx.broadcast_status(),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         self.primary(1)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
-        durable.log.store().value(key)
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+        durable.log.state_machine().value(key)
     }
 
-    fn lying(&self) -> Self {
+    fn byzantine_variant(&self) -> Self {
         Pbft {
-            hasty: true,
+            replies_early: true,
             ..*self
         }
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.size()).difference(keepers);
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.size()).difference(holders);
         (rest.len() >= self.quorum()).then_some(rest)
     }
 
@@ -278,125 +281,133 @@ impl Protocol for Pbft {
     }
 }
 
-impl Turn<'_, Pbft> {
+impl StepContext<'_, Pbft> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Request { id, command } => self.on_relayed(id, command),
+            Message::Request { id, command } => self.on_forwarded_request(id, command),
             Message::PrePrepare { view, slot, decree } => {
-                let near = slot < self.durable.log.applied() + AHEAD_MAX;
-                if near && view == self.durable.view && from == self.config.primary(view) {
-                    self.accept(slot, decree);
+                let in_window = slot < self.durable.log.applied_end() + WATERMARK_WINDOW;
+                if in_window && view == self.durable.view && from == self.config.primary(view) {
+                    self.accept_pre_prepare(slot, decree);
                 }
             }
             Message::Prepare { view, slot, decree } => {
-                if let Some(tally) = self.tally(slot) {
-                    vote(&mut tally.prepares, from, (view, decree));
+                if let Some(tally) = self.slot_votes(slot) {
+                    record_vote(&mut tally.prepares, from, (view, decree));
                     self.check_prepared(slot);
                 }
             }
             Message::Commit { view, slot, decree } => {
-                if let Some(tally) = self.tally(slot) {
-                    vote(&mut tally.commits, from, (view, decree));
+                if let Some(tally) = self.slot_votes(slot) {
+                    record_vote(&mut tally.commits, from, (view, decree));
                     self.check_committed(slot, (view, decree));
                 }
             }
-            Message::ViewChange(change) => self.on_change(from, change),
-            Message::NewView { view, founding } => self.on_new_view(view, founding),
+            Message::ViewChange(view_change) => self.on_view_change(from, view_change),
+            Message::NewView {
+                view,
+                view_change_quorum,
+            } => self.on_new_view(view, view_change_quorum),
             Message::Status {
                 view,
-                changing,
+                in_view_change,
                 applied,
             } => {
-                self.on_status(from, (view, changing), applied);
+                self.on_status(from, (view, in_view_change), applied);
             }
-            Message::Learn { snapshot, proofs } => self.on_learn(snapshot.as_deref(), &proofs),
+            Message::StateTransfer {
+                snapshot,
+                certificates,
+            } => self.on_state_transfer(snapshot.as_deref(), &certificates),
         }
     }
 
     /// Handles a request from a client. A backup forwards it to all replicas, so that all of them
     /// start their view change timers.
     fn on_request(&mut self, id: RequestId, command: Command) {
-        if self.config.hasty {
+        if self.config.replies_early {
             let value = match command {
-                Command::Read { key } => self.durable.log.store().value(key),
+                Command::Read { key } => self.durable.log.state_machine().value(key),
                 _ => None,
             };
-            self.out.answer(id, Response::Done { value });
+            self.out.respond(id, Response::Done { value });
         }
-        if !self.leads() {
+        if !self.is_active_primary() {
             let request = Message::Request { id, command };
             self.out.broadcast(self.me, self.config.size(), &request);
         }
-        self.on_relayed(id, command);
+        self.on_forwarded_request(id, command);
     }
 
-    fn on_relayed(&mut self, id: RequestId, command: Command) {
-        let store = self.durable.log.store();
-        if let Some(response) = store.answered(id) {
-            return self.out.answer(id, response);
+    fn on_forwarded_request(&mut self, id: RequestId, command: Command) {
+        let store = self.durable.log.state_machine();
+        if let Some(response) = store.cached_response(id) {
+            return self.out.respond(id, response);
         }
-        if !store.is_past(id) {
-            self.wait_for(id, command);
+        if !store.is_superseded(id) {
+            self.add_pending(id, command);
             self.propose();
         }
     }
 
     /// Records a request as pending and starts the timers.
-    fn wait_for(&mut self, id: RequestId, command: Command) {
+    fn add_pending(&mut self, id: RequestId, command: Command) {
         let latest = self
             .volatile
-            .waiting
+            .pending
             .entry(id.client)
             .or_insert((0, command));
         if latest.0 < id.number {
             *latest = (id.number, command);
         }
-        self.be_patient();
-        self.report();
+        self.start_view_timer();
+        self.schedule_status();
     }
 
-    fn leads(&self) -> bool {
-        !self.durable.changing && self.config.primary(self.durable.view) == self.me
+    fn is_active_primary(&self) -> bool {
+        !self.durable.in_view_change && self.config.primary(self.durable.view) == self.me
     }
 
     /// On the primary, assigns the next slot to each pending request that has none in this view.
     pub(crate) fn propose(&mut self) {
-        if !self.leads() {
+        if !self.is_active_primary() {
             return;
         }
-        for (client, (number, command)) in self.volatile.waiting.clone() {
+        for (client, (number, command)) in self.volatile.pending.clone() {
             let (view, log) = (self.durable.view, &self.durable.log);
             let id = RequestId { client, number };
-            if log.store().answered(id).is_some() || log.store().is_past(id) {
+            if log.state_machine().cached_response(id).is_some()
+                || log.state_machine().is_superseded(id)
+            {
                 continue;
             }
             let request = Some(id);
-            let mine = log.from(log.applied());
-            let mine = mine.filter(|(_, entry)| entry.ballot == view || entry.decided);
-            let (mut slot, mut known) = (log.applied(), false);
-            for (last, entry) in mine {
+            let entries = log.entries_from(log.applied_end());
+            let entries = entries.filter(|(_, entry)| entry.ballot == view || entry.decided);
+            let (mut slot, mut already_proposed) = (log.applied_end(), false);
+            for (last, entry) in entries {
                 slot = last + 1;
-                known |= entry.decree.request == request;
+                already_proposed |= entry.decree.request == request;
             }
-            if known || slot >= log.applied() + AHEAD_MAX {
+            if already_proposed || slot >= log.applied_end() + WATERMARK_WINDOW {
                 continue;
             }
-            let decree = Decree { request, command };
+            let decree = LogCommand { request, command };
             let message = Message::PrePrepare { view, slot, decree };
             self.out.broadcast(self.me, self.config.size(), &message);
-            self.accept(slot, decree);
+            self.accept_pre_prepare(slot, decree);
         }
     }
 
     /// Accepts a pre-prepare from the current primary, unless one was already accepted for this
     /// slot and view.
-    pub(crate) fn accept(&mut self, slot: Slot, decree: Decree) {
+    pub(crate) fn accept_pre_prepare(&mut self, slot: Slot, decree: LogCommand) {
         let (view, log) = (self.durable.view, &mut self.durable.log);
-        let told = log.get(slot).is_some_and(|entry| entry.ballot == view);
-        if self.durable.changing || told || !log.is_open(slot) {
+        let already_accepted = log.get(slot).is_some_and(|entry| entry.ballot == view);
+        if self.durable.in_view_change || already_accepted || !log.is_open(slot) {
             return;
         }
-        log.put(
+        log.insert(
             slot,
             Entry {
                 ballot: view,
@@ -405,28 +416,28 @@ impl Turn<'_, Pbft> {
             },
         );
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
         let (me, primary) = (self.me, self.config.primary(view));
-        let tally = self.durable.tallies.entry(slot).or_default();
+        let tally = self.durable.slot_votes.entry(slot).or_default();
         // The pre-prepare counts as the primary's prepare.
-        vote(&mut tally.prepares, primary, (view, decree));
-        vote(&mut tally.prepares, me, (view, decree));
+        record_vote(&mut tally.prepares, primary, (view, decree));
+        record_vote(&mut tally.prepares, me, (view, decree));
         if me != primary {
             let message = Message::Prepare { view, slot, decree };
             self.out.broadcast(me, self.config.size(), &message);
         }
         match decree.request {
-            Some(id) => self.wait_for(id, decree.command),
-            None => self.report(),
+            Some(id) => self.add_pending(id, decree.command),
+            None => self.schedule_status(),
         }
         self.check_prepared(slot);
     }
 
     /// Returns the votes for an undecided slot, or `None` if the slot is decided or too far ahead.
-    fn tally(&mut self, slot: Slot) -> Option<&mut Tally> {
+    fn slot_votes(&mut self, slot: Slot) -> Option<&mut SlotVotes> {
         let log = &self.durable.log;
-        let near = slot < log.applied() + 2 * AHEAD_MAX;
-        (near && log.is_open(slot)).then(|| self.durable.tallies.entry(slot).or_default())
+        let in_window = slot < log.applied_end() + 2 * WATERMARK_WINDOW;
+        (in_window && log.is_open(slot)).then(|| self.durable.slot_votes.entry(slot).or_default())
     }
 
     fn check_prepared(&mut self, slot: Slot) {
@@ -434,87 +445,97 @@ impl Turn<'_, Pbft> {
             return;
         };
         let (view, decree) = (entry.ballot, entry.decree);
-        let tally = self.durable.tallies.entry(slot).or_default();
-        let by = who_said(&tally.prepares, (view, decree));
-        let known = tally.proof.is_some_and(|proof| proof.view == view);
-        let now = view == self.durable.view && !self.durable.changing;
-        if !now || known || by.len() < self.config.quorum() {
+        let tally = self.durable.slot_votes.entry(slot).or_default();
+        let signers = voters_for(&tally.prepares, (view, decree));
+        let already_prepared = tally
+            .certificate
+            .is_some_and(|certificate| certificate.view == view);
+        let is_current_view = view == self.durable.view && !self.durable.in_view_change;
+        if !is_current_view || already_prepared || signers.len() < self.config.quorum() {
             return;
         }
-        let proof = Proof { view, decree, by };
-        tally.proof = Some(proof);
-        vote(&mut tally.commits, self.me, (view, decree));
+        let certificate = Certificate {
+            view,
+            decree,
+            signers,
+        };
+        tally.certificate = Some(certificate);
+        record_vote(&mut tally.commits, self.me, (view, decree));
         let message = Message::Commit { view, slot, decree };
         self.out.broadcast(self.me, self.config.size(), &message);
-        if self.config.broken.skip_commit {
-            return self.decide(slot, proof);
+        if self.config.disabled.skip_commit {
+            return self.decide(slot, certificate);
         }
         self.check_committed(slot, (view, decree));
     }
 
-    fn check_committed(&mut self, slot: Slot, (view, decree): (u32, Decree)) {
-        let tally = self.durable.tallies.entry(slot).or_default();
-        let by = who_said(&tally.commits, (view, decree));
-        let proof = Proof { view, decree, by };
-        if self.config.proves(&proof) {
-            self.decide(slot, proof);
+    fn check_committed(&mut self, slot: Slot, (view, decree): (u32, LogCommand)) {
+        let tally = self.durable.slot_votes.entry(slot).or_default();
+        let signers = voters_for(&tally.commits, (view, decree));
+        let certificate = Certificate {
+            view,
+            decree,
+            signers,
+        };
+        if self.config.is_valid_certificate(&certificate) {
+            self.decide(slot, certificate);
         }
     }
 
     /// Commits a slot with the given certificate.
-    pub(crate) fn decide(&mut self, slot: Slot, proof: Proof) {
+    pub(crate) fn decide(&mut self, slot: Slot, certificate: Certificate) {
         if !self.durable.log.is_open(slot) {
             return;
         }
-        let decree = proof.decree;
-        self.durable.log.put(
+        let decree = certificate.decree;
+        self.durable.log.insert(
             slot,
             Entry {
-                ballot: proof.view,
+                ballot: certificate.view,
                 decree,
                 decided: true,
             },
         );
-        let tally = Tally {
-            proof: Some(proof),
-            ..Tally::default()
+        let tally = SlotVotes {
+            certificate: Some(certificate),
+            ..SlotVotes::default()
         };
-        self.durable.tallies.insert(slot, tally);
+        self.durable.slot_votes.insert(slot, tally);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
-        self.out.note(Note::Decided { slot, decree });
-        self.apply();
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.execute_committed();
     }
 
     /// Executes committed slots in order. Every replica replies to the clients.
-    pub(crate) fn apply(&mut self) {
-        let (waiting, out) = (&mut self.volatile.waiting, &mut self.out);
-        let before = self.durable.log.applied();
+    pub(crate) fn execute_committed(&mut self) {
+        let (pending, out) = (&mut self.volatile.pending, &mut self.out);
+        let before = self.durable.log.applied_end();
         self.durable
             .log
-            .apply_in_order(self.config.kept.into(), |decree, response| {
+            .apply_decided(self.config.retained_slots.into(), |decree, response| {
                 let Some(id) = decree.request else { return };
-                if waiting
+                if pending
                     .get(&id.client)
-                    .is_some_and(|one| one.0 <= id.number)
+                    .is_some_and(|request| request.0 <= id.number)
                 {
-                    waiting.remove(&id.client);
+                    pending.remove(&id.client);
                 }
                 if let Some(response) = response {
-                    out.answer(id, response);
+                    out.respond(id, response);
                 }
             });
-        if self.durable.log.applied() == before {
+        if self.durable.log.applied_end() == before {
             return;
         }
-        let base = self.durable.log.base();
-        self.durable.tallies = self.durable.tallies.split_off(&base);
-        if !self.durable.changing {
-            self.volatile.tries = 0;
-            self.volatile.patient = false;
-            self.out.cancel_timer(Timer::Request);
-            if !self.volatile.waiting.is_empty() {
-                self.be_patient();
+        let base = self.durable.log.first_slot();
+        self.durable.slot_votes = self.durable.slot_votes.split_off(&base);
+        if !self.durable.in_view_change {
+            self.volatile.view_change_attempts = 0;
+            self.volatile.view_timer_running = false;
+            self.out.cancel_timer(Timer::ViewChange);
+            if !self.volatile.pending.is_empty() {
+                self.start_view_timer();
             }
         }
         self.propose();
@@ -523,15 +544,15 @@ impl Turn<'_, Pbft> {
 
 /// Records a vote. A vote in a later view replaces an earlier one; within a view, the first vote
 /// counts.
-fn vote(votes: &mut Votes, from: NodeId, what: (u32, Decree)) {
-    let said = votes.entry(from).or_insert(what);
-    if said.0 < what.0 {
-        *said = what;
+fn record_vote(votes: &mut Votes, from: NodeId, vote: (u32, LogCommand)) {
+    let recorded = votes.entry(from).or_insert(vote);
+    if recorded.0 < vote.0 {
+        *recorded = vote;
     }
 }
 
 /// Returns the replicas that cast exactly this vote.
-pub(crate) fn who_said(votes: &Votes, what: (u32, Decree)) -> NodeSet {
-    let same = votes.iter().filter(|(_, said)| **said == what);
-    same.map(|(node, _)| *node).collect()
+pub(crate) fn voters_for(votes: &Votes, vote: (u32, LogCommand)) -> NodeSet {
+    let matching = votes.iter().filter(|(_, recorded)| **recorded == vote);
+    matching.map(|(node, _)| *node).collect()
 }

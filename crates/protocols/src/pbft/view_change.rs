@@ -1,100 +1,122 @@
 //! PBFT view changes, retransmission and state transfer.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, RequestId};
+use quorate_core::op::{Command, LogCommand, RequestId};
 
-use super::{AHEAD_MAX, Change, Message, PATIENCE, Pbft, Proof, STATUS, TOLD_MAX, Timer, Turn};
+use super::{
+    Certificate, MAX_RETRANSMITTED_SLOTS, Message, Pbft, STATUS_INTERVAL, StepContext, Timer,
+    VIEW_CHANGE_TIMEOUT, ViewChange, WATERMARK_WINDOW,
+};
 use crate::common::slots::Snapshot;
-use crate::{Note, Protocol as _, Slot, Wait};
+use crate::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
-impl Turn<'_, Pbft> {
+impl StepContext<'_, Pbft> {
     /// Starts the view change timer, unless it is running or a view change is in progress.
-    pub(super) fn be_patient(&mut self) {
-        if !self.volatile.patient && !self.durable.changing {
-            self.volatile.patient = true;
-            self.wait_for_view();
+    pub(super) fn start_view_timer(&mut self) {
+        if !self.volatile.view_timer_running && !self.durable.in_view_change {
+            self.volatile.view_timer_running = true;
+            self.set_view_timer();
         }
     }
 
-    fn wait_for_view(&mut self) {
-        let wait = Micros(PATIENCE.0 << self.volatile.tries.min(3));
-        self.out.set_timer(Timer::Request, Wait::Exactly(wait));
+    fn set_view_timer(&mut self) {
+        let timeout = Micros(VIEW_CHANGE_TIMEOUT.0 << self.volatile.view_change_attempts.min(3));
+        self.out
+            .set_timer(Timer::ViewChange, TimerDuration::Exactly(timeout));
     }
 
-    pub(super) fn on_impatient(&mut self) {
-        self.volatile.patient = false;
-        self.change_to(self.durable.view + 1);
+    pub(super) fn on_view_timeout(&mut self) {
+        self.volatile.view_timer_running = false;
+        self.start_view_change(self.durable.view + 1);
     }
 
     /// Resumes an interrupted view change after a restart, and asks for anything missed.
-    pub(super) fn come_back(&mut self) {
-        if self.durable.changing {
-            let change = self.my_change();
-            self.on_change(self.me, change);
+    pub(super) fn recover(&mut self) {
+        if self.durable.in_view_change {
+            let view_change = self.own_view_change();
+            self.on_view_change(self.me, view_change);
         }
-        self.report();
+        self.schedule_status();
     }
 
     /// Leaves the current view and broadcasts a view-change message for `view`.
-    fn change_to(&mut self, view: u32) {
-        (self.durable.view, self.durable.changing) = (view, true);
+    fn start_view_change(&mut self, view: u32) {
+        (self.durable.view, self.durable.in_view_change) = (view, true);
         self.out.persist();
-        self.volatile.tries += 1;
-        self.volatile.patient = false;
-        self.out.cancel_timer(Timer::Request);
-        let change = self.my_change();
-        let message = Message::ViewChange(change.clone());
+        self.volatile.view_change_attempts += 1;
+        self.volatile.view_timer_running = false;
+        self.out.cancel_timer(Timer::ViewChange);
+        let view_change = self.own_view_change();
+        let message = Message::ViewChange(view_change.clone());
         self.out.broadcast(self.me, self.config.size(), &message);
-        self.report();
-        self.on_change(self.me, change);
+        self.schedule_status();
+        self.on_view_change(self.me, view_change);
     }
 
-    fn my_change(&self) -> Change {
+    fn own_view_change(&self) -> ViewChange {
         let log = &self.durable.log;
-        let proofs = if self.config.broken.no_proof {
-            let told = log.from(log.base()).map(|(slot, entry)| {
-                let by = NodeSet::EMPTY.with(self.me);
+        let certificates = if self.config.disabled.skip_certificates {
+            let pre_prepared = log.entries_from(log.first_slot()).map(|(slot, entry)| {
+                let signers = NodeSet::EMPTY.with(self.me);
                 let (view, decree) = (entry.ballot, entry.decree);
-                (slot, Proof { view, decree, by })
+                (
+                    slot,
+                    Certificate {
+                        view,
+                        decree,
+                        signers,
+                    },
+                )
             });
-            told.collect()
+            pre_prepared.collect()
         } else {
-            let tallies = self.durable.tallies.iter();
-            tallies
-                .filter_map(|(slot, tally)| Some((*slot, tally.proof?)))
+            let slot_votes = self.durable.slot_votes.iter();
+            slot_votes
+                .filter_map(|(slot, votes)| Some((*slot, votes.certificate?)))
                 .collect()
         };
-        Change {
+        ViewChange {
             view: self.durable.view,
-            base: log.base(),
-            proofs,
+            checkpoint: log.first_slot(),
+            certificates,
         }
     }
 
     /// Returns whether every certificate in a view-change message is valid.
-    fn is_sound(&self, change: &Change) -> bool {
-        let mut proofs = change.proofs.iter();
-        self.config.broken.no_proof || proofs.all(|(_, proof)| self.config.proves(proof))
+    fn is_valid_view_change(&self, view_change: &ViewChange) -> bool {
+        let mut certificates = view_change.certificates.iter();
+        self.config.disabled.skip_certificates
+            || certificates.all(|(_, certificate)| self.config.is_valid_certificate(certificate))
     }
 
-    pub(super) fn on_change(&mut self, from: NodeId, change: Change) {
+    pub(super) fn on_view_change(&mut self, from: NodeId, view_change: ViewChange) {
         let view = self.durable.view;
-        let late = change.view < view || change.view == view && !self.durable.changing;
-        let known = self.volatile.changes.get(&from);
-        if late || !self.is_sound(&change) || known.is_some_and(|one| one.view >= change.view) {
+        let is_stale =
+            view_change.view < view || view_change.view == view && !self.durable.in_view_change;
+        let previous = self.volatile.view_changes.get(&from);
+        if is_stale
+            || !self.is_valid_view_change(&view_change)
+            || previous.is_some_and(|received| received.view >= view_change.view)
+        {
             return;
         }
-        self.volatile.changes.insert(from, change);
+        self.volatile.view_changes.insert(from, view_change);
         // If more than f replicas are in later views, at least one is honest, so join the earliest
         // of those views.
-        let ahead = self.volatile.changes.values().map(|one| one.view);
-        let ahead: Vec<u32> = ahead.filter(|wanted| *wanted > view).collect();
-        if let Some(&next) = ahead.iter().min()
-            && ahead.len() > usize::from(self.config.f)
+        let later_views = self
+            .volatile
+            .view_changes
+            .values()
+            .map(|received| received.view);
+        let later_views: Vec<u32> = later_views
+            .filter(|later_view| *later_view > view)
+            .collect();
+        if let Some(&next) = later_views.iter().min()
+            && later_views.len() > usize::from(self.config.f)
         {
-            return self.change_to(next);
+            return self.start_view_change(next);
         }
-        self.begin_view();
+        self.try_start_view();
     }
 
     /// Starts the new view on its primary, once that has a quorum of view-change messages and has
@@ -102,165 +124,201 @@ impl Turn<'_, Pbft> {
     ///
     /// The primary enters the view with the same messages that it broadcasts, so it never sends two
     /// different NewView messages. Other replicas start a timer for the NewView.
-    fn begin_view(&mut self) {
-        if !self.durable.changing {
+    fn try_start_view(&mut self) {
+        if !self.durable.in_view_change {
             return;
         }
         let view = self.durable.view;
         let quorum = usize::from(self.config.quorum());
-        let there = self.volatile.changes.iter();
-        let there = there.filter(|(_, one)| one.view >= view);
-        let with_me = there.clone().filter(|(_, one)| one.view == view);
-        let founding: Vec<_> = with_me.map(|(node, one)| (*node, one.clone())).collect();
-        let ready = founding.len() >= quorum && !self.is_behind(&founding);
+        let at_or_past_view = self.volatile.view_changes.iter();
+        let at_or_past_view = at_or_past_view.filter(|(_, received)| received.view >= view);
+        let for_this_view = at_or_past_view
+            .clone()
+            .filter(|(_, received)| received.view == view);
+        let view_changes: Vec<_> = for_this_view
+            .map(|(node, received)| (*node, received.clone()))
+            .collect();
+        let ready = view_changes.len() >= quorum && !self.is_behind(&view_changes);
         if self.config.primary(view) == self.me && ready {
             let new_view = Message::NewView {
                 view,
-                founding: founding.clone(),
+                view_change_quorum: view_changes.clone(),
             };
             self.out.broadcast(self.me, self.config.size(), &new_view);
-            self.on_new_view(view, founding);
-        } else if !self.volatile.patient && there.count() >= quorum {
+            self.on_new_view(view, view_changes);
+        } else if !self.volatile.view_timer_running && at_or_past_view.count() >= quorum {
             // A quorum has reached this view or a later one, so its primary must act before the
             // timeout.
-            self.volatile.patient = true;
-            self.wait_for_view();
+            self.volatile.view_timer_running = true;
+            self.set_view_timer();
         }
     }
 
     /// Returns whether this replica must catch up to another's checkpoint before entering the view.
-    fn is_behind(&self, founding: &[(NodeId, Change)]) -> bool {
-        let base = founding.iter().map(|(_, change)| change.base).max();
-        base > Some(self.durable.log.applied())
+    fn is_behind(&self, view_changes: &[(NodeId, ViewChange)]) -> bool {
+        let base = view_changes
+            .iter()
+            .map(|(_, view_change)| view_change.checkpoint)
+            .max();
+        base > Some(self.durable.log.applied_end())
     }
 
     /// Enters a view. The view-change messages authenticate the NewView, so any replica may relay
     /// it.
-    pub(super) fn on_new_view(&mut self, view: u32, founding: Vec<(NodeId, Change)>) {
-        let late = view < self.durable.view || view == self.durable.view && !self.durable.changing;
-        let by: NodeSet = founding.iter().map(|(node, _)| *node).collect();
-        let sound = |change: &Change| change.view == view && self.is_sound(change);
-        let enough = by.len() >= self.config.quorum() && founding.iter().all(|one| sound(&one.1));
-        if late || !enough || self.is_behind(&founding) {
+    pub(super) fn on_new_view(&mut self, view: u32, view_changes: Vec<(NodeId, ViewChange)>) {
+        let is_stale =
+            view < self.durable.view || view == self.durable.view && !self.durable.in_view_change;
+        let signers: NodeSet = view_changes.iter().map(|(node, _)| *node).collect();
+        let is_valid = |view_change: &ViewChange| {
+            view_change.view == view && self.is_valid_view_change(view_change)
+        };
+        let has_valid_quorum = signers.len() >= self.config.quorum()
+            && view_changes.iter().all(|received| is_valid(&received.1));
+        if is_stale || !has_valid_quorum || self.is_behind(&view_changes) {
             return;
         }
-        let again = proposed_again(&founding);
-        (self.durable.view, self.durable.changing) = (view, false);
-        self.durable.founding = founding;
+        let reproposals = compute_reproposals(&view_changes);
+        (self.durable.view, self.durable.in_view_change) = (view, false);
+        self.durable.view_change_quorum = view_changes;
         self.out.persist();
-        self.volatile.changes.retain(|_, change| change.view > view);
-        self.volatile.patient = false;
-        self.out.cancel_timer(Timer::Request);
-        if self.leads() {
-            self.out.note(Note::Leads { term: view });
+        self.volatile
+            .view_changes
+            .retain(|_, view_change| view_change.view > view);
+        self.volatile.view_timer_running = false;
+        self.out.cancel_timer(Timer::ViewChange);
+        if self.is_active_primary() {
+            self.out.emit(ProtocolEvent::BecameLeader { term: view });
         }
-        for (slot, decree) in again {
-            self.accept(slot, decree);
+        for (slot, decree) in reproposals {
+            self.accept_pre_prepare(slot, decree);
         }
-        if !self.volatile.waiting.is_empty() {
-            self.be_patient();
+        if !self.volatile.pending.is_empty() {
+            self.start_view_timer();
         }
         self.propose();
     }
 
     /// Schedules a status broadcast, which repeats while work is pending.
-    pub(super) fn report(&mut self) {
-        if !self.volatile.reporting {
-            self.volatile.reporting = true;
-            self.out.set_timer(Timer::Status, STATUS);
+    pub(super) fn schedule_status(&mut self) {
+        if !self.volatile.status_timer_running {
+            self.volatile.status_timer_running = true;
+            self.out.set_timer(Timer::Status, STATUS_INTERVAL);
         }
     }
 
-    pub(super) fn on_status_due(&mut self) {
-        self.volatile.reporting = false;
-        let (view, changing) = (self.durable.view, self.durable.changing);
-        let applied = self.durable.log.applied();
+    pub(super) fn broadcast_status(&mut self) {
+        self.volatile.status_timer_running = false;
+        let (view, in_view_change) = (self.durable.view, self.durable.in_view_change);
+        let applied = self.durable.log.applied_end();
         let status = Message::Status {
             view,
-            changing,
+            in_view_change,
             applied,
         };
         self.out.broadcast(self.me, self.config.size(), &status);
-        if changing {
-            let change = Message::ViewChange(self.my_change());
-            self.out.broadcast(self.me, self.config.size(), &change);
+        if in_view_change {
+            let view_change = Message::ViewChange(self.own_view_change());
+            self.out
+                .broadcast(self.me, self.config.size(), &view_change);
         }
-        let open = changing || !self.volatile.waiting.is_empty();
-        if open || self.durable.log.end() > applied {
-            self.report();
+        let has_pending_work = in_view_change || !self.volatile.pending.is_empty();
+        if has_pending_work || self.durable.log.end() > applied {
+            self.schedule_status();
         }
     }
 
     /// Sends a peer whatever its status shows it to be missing.
-    pub(super) fn on_status(&mut self, to: NodeId, (view, changing): (u32, bool), applied: Slot) {
+    pub(super) fn on_status(
+        &mut self,
+        to: NodeId,
+        (view, in_view_change): (u32, bool),
+        applied: Slot,
+    ) {
         let log = &self.durable.log;
-        if applied < log.applied() {
+        if applied < log.applied_end() {
             let snapshot = log.snapshot_for(applied);
-            let done = self.durable.tallies.range(applied..);
-            let done = done.filter(|(slot, _)| log.is_decided(**slot));
-            let proofs = done.filter_map(|(slot, tally)| Some((*slot, tally.proof?)));
-            let proofs = proofs.take(TOLD_MAX).collect();
-            self.out.send(to, Message::Learn { snapshot, proofs });
+            let decided = self.durable.slot_votes.range(applied..);
+            let decided = decided.filter(|(slot, _)| log.is_decided(**slot));
+            let certificates =
+                decided.filter_map(|(slot, votes)| Some((*slot, votes.certificate?)));
+            let certificates = certificates.take(MAX_RETRANSMITTED_SLOTS).collect();
+            self.out.send(
+                to,
+                Message::StateTransfer {
+                    snapshot,
+                    certificates,
+                },
+            );
         }
-        if self.durable.changing {
+        if self.durable.in_view_change {
             return;
         }
-        let mine = self.durable.view;
-        if view < mine || view == mine && changing {
-            let founding = self.durable.founding.clone();
-            let view = mine;
-            self.out.send(to, Message::NewView { view, founding });
-        } else if view == mine {
-            self.say_again(to, applied);
+        let own_view = self.durable.view;
+        if view < own_view || view == own_view && in_view_change {
+            let view_changes = self.durable.view_change_quorum.clone();
+            let view = own_view;
+            self.out.send(
+                to,
+                Message::NewView {
+                    view,
+                    view_change_quorum: view_changes,
+                },
+            );
+        } else if view == own_view {
+            self.retransmit(to, applied);
         }
     }
 
     /// Retransmits this replica's messages for the undecided slots of the current view.
-    fn say_again(&mut self, to: NodeId, applied: Slot) {
-        let (view, leads) = (self.durable.view, self.leads());
+    fn retransmit(&mut self, to: NodeId, applied: Slot) {
+        let (view, is_primary) = (self.durable.view, self.is_active_primary());
         let log = &self.durable.log;
-        let open = log.from(applied.max(log.applied()));
-        let open = open.filter(|(_, entry)| entry.ballot == view && !entry.decided);
-        for (slot, entry) in open.take(TOLD_MAX) {
+        let undecided = log.entries_from(applied.max(log.applied_end()));
+        let undecided = undecided.filter(|(_, entry)| entry.ballot == view && !entry.decided);
+        for (slot, entry) in undecided.take(MAX_RETRANSMITTED_SLOTS) {
             let decree = entry.decree;
             self.out.send(
                 to,
-                match leads {
+                match is_primary {
                     true => Message::PrePrepare { view, slot, decree },
                     false => Message::Prepare { view, slot, decree },
                 },
             );
-            let proof = self
+            let certificate = self
                 .durable
-                .tallies
+                .slot_votes
                 .get(&slot)
-                .and_then(|tally| tally.proof);
-            if proof.is_some_and(|proof| proof.view == view) {
+                .and_then(|votes| votes.certificate);
+            if certificate.is_some_and(|certificate| certificate.view == view) {
                 self.out.send(to, Message::Commit { view, slot, decree });
             }
         }
     }
 
-    pub(super) fn on_learn(&mut self, snapshot: Option<&Snapshot>, proofs: &[(Slot, Proof)]) {
-        if snapshot.is_some_and(|snapshot| self.durable.log.adopt(snapshot)) {
-            let below = self.durable.log.base();
-            self.durable.tallies = self.durable.tallies.split_off(&below);
+    pub(super) fn on_state_transfer(
+        &mut self,
+        snapshot: Option<&Snapshot>,
+        certificates: &[(Slot, Certificate)],
+    ) {
+        if snapshot.is_some_and(|snapshot| self.durable.log.install_snapshot(snapshot)) {
+            let below = self.durable.log.first_slot();
+            self.durable.slot_votes = self.durable.slot_votes.split_off(&below);
             self.out.persist();
-            self.out.note(Note::Settled { below });
-            let store = self.durable.log.store();
-            self.volatile.waiting.retain(|client, (number, _)| {
+            self.out.emit(ProtocolEvent::Compacted { below });
+            let store = self.durable.log.state_machine();
+            self.volatile.pending.retain(|client, (number, _)| {
                 let (client, number) = (*client, *number);
                 let id = RequestId { client, number };
-                store.answered(id).is_none() && !store.is_past(id)
+                store.cached_response(id).is_none() && !store.is_superseded(id)
             });
         }
-        for (slot, proof) in proofs {
-            if self.config.proves(proof) {
-                self.decide(*slot, *proof);
+        for (slot, certificate) in certificates {
+            if self.config.is_valid_certificate(certificate) {
+                self.decide(*slot, *certificate);
             }
         }
-        self.apply();
-        self.begin_view();
+        self.execute_committed();
+        self.try_start_view();
     }
 }
 
@@ -269,20 +327,33 @@ impl Turn<'_, Pbft> {
 ///
 /// A value that committed anywhere was prepared by more than f honest replicas, and every quorum of
 /// view-change messages includes one of them.
-fn proposed_again(founding: &[(NodeId, Change)]) -> Vec<(Slot, Decree)> {
-    let proofs = || founding.iter().flat_map(|(_, change)| &change.proofs);
-    let start = founding.iter().map(|(_, change)| change.base).max();
-    let start = start.unwrap_or_default();
-    let end = proofs().map(|(slot, _)| slot + 1).max().unwrap_or_default();
-    let slots = start..end.min(start + 4 * AHEAD_MAX);
-    let decree = |slot: Slot| {
-        let known = proofs().filter(|(of, _)| *of == slot);
-        let latest = known.max_by_key(|(_, proof)| proof.view);
-        let nothing = Decree {
-            request: None,
-            command: Command::Nothing,
-        };
-        (slot, latest.map_or(nothing, |(_, proof)| proof.decree))
+fn compute_reproposals(view_changes: &[(NodeId, ViewChange)]) -> Vec<(Slot, LogCommand)> {
+    let certificates = || {
+        view_changes
+            .iter()
+            .flat_map(|(_, view_change)| &view_change.certificates)
     };
-    slots.map(decree).collect()
+    let start = view_changes
+        .iter()
+        .map(|(_, view_change)| view_change.checkpoint)
+        .max();
+    let start = start.unwrap_or_default();
+    let end = certificates()
+        .map(|(slot, _)| slot + 1)
+        .max()
+        .unwrap_or_default();
+    let slots = start..end.min(start + 4 * WATERMARK_WINDOW);
+    let reproposal = |slot: Slot| {
+        let for_slot = certificates().filter(|(certified_slot, _)| *certified_slot == slot);
+        let latest = for_slot.max_by_key(|(_, certificate)| certificate.view);
+        let noop = LogCommand {
+            request: None,
+            command: Command::Noop,
+        };
+        (
+            slot,
+            latest.map_or(noop, |(_, certificate)| certificate.decree),
+        )
+    };
+    slots.map(reproposal).collect()
 }

@@ -1,97 +1,120 @@
 //! Failure detection, pre-votes, elections and the demotion of old primaries.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Decree;
+use quorate_core::op::LogCommand;
 
-use super::{HEARTBEAT, LOST, Primary, Progress, Role, SILENCE, Tail, Timer, Turn, What};
-use crate::{Note, Protocol, Wait};
+use super::{
+    ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, LogPosition, MessageBody, PEER_TIMEOUT, PrimaryBackup,
+    ReplicaProgress, Role, StepContext, Timer,
+};
+use crate::{Protocol, ProtocolEvent, TimerDuration};
 
-impl Turn<'_, Primary> {
+impl StepContext<'_, PrimaryBackup> {
     /// Restarts the election timer. Sentinels use the shortest timeout, so that they already
     /// suspect the primary when a replica asks for their votes.
-    pub(super) fn hears_of_it(&mut self) {
-        self.volatile.silent = false;
-        let (soon, late) = SILENCE;
+    pub(super) fn reset_election_timer(&mut self) {
+        self.volatile.primary_suspected = false;
+        let (min_timeout, max_timeout) = ELECTION_TIMEOUT;
         let wait = match self.volatile.role {
-            Role::Watcher => Wait::Exactly(soon),
-            _ => Wait::Between(soon, late),
+            Role::Sentinel => TimerDuration::Exactly(min_timeout),
+            _ => TimerDuration::Uniform(min_timeout, max_timeout),
         };
-        self.out.set_timer(Timer::Silence, wait);
+        self.out.set_timer(Timer::Election, wait);
     }
 
-    pub(super) fn on_silence(&mut self) {
+    pub(super) fn on_election_timeout(&mut self) {
         // Restart the timer, so that a failed election is retried.
-        self.hears_of_it();
-        self.volatile.silent = true;
-        let may_lead = self.config.stores(self.me) && !self.durable.blank;
-        if may_lead && !self.config.voters().is_empty() {
-            self.stand(true);
+        self.reset_election_timer();
+        self.volatile.primary_suspected = true;
+        let is_eligible = self.config.is_data_node(self.me) && !self.durable.disk_lost;
+        if is_eligible && !self.config.voters().is_empty() {
+            self.campaign(true);
         }
     }
 
-    /// Requests votes, or pre-votes if `trial` is set. The pre-vote keeps an isolated node from
+    /// Requests votes, or pre-votes if `pre_vote` is set. The pre-vote keeps an isolated node from
     /// deposing a primary that the others can still reach.
-    fn stand(&mut self, trial: bool) {
-        if !trial {
-            self.enter(self.durable.term + 1);
+    fn campaign(&mut self, pre_vote: bool) {
+        if !pre_vote {
+            self.enter_term(self.durable.term + 1);
             self.durable.voted_for = Some(self.me);
         }
-        let yes = NodeSet::EMPTY.with(self.me);
-        self.volatile.role = Role::Candidate { trial, yes };
-        let has = self.tail();
+        let votes = NodeSet::EMPTY.with(self.me);
+        self.volatile.role = Role::Candidate { pre_vote, votes };
+        let last_position = self.last_position();
         for voter in self.config.voters().without(self.me).iter() {
-            self.tell(voter, What::AskVote { has, trial });
+            self.send(
+                voter,
+                MessageBody::RequestVote {
+                    last_position,
+                    pre_vote,
+                },
+            );
         }
     }
 
     /// Moves to a higher term, in which this node has not voted and knows no primary.
-    pub(super) fn enter(&mut self, term: u32) {
+    pub(super) fn enter_term(&mut self, term: u32) {
         assert!(term > self.durable.term, "terms only grow");
         self.durable.term = term;
         (self.durable.voted_for, self.durable.primary) = (None, None);
         self.out.persist();
-        self.step_back();
+        self.step_down();
     }
 
     /// Reverts to the replica role. A sentinel keeps its role.
-    fn step_back(&mut self) {
+    fn step_down(&mut self) {
         if matches!(self.volatile.role, Role::Primary { .. }) {
             self.out.cancel_timer(Timer::Heartbeat);
-            self.out.cancel_timer(Timer::GiveUp);
-            for node in self.config.must_hear().iter() {
-                self.out.cancel_timer(Timer::Lost(node));
+            self.out.cancel_timer(Timer::AckTimeout);
+            for node in self.config.monitored_nodes().iter() {
+                self.out.cancel_timer(Timer::PeerTimeout(node));
             }
-            self.hears_of_it();
+            self.reset_election_timer();
         }
-        if self.volatile.role != Role::Watcher {
+        if self.volatile.role != Role::Sentinel {
             self.volatile.role = Role::Replica;
         }
     }
 
     /// Handles a vote or pre-vote request. A sentinel's log is empty, so any candidate passes its
     /// log check.
-    pub(super) fn on_ask_vote(&mut self, from: NodeId, term: u32, has: Tail, trial: bool) {
-        let broken = self.config.broken;
-        let nobody_else = self.durable.voted_for.is_none_or(|one| one == from);
-        let free = match trial {
-            true => term >= self.durable.term && self.volatile.silent,
-            false => term == self.durable.term && (nobody_else || broken.vote_twice),
+    pub(super) fn on_request_vote(
+        &mut self,
+        from: NodeId,
+        term: u32,
+        last_position: LogPosition,
+        pre_vote: bool,
+    ) {
+        let disabled = self.config.disabled;
+        let has_not_voted_for_other = self
+            .durable
+            .voted_for
+            .is_none_or(|candidate| candidate == from);
+        let may_vote = match pre_vote {
+            true => term >= self.durable.term && self.volatile.primary_suspected,
+            false => term == self.durable.term && (has_not_voted_for_other || disabled.vote_twice),
         };
-        let yes = free && !self.durable.blank && (has >= self.tail() || broken.vote_for_anyone);
-        if yes && !trial {
+        let granted = may_vote
+            && !self.durable.disk_lost
+            && (last_position >= self.last_position() || disabled.skip_log_check);
+        if granted && !pre_vote {
             self.durable.voted_for = Some(from);
             self.out.persist();
         }
-        self.tell(from, What::Vote { yes, trial });
+        self.send(from, MessageBody::Vote { granted, pre_vote });
     }
 
-    pub(super) fn on_vote(&mut self, from: NodeId, trial: bool) {
+    pub(super) fn on_vote(&mut self, from: NodeId, pre_vote: bool) {
         match &mut self.volatile.role {
-            Role::Candidate { trial: mine, yes } if *mine == trial => {
-                yes.insert(from);
-                match self.config.elects(*yes) {
-                    true if trial => self.stand(false),
-                    true => self.lead(),
+            Role::Candidate {
+                pre_vote: in_pre_vote,
+                votes,
+            } if *in_pre_vote == pre_vote => {
+                votes.insert(from);
+                match self.config.is_election_quorum(*votes) {
+                    true if pre_vote => self.campaign(false),
+                    true => self.become_primary(),
                     false => {}
                 }
             }
@@ -100,80 +123,80 @@ impl Turn<'_, Primary> {
     }
 
     /// Becomes primary after an election, or resumes as primary after a restart.
-    pub(super) fn lead(&mut self) {
-        let replicas = vec![Progress::default(); self.config.nodes.into()];
+    pub(super) fn become_primary(&mut self) {
+        let replicas = vec![ReplicaProgress::default(); self.config.nodes.into()];
         self.volatile.role = Role::Primary {
             replicas,
-            in_touch: NodeSet::EMPTY.with(self.me),
-            alone: false,
+            reachable: NodeSet::EMPTY.with(self.me),
+            degraded: false,
         };
-        self.volatile.silent = false;
+        self.volatile.primary_suspected = false;
         self.durable.primary = Some(self.me);
         self.out.persist();
-        self.out.cancel_timer(Timer::Silence);
+        self.out.cancel_timer(Timer::Election);
         let term = self.durable.term;
-        self.out.note(Note::Leads { term });
-        for node in self.config.must_hear().without(self.me).iter() {
-            self.hears(node);
+        self.out.emit(ProtocolEvent::BecameLeader { term });
+        for node in self.config.monitored_nodes().without(self.me).iter() {
+            self.mark_reachable(node);
         }
         // Entries from earlier terms commit only together with an entry of the current term.
         match self.durable.log.last_term() {
             0 => {}
-            last if last == term => self.commit_what_is_enough(),
-            _ => self.append(Decree::GAP),
+            last_term if last_term == term => self.advance_commit_index(),
+            _ => self.append(LogCommand::NOOP),
         }
-        self.be_patient();
-        self.on_heartbeat_due();
+        self.reset_ack_timer();
+        self.send_heartbeats();
     }
 
     /// Marks a node as reachable until its timeout expires.
-    pub(super) fn hears(&mut self, node: NodeId) {
-        if let Role::Primary { in_touch, .. } = &mut self.volatile.role
-            && self.config.must_hear().contains(node)
+    pub(super) fn mark_reachable(&mut self, node: NodeId) {
+        if let Role::Primary { reachable, .. } = &mut self.volatile.role
+            && self.config.monitored_nodes().contains(node)
         {
-            in_touch.insert(node);
-            self.out.set_timer(Timer::Lost(node), LOST);
+            reachable.insert(node);
+            self.out.set_timer(Timer::PeerTimeout(node), PEER_TIMEOUT);
         }
     }
 
-    pub(super) fn on_lost(&mut self, node: NodeId) {
-        let Role::Primary { in_touch, .. } = &mut self.volatile.role else {
+    pub(super) fn on_peer_timeout(&mut self, node: NodeId) {
+        let Role::Primary { reachable, .. } = &mut self.volatile.role else {
             return;
         };
-        in_touch.remove(node);
-        if self.config.check_quorum && !self.config.elects(*in_touch) {
+        reachable.remove(node);
+        if self.config.check_quorum && !self.config.is_election_quorum(*reachable) {
             self.durable.primary = None;
             self.out.persist();
-            self.step_back();
+            self.step_down();
         }
     }
 
     /// Answers all pending fetches, which carries the commit index, and sends a heartbeat to every
     /// other node. Replicas reply with a new fetch.
-    pub(super) fn on_heartbeat_due(&mut self) {
+    pub(super) fn send_heartbeats(&mut self) {
         let Role::Primary { replicas, .. } = &self.volatile.role else {
             return;
         };
         let replicas = (0u8..).map(NodeId).zip(replicas);
-        let waiting = replicas.filter(|(_, replica)| replica.waits);
+        let waiting = replicas.filter(|(_, replica)| replica.fetch_pending);
         let waiting: NodeSet = waiting.map(|(node, _)| node).collect();
-        self.hand_out(true);
+        self.complete_fetches(true);
         let others = NodeSet::all(self.config.size()).without(self.me);
         for node in others.difference(waiting).iter() {
-            self.tell(node, What::Lead);
+            self.send(node, MessageBody::Heartbeat);
         }
-        self.out.set_timer(Timer::Heartbeat, HEARTBEAT);
+        self.out.set_timer(Timer::Heartbeat, HEARTBEAT_INTERVAL);
     }
 
     /// Informs a deposed primary of the current term by sending it a rejected pre-vote.
-    pub(super) fn refuse(&mut self, old_primary: NodeId) {
-        let (yes, trial) = (false, true);
-        self.tell(old_primary, What::Vote { yes, trial });
+    pub(super) fn reject_stale_primary(&mut self, old_primary: NodeId) {
+        let (granted, pre_vote) = (false, true);
+        self.send(old_primary, MessageBody::Vote { granted, pre_vote });
     }
 
     /// Handles contact from the current term's primary. Returns `false` if this node is also
     /// primary, which requires a disabled safety rule.
-    pub(super) fn follows(&mut self, primary: NodeId) -> bool {
+    pub(super) fn try_follow(&mut self, primary: NodeId) -> bool {
         if matches!(self.volatile.role, Role::Primary { .. }) {
             return false;
         }
@@ -181,8 +204,8 @@ impl Turn<'_, Primary> {
             self.durable.primary = Some(primary);
             self.out.persist();
         }
-        self.step_back();
-        self.hears_of_it();
+        self.step_down();
+        self.reset_election_timer();
         true
     }
 }

@@ -1,58 +1,65 @@
 //! Parameters, metadata and view model of primary-backup replication.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
 
-use super::{Broken, Durable, Entry, Message, Primary, Reads, Role, Timer, Volatile, Voters, What};
+use super::{
+    DisabledRules, Durable, Electorate, Entry, Message, MessageBody, PrimaryBackup, ReadConcern,
+    Role, Timer, Volatile,
+};
 use crate::any::AnyProtocol;
-use crate::common::intersection::Overlap;
-use crate::common::log::{copied_by, sent};
+use crate::common::intersection::QuorumIntersection;
+use crate::common::log::{append_label, replicas_of};
 use crate::common::quorum::majority;
 use crate::inspect::{
-    AGREEMENT, COMMITS, Count, Face, Label, ONE_LEADER, SURVIVAL, ShownLog, Teach, number, who,
+    AGREEMENT, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER, SURVIVAL,
+    VoteCount, node_field, number_field,
 };
-use crate::param_reader::{Form, SESSIONS};
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::param_reader::{ParamReader, SESSIONS};
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(primary, nodes), 2..=15, 3)?;
-    let words = words!(primary, voters: nodes = Voters::Nodes, watchers = Voters::Watchers, nobody = Voters::Nobody);
-    let voters = form.choice(param!(primary, voters), words)?;
-    let waits_for = form.nodes(param!(primary, waits_for), 0..=nodes - 1, 0)?;
-    let gives_up = form.millis(param!(primary, gives_up_ms), 0..=60_000, 0)?;
-    if waits_for == 0 {
-        form.hide_last();
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let nodes = reader.node_count(param!(primary, nodes), 2..=15, 3)?;
+    let choices = words!(primary, voters: nodes = Electorate::DataNodes, watchers = Electorate::Sentinels, nobody = Electorate::NoFailover);
+    let voters = reader.choice(param!(primary, voters), choices)?;
+    let required_acks = reader.node_count(param!(primary, waits_for), 0..=nodes - 1, 0)?;
+    let ack_timeout = reader.duration(param!(primary, gives_up_ms), 0..=60_000, 0)?;
+    if required_acks == 0 {
+        reader.hide_last();
     }
-    let min = form.nodes(param!(primary, min), 0..=nodes - 1, 0)?;
-    let check_quorum = form.switch(param!(primary, check_quorum), false)?;
-    if voters == Voters::Nobody {
-        form.hide_last();
+    let min_replicas = reader.node_count(param!(primary, min), 0..=nodes - 1, 0)?;
+    let check_quorum = reader.switch(param!(primary, check_quorum), false)?;
+    if voters == Electorate::NoFailover {
+        reader.hide_last();
     }
-    let words = words!(primary, reads: done = Reads::Done, local = Reads::Local);
-    let reads = form.choice(param!(primary, reads), words)?;
-    if waits_for == 0 {
-        form.hide_last();
+    let choices = words!(primary, reads: done = ReadConcern::Committed, local = ReadConcern::Local);
+    let reads = reader.choice(param!(primary, reads), choices)?;
+    if required_acks == 0 {
+        reader.hide_last();
     }
-    let persistence = form.switch(param!(primary, persistence), true)?;
-    let sessions = form.switch(SESSIONS, true)?;
-    let mut config = Primary {
+    let persistence = reader.switch(param!(primary, persistence), true)?;
+    let sessions = reader.switch(SESSIONS, true)?;
+    let mut config = PrimaryBackup {
         nodes,
         voters,
-        waits_for,
-        gives_up: (waits_for > 0 && gives_up.0 > 0).then_some(gives_up),
-        min,
-        check_quorum: check_quorum && voters != Voters::Nobody,
+        required_acks,
+        ack_timeout: (required_acks > 0 && ack_timeout.0 > 0).then_some(ack_timeout),
+        min_replicas,
+        check_quorum: check_quorum && voters != Electorate::NoFailover,
         reads,
         persistence,
         sessions,
-        broken: Broken::default(),
+        disabled: DisabledRules::default(),
     };
-    let (votes, keeps) = (voters != Voters::Nobody, config.keeps_all());
-    let breaks: &[PropertyId] = match keeps {
+    let (has_elections, preserves_writes) = (
+        voters != Electorate::NoFailover,
+        config.preserves_acknowledged_writes(),
+    );
+    let affected: &[PropertyId] = match preserves_writes {
         true => &[
             PropertyId::OneLeader,
             PropertyId::Agreement,
@@ -60,12 +67,12 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
         ],
         false => &[PropertyId::OneLeader],
     };
-    config.broken = Broken {
-        vote_twice: form.broken(rule!(primary, vote_twice), breaks, votes),
-        vote_for_anyone: form.broken(
+    config.disabled = DisabledRules {
+        vote_twice: reader.rule_disabled(rule!(primary, vote_twice), affected, has_elections),
+        skip_log_check: reader.rule_disabled(
             rule!(primary, vote_for_anyone),
             &[PropertyId::Agreement, PropertyId::Survival],
-            voters == Voters::Nodes && keeps,
+            voters == Electorate::DataNodes && preserves_writes,
         ),
     };
     Ok(config.into())
@@ -73,33 +80,34 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
 
 const ELECT: usize = 0;
 
-impl Primary {
+impl PrimaryBackup {
     /// Returns the position of replication in the phase chart: before the response if it is
     /// synchronous, otherwise after it.
-    fn copy(&self) -> usize {
-        if self.waits_for > 0 { 2 } else { 3 }
+    fn replication_phase(&self) -> usize {
+        if self.required_acks > 0 { 2 } else { 3 }
     }
 }
 
 /// The replies being counted.
 #[derive(Clone, Copy, Debug)]
-pub enum Question {
+pub enum VoteSubject {
     Votes {
-        trial: bool,
+        pre_vote: bool,
     },
     /// Acknowledgments of this slot.
-    Copies(Slot),
+    Acks(Slot),
 }
 
-impl Teach for Primary {
-    type Question = Question;
+impl Inspect for PrimaryBackup {
+    type VoteSubject = VoteSubject;
 
-    fn spec(&self) -> Spec {
+    fn info(&self) -> ProtocolInfo {
         let mut phases = vec![phase!(primary, elect), Phase::REQUEST, Phase::ANSWER];
-        phases.insert(self.copy(), phase!(primary, copy));
-        let (keeps, copies) = (self.keeps_all(), self.waits_for + 1);
-        Spec {
-            simplified: &[
+        phases.insert(self.replication_phase(), phase!(primary, copy));
+        let (preserves_writes, write_quorum) =
+            (self.preserves_acknowledged_writes(), self.required_acks + 1);
+        ProtocolInfo {
+            simplifications: &[
                 key!("primary.simplified.times"),
                 key!("primary.simplified.candidate"),
                 key!("primary.simplified.reads"),
@@ -107,63 +115,86 @@ impl Teach for Primary {
                 key!("settings.honest"),
             ],
             phases,
-            promises: vec![
+            properties: vec![
                 ONE_LEADER,
-                AGREEMENT.made(keeps),
-                SURVIVAL.made(keeps),
+                AGREEMENT.guaranteed_if(preserves_writes),
+                SURVIVAL.guaranteed_if(preserves_writes),
                 COMMITS,
             ],
-            appends: true,
-            overlaps: match self.voters {
-                Voters::Nodes => vec![Overlap::of_leader(majority(self.nodes), copies, self.nodes)],
+            supports_append: true,
+            intersections: match self.voters {
+                Electorate::DataNodes => vec![QuorumIntersection::for_leader(
+                    majority(self.nodes),
+                    write_quorum,
+                    self.nodes,
+                )],
                 // Sentinels store no data, so election and write quorums never intersect.
-                Voters::Watchers | Voters::Nobody => Vec::new(),
+                Electorate::Sentinels | Electorate::NoFailover => Vec::new(),
             },
-            keeps: copies,
-            leader: key!("primary.role.primary"),
+            commit_quorum_size: write_quorum,
+            leader_name: key!("primary.role.primary"),
             ..spec!(primary)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<VoteSubject> {
         let (role, tone, caption, count) = match &volatile.role {
             Role::Primary {
-                alone, replicas, ..
+                degraded, replicas, ..
             } => {
-                let ends = replicas.iter().map(|replica| replica.end);
-                let caption = alone.then(|| say!("primary.caption.alone"));
-                let count = self.copies(me, durable, volatile, ends);
-                (say!("primary.role.primary"), Tone::Accent, caption, count)
+                let log_ends = replicas.iter().map(|replica| replica.end);
+                let caption = degraded.then(|| say!("primary.caption.alone"));
+                let count = self.replication_count(me, durable, volatile, log_ends);
+                (
+                    say!("primary.role.primary"),
+                    SemanticColor::Accent,
+                    caption,
+                    count,
+                )
             }
-            Role::Candidate { trial, yes } => {
-                let role = match trial {
+            Role::Candidate { pre_vote, votes } => {
+                let role = match pre_vote {
                     true => say!("raft.role.trial"),
                     false => say!("role.candidate"),
                 };
-                let count = self.votes(me, durable.term, *trial, *yes);
-                (role, Tone::Wait, None, Some(count))
+                let count = self.vote_count(me, durable.term, *pre_vote, *votes);
+                (role, SemanticColor::Wait, None, Some(count))
             }
             Role::Replica => {
-                let caption = durable.blank.then(|| say!("primary.caption.blank"));
-                (say!("primary.role.replica"), Tone::Plain, caption, None)
+                let caption = durable.disk_lost.then(|| say!("primary.caption.blank"));
+                (
+                    say!("primary.role.replica"),
+                    SemanticColor::Neutral,
+                    caption,
+                    None,
+                )
             }
-            Role::Watcher => {
-                let caption = match (volatile.silent, durable.primary) {
+            Role::Sentinel => {
+                let caption = match (volatile.primary_suspected, durable.primary) {
                     (false, Some(primary)) => say!("primary.caption.hears", who = primary),
                     _ => say!("primary.caption.silent"),
                 };
                 (
                     say!("primary.role.watcher"),
-                    Tone::Plain,
+                    SemanticColor::Neutral,
                     Some(caption),
                     None,
                 )
             }
         };
-        let mut fields = vec![number(say!("field.term"), durable.term)];
-        fields.extend(durable.primary.map(|node| who(say!("field.primary"), node)));
+        let mut fields = vec![number_field(say!("field.term"), durable.term)];
+        fields.extend(
+            durable
+                .primary
+                .map(|node| node_field(say!("field.primary"), node)),
+        );
         let counts = count.into_iter().collect();
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
@@ -176,43 +207,57 @@ impl Teach for Primary {
         Some(durable.term.into())
     }
 
-    fn log(&self, durable: &Durable, volatile: &Volatile) -> Option<ShownLog> {
-        (volatile.role != Role::Watcher).then(|| {
+    fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
+        (volatile.role != Role::Sentinel).then(|| {
             durable
                 .log
-                .shown(volatile.commit, |term| say!("log.term", term = term))
+                .to_view(volatile.commit, |term| say!("log.term", term = term))
         })
     }
 
-    fn message(&self, Message { term, what }: &Message) -> Label {
-        let copy = Some(self.copy());
-        let (text, tone, phase) = match what {
-            What::Lead => (say!("message.i_lead", term = *term), Tone::Plain, None),
-            What::Here => (say!("message.heartbeat"), Tone::Plain, None),
-            What::Fetch((_, end), _) => (say!("primary.message.have", end = *end), Tone::Yes, copy),
-            What::Entries(_, entries, _) => match sent(entries, entry) {
-                Some(text) => (text, Tone::Accent, copy),
-                None => (say!("insync.message.nothing"), Tone::Plain, None),
+    fn describe_message(&self, Message { term, body }: &Message) -> MessageReport {
+        let replication_phase = Some(self.replication_phase());
+        let (text, tone, phase) = match body {
+            MessageBody::Heartbeat => (
+                say!("message.i_lead", term = *term),
+                SemanticColor::Neutral,
+                None,
+            ),
+            MessageBody::HeartbeatAck => (say!("message.heartbeat"), SemanticColor::Neutral, None),
+            MessageBody::Fetch((_, end), _) => (
+                say!("primary.message.have", end = *end),
+                SemanticColor::Yes,
+                replication_phase,
+            ),
+            MessageBody::Entries(_, entries, _) => match append_label(entries, entry_label) {
+                Some(text) => (text, SemanticColor::Accent, replication_phase),
+                None => (say!("insync.message.nothing"), SemanticColor::Neutral, None),
             },
-            What::Instead(..) => (say!("primary.message.instead"), Tone::No, copy),
-            What::AskVote { trial, .. } => {
-                let (text, phase) = match trial {
+            MessageBody::FullResync(..) => (
+                say!("primary.message.instead"),
+                SemanticColor::No,
+                replication_phase,
+            ),
+            MessageBody::RequestVote { pre_vote, .. } => {
+                let (text, phase) = match pre_vote {
                     true => (say!("raft.message.would_you", term = *term + 1), None),
                     false => (say!("message.elect", term = *term), Some(ELECT)),
                 };
-                (text, Tone::Wait, phase)
+                (text, SemanticColor::Wait, phase)
             }
-            What::Vote { yes: false, .. } => (say!("message.refuse"), Tone::No, Some(ELECT)),
-            What::Vote { trial, .. } => {
-                let text = match trial {
+            MessageBody::Vote { granted: false, .. } => {
+                (say!("message.refuse"), SemanticColor::No, Some(ELECT))
+            }
+            MessageBody::Vote { pre_vote, .. } => {
+                let text = match pre_vote {
                     true => say!("raft.message.i_would"),
                     false => say!("message.support"),
                 };
-                (text, Tone::Yes, Some(ELECT))
+                (text, SemanticColor::Yes, Some(ELECT))
             }
         };
         let fields = Vec::new();
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -220,68 +265,82 @@ impl Teach for Primary {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
-        match (&message.what, *question) {
-            (What::Vote { yes, trial }, Question::Votes { trial: asked }) => {
-                (*trial == asked).then_some(*yes)
+    fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
+        match (&message.body, *subject) {
+            (
+                MessageBody::Vote {
+                    granted: votes,
+                    pre_vote,
+                },
+                VoteSubject::Votes {
+                    pre_vote: counted_pre_vote,
+                },
+            ) => (*pre_vote == counted_pre_vote).then_some(*votes),
+            (MessageBody::Fetch((_, end), _), VoteSubject::Acks(slot)) => {
+                (*end > slot).then_some(true)
             }
-            (What::Fetch((_, end), _), Question::Copies(slot)) => (*end > slot).then_some(true),
             _ => None,
         }
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Silence => say!("primary.timer.silence"),
+            Timer::Election => say!("primary.timer.silence"),
             Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::GiveUp => say!("primary.timer.give_up"),
-            Timer::Lost(node) => say!("primary.timer.lost", who = node),
+            Timer::AckTimeout => say!("primary.timer.give_up"),
+            Timer::PeerTimeout(node) => say!("primary.timer.lost", who = node),
         }
     }
 }
 
-impl Primary {
+impl PrimaryBackup {
     /// Counts the nodes that have the first uncommitted entry.
-    fn copies(
+    fn replication_count(
         &self,
         me: NodeId,
         durable: &Durable,
         volatile: &Volatile,
-        ends: impl Iterator<Item = Slot>,
-    ) -> Option<Count<Question>> {
+        log_ends: impl Iterator<Item = Slot>,
+    ) -> Option<VoteCount<VoteSubject>> {
         let slot = volatile.commit;
         let decree = durable.log.get(slot)?.decree;
-        Some(Count {
-            question: Question::Copies(slot),
-            what: say!("log.counts.copies", what = decree.command, slot = slot + 1),
-            phase: self.copy(),
-            age: durable.term.into(),
+        Some(VoteCount {
+            subject: VoteSubject::Acks(slot),
+            title: say!("log.counts.copies", what = decree.command, slot = slot + 1),
+            phase: self.replication_phase(),
+            term: durable.term.into(),
             request: decree.request,
-            yes: copied_by(me, slot, ends),
+            yes: replicas_of(me, slot, log_ends),
             no: NodeSet::EMPTY,
             members: NodeSet::all(self.nodes),
-            need: self.waits_for + 1,
-            heavy: None,
+            quorum_size: self.required_acks + 1,
+            weighted_voter: None,
         })
     }
 
-    fn votes(&self, me: NodeId, term: u32, trial: bool, yes: NodeSet) -> Count<Question> {
+    fn vote_count(
+        &self,
+        me: NodeId,
+        term: u32,
+        pre_vote: bool,
+        votes: NodeSet,
+    ) -> VoteCount<VoteSubject> {
         let members = self.voters();
-        Count {
-            question: Question::Votes { trial },
-            what: say!("raft.counts.votes", who = me, term = term),
+        VoteCount {
+            subject: VoteSubject::Votes { pre_vote },
+            title: say!("raft.counts.votes", who = me, term = term),
             phase: ELECT,
-            age: term.into(),
+            term: term.into(),
             request: None,
-            yes: yes.intersection(members),
+            yes: votes.intersection(members),
             no: NodeSet::EMPTY,
             members,
-            need: majority(members.len()),
-            heavy: None,
+            quorum_size: majority(members.len()),
+            weighted_voter: None,
         }
     }
 }
 
-fn entry(entry: &Entry) -> Say {
+fn entry_label(entry: &Entry) -> LocalizedMsg {
     say!("plain.command", what = entry.decree.command)
 }

@@ -2,9 +2,9 @@
 //!
 //! Nodes may crash and lose their disks, but are not Byzantine.
 //!
-//! - *Commit rule*. A write is acknowledged once the primary and `waits_for` replicas have it. In
+//! - *Commit rule*. A write is acknowledged once the primary and `required_acks` replicas have it. In
 //!   semi-synchronous mode, the primary stops waiting after a timeout and continues alone. It
-//!   rejects writes while fewer than `min` replicas are reachable.
+//!   rejects writes while fewer than `min_replicas` replicas are reachable.
 //! - *Replication*. Replicas fetch from the primary, and each fetch acknowledges the replica's log.
 //!   A replica whose log has diverged replaces it with the primary's, losing any entries that only
 //!   it had.
@@ -18,72 +18,75 @@
 //!   its replicas then erase their data too.
 //!
 //! Elections guarantee only that there is one primary per term. Whether the new primary has every
-//! acknowledged write depends on `waits_for`; see [`Primary::keeps_all`].
+//! acknowledged write depends on `required_acks`; see [`Primary::preserves_acknowledged_writes`].
 
 pub mod failover;
 pub mod inspect;
 pub mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
 use crate::common::log;
 use crate::common::quorum::majority;
-use crate::common::state_machine::Store;
-use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::common::state_machine::KvStateMachine;
+use crate::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
+    TimerDuration,
+};
 pub use inspect::build;
 
 /// The configuration of a primary-backup cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Primary {
+pub struct PrimaryBackup {
     /// The number of data nodes, including the primary.
     pub nodes: u8,
-    pub voters: Voters,
+    pub voters: Electorate,
     /// The number of replicas, besides the primary, that must store a write before it is
     /// acknowledged.
-    pub waits_for: u8,
+    pub required_acks: u8,
     /// If set, the primary stops waiting for replicas after this long (semi-synchronous
     /// replication).
-    pub gives_up: Option<Micros>,
+    pub ack_timeout: Option<Micros>,
     /// Writes are rejected while fewer replicas than this are reachable.
-    pub min: u8,
+    pub min_replicas: u8,
     /// The primary steps down if it cannot reach a majority of the voters.
     pub check_quorum: bool,
-    pub reads: Reads,
+    pub reads: ReadConcern,
     /// Whether data survives a restart. The term and the primary's identity always do.
     pub persistence: bool,
     /// Deduplicates retried requests, like MongoDB's retryable writes.
     pub sessions: bool,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
 }
 
 /// The writes that are visible to a read on the primary.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Reads {
+pub enum ReadConcern {
     /// Only committed writes.
-    Done,
+    Committed,
     /// Every write in the primary's log (MongoDB's read concern "local").
     Local,
 }
 
 /// The nodes that elect a new primary.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Voters {
+pub enum Electorate {
     /// The data nodes themselves.
-    Nodes,
+    DataNodes,
     /// Separate sentinel nodes.
-    Watchers,
+    Sentinels,
     /// There is no automatic failover.
-    Nobody,
+    NoFailover,
 }
 
 /// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// A voter may vote for several candidates in one term.
     pub vote_twice: bool,
     /// Voters do not check that the candidate's log is up to date.
-    pub vote_for_anyone: bool,
+    pub skip_log_check: bool,
 }
 
 /// State that survives a restart.
@@ -95,7 +98,7 @@ pub struct Durable {
     pub primary: Option<NodeId>,
     pub log: Log,
     /// The disk was lost, and the node has not caught up with a primary since.
-    pub blank: bool,
+    pub disk_lost: bool,
 }
 
 /// State that is lost on restart.
@@ -103,45 +106,45 @@ pub struct Durable {
 pub struct Volatile {
     pub role: Role,
     /// The primary has been silent for longer than the election timeout.
-    pub silent: bool,
+    pub primary_suspected: bool,
     /// All slots below this one are committed.
     pub commit: Slot,
     /// The state machine, with all committed entries applied.
-    pub store: Store,
+    pub store: KvStateMachine,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Role {
     /// Votes in elections but stores no data.
-    Watcher,
+    Sentinel,
     Replica,
-    /// Collecting votes, or pre-votes if `trial` is set.
+    /// Collecting votes, or pre-votes if `pre_vote` is set.
     Candidate {
-        trial: bool,
-        yes: NodeSet,
+        pre_vote: bool,
+        votes: NodeSet,
     },
     Primary {
         /// Indexed by data node. The primary's own entry is unused.
-        replicas: Vec<Progress>,
+        replicas: Vec<ReplicaProgress>,
         /// The nodes heard from recently, including the primary itself.
-        in_touch: NodeSet,
+        reachable: NodeSet,
         /// The semi-synchronous wait timed out. Writes commit without acknowledgments until the
         /// replicas catch up.
-        alone: bool,
+        degraded: bool,
     },
 }
 
 /// The primary's view of one replica.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Progress {
+pub struct ReplicaProgress {
     /// The replica has all slots below this one. Zero until it has fetched in this term.
     pub end: Slot,
     /// The replica has a fetch that has not been answered yet.
-    pub waits: bool,
+    pub fetch_pending: bool,
 }
 
 /// The end of a log as `(last term, length)`. A greater value is more up to date.
-type Tail = (u32, Slot);
+type LogPosition = (u32, Slot);
 /// A log whose snapshot carries a generation number, incremented whenever a restart loses the data.
 ///
 /// Logs of different generations are unrelated even if their terms match. Redis calls this the
@@ -153,74 +156,74 @@ type Entry = log::Entry<u32>;
 pub struct Message {
     /// The sender's term.
     pub term: u32,
-    pub what: What,
+    pub body: MessageBody,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum What {
+pub enum MessageBody {
     /// Sent by the primary to assert its leadership.
-    Lead,
+    Heartbeat,
     /// A sentinel's reply to a heartbeat.
-    Here,
+    HeartbeatAck,
     /// Requests more entries. Carries the end of the replica's log and its generation.
-    Fetch(Tail, u32),
+    Fetch(LogPosition, u32),
     /// The first slot, the entries starting there, and the primary's commit index.
     Entries(Slot, Vec<Entry>, Slot),
     /// The primary's entire log, for a replica whose log ends at the given position and has
     /// diverged.
-    Instead(Tail, Box<Log>),
-    /// Requests a vote, or a pre-vote if `trial` is set, for a candidate whose log ends at `has`.
-    AskVote {
-        has: Tail,
-        trial: bool,
+    FullResync(LogPosition, Box<Log>),
+    /// Requests a vote, or a pre-vote if `pre_vote` is set, for a candidate whose log ends at `last_position`.
+    RequestVote {
+        last_position: LogPosition,
+        pre_vote: bool,
     },
     Vote {
-        yes: bool,
-        trial: bool,
+        granted: bool,
+        pre_vote: bool,
     },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// The primary has been silent for too long.
-    Silence,
+    Election,
     /// The primary sends its next heartbeat.
     Heartbeat,
     /// The primary stops waiting for acknowledgments.
-    GiveUp,
+    AckTimeout,
     /// The primary has not heard from the given node for too long.
-    Lost(NodeId),
+    PeerTimeout(NodeId),
 }
 
-const HEARTBEAT: Wait = Wait::Exactly(Micros::from_millis(150));
-const LOST: Wait = Wait::Exactly(Micros::from_millis(800));
+const HEARTBEAT_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(150));
+const PEER_TIMEOUT: TimerDuration = TimerDuration::Exactly(Micros::from_millis(800));
 /// The range of the randomized election timeout. Sentinels use the minimum, so that they suspect
 /// the primary before a replica asks for their votes.
-const SILENCE: (Micros, Micros) = (Micros::from_millis(800), Micros::from_millis(1_600));
+const ELECTION_TIMEOUT: (Micros, Micros) = (Micros::from_millis(800), Micros::from_millis(1_600));
 
 /// The number of sentinels: the fewest whose majority survives a failure.
-const WATCHERS: u8 = 3;
+const SENTINEL_COUNT: u8 = 3;
 /// The primary rejects writes while this many entries are uncommitted.
-const OPEN_MAX: Slot = 192;
+const MAX_UNCOMMITTED: Slot = 192;
 
-impl Primary {
+impl PrimaryBackup {
     /// Returns whether a node stores data, as opposed to being a sentinel.
-    pub fn stores(&self, node: NodeId) -> bool {
+    pub fn is_data_node(&self, node: NodeId) -> bool {
         node.0 < self.nodes
     }
 
     pub fn voters(&self) -> NodeSet {
-        let stores = NodeSet::all(self.nodes);
+        let data_nodes = NodeSet::all(self.nodes);
         match self.voters {
-            Voters::Nodes => stores,
-            Voters::Watchers => NodeSet::all(self.size()).difference(stores),
-            Voters::Nobody => NodeSet::EMPTY,
+            Electorate::DataNodes => data_nodes,
+            Electorate::Sentinels => NodeSet::all(self.size()).difference(data_nodes),
+            Electorate::NoFailover => NodeSet::EMPTY,
         }
     }
 
     /// Returns the nodes whose reachability the primary must track.
-    fn must_hear(&self) -> NodeSet {
-        match self.min {
+    fn monitored_nodes(&self) -> NodeSet {
+        match self.min_replicas {
             _ if self.check_quorum => NodeSet::all(self.size()),
             0 => NodeSet::EMPTY,
             _ => NodeSet::all(self.nodes),
@@ -228,24 +231,24 @@ impl Primary {
     }
 
     /// Returns whether `yes` includes a majority of the voters.
-    fn elects(&self, yes: NodeSet) -> bool {
+    fn is_election_quorum(&self, votes: NodeSet) -> bool {
         let voters = self.voters();
-        yes.intersection(voters).len() >= majority(voters.len())
+        votes.intersection(voters).len() >= majority(voters.len())
     }
 
     /// Returns whether every node that can be elected has all acknowledged writes.
-    pub fn keeps_all(&self) -> bool {
-        let copies = self.waits_for + 1;
-        let enough = match self.voters {
-            Voters::Nodes => self.gives_up.is_none() && copies >= majority(self.nodes),
-            Voters::Watchers => self.gives_up.is_none() && copies == self.nodes,
-            Voters::Nobody => true,
+    pub fn preserves_acknowledged_writes(&self) -> bool {
+        let copies = self.required_acks + 1;
+        let quorums_intersect = match self.voters {
+            Electorate::DataNodes => self.ack_timeout.is_none() && copies >= majority(self.nodes),
+            Electorate::Sentinels => self.ack_timeout.is_none() && copies == self.nodes,
+            Electorate::NoFailover => true,
         };
-        enough && self.persistence
+        quorums_intersect && self.persistence
     }
 }
 
-impl Protocol for Primary {
+impl Protocol for PrimaryBackup {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
@@ -253,8 +256,8 @@ impl Protocol for Primary {
 
     fn size(&self) -> u8 {
         match self.voters {
-            Voters::Watchers => self.nodes + WATCHERS,
-            Voters::Nodes | Voters::Nobody => self.nodes,
+            Electorate::Sentinels => self.nodes + SENTINEL_COUNT,
+            Electorate::DataNodes | Electorate::NoFailover => self.nodes,
         }
     }
 
@@ -265,13 +268,13 @@ impl Protocol for Primary {
         }
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable {
             term: 0,
             voted_for: None,
             primary: None,
-            log: Log::with(self.sessions, 0),
-            blank: true,
+            log: Log::new(self.sessions, 0),
+            disk_lost: true,
         }
     }
 
@@ -279,150 +282,157 @@ impl Protocol for Primary {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        restarted: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if !again {
+        if !restarted {
             // On first boot, every node knows the initial primary.
-            (durable.term, durable.primary, durable.blank) = (1, Some(NodeId(0)), false);
+            (durable.term, durable.primary, durable.disk_lost) = (1, Some(NodeId(0)), false);
         } else if !self.persistence {
-            durable.log = Log::with(self.sessions, durable.log.base().extra + 1);
+            durable.log = Log::new(self.sessions, durable.log.snapshot().extra + 1);
         }
-        durable.blank &= self.stores(me);
+        durable.disk_lost &= self.is_data_node(me);
         let mut volatile = Volatile {
-            role: match self.stores(me) {
+            role: match self.is_data_node(me) {
                 true => Role::Replica,
-                false => Role::Watcher,
+                false => Role::Sentinel,
             },
-            silent: false,
-            commit: durable.log.base().end,
-            store: durable.log.base().store.clone(),
+            primary_suspected: false,
+            commit: durable.log.snapshot().end,
+            store: durable.log.snapshot().state_machine.clone(),
         };
         let state = State {
             durable,
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        let mut turn = Turn::new(self, me, state, out);
-        match turn.durable.primary == Some(me) {
-            true => turn.lead(),
-            false => turn.hears_of_it(),
+        let mut cx = StepContext::new(self, me, state, out);
+        match cx.durable.primary == Some(me) {
+            true => cx.become_primary(),
+            false => cx.reset_election_timer(),
         }
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Silence) => turn.on_silence(),
-            Input::Timeout(Timer::Heartbeat) => turn.on_heartbeat_due(),
-            Input::Timeout(Timer::GiveUp) => turn.on_give_up(),
-            Input::Timeout(Timer::Lost(node)) => turn.on_lost(node),
-            Input::Order(_) => {}
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Election) => cx.on_election_timeout(),
+            Input::Timeout(Timer::Heartbeat) => cx.send_heartbeats(),
+            Input::Timeout(Timer::AckTimeout) => cx.on_ack_timeout(),
+            Input::Timeout(Timer::PeerTimeout(node)) => cx.on_peer_timeout(node),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn takes_requests(&self, node: NodeId) -> bool {
-        self.stores(node)
+    fn accepts_requests(&self, node: NodeId) -> bool {
+        self.is_data_node(node)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn stored(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
         volatile.store.value(key)
     }
 
     fn is_replica(&self, node: NodeId, _: Key) -> bool {
-        self.stores(node)
+        self.is_data_node(node)
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.nodes).difference(keepers);
-        let goes_on = match self.voters {
-            Voters::Nodes => rest.len() >= majority(self.nodes),
-            Voters::Watchers => !rest.is_empty(),
-            Voters::Nobody => rest.contains(NodeId(0)),
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.nodes).difference(holders);
+        let can_continue = match self.voters {
+            Electorate::DataNodes => rest.len() >= majority(self.nodes),
+            Electorate::Sentinels => !rest.is_empty(),
+            Electorate::NoFailover => rest.contains(NodeId(0)),
         };
-        goes_on.then_some(rest)
+        can_continue.then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        let stores = group.intersection(NodeSet::all(self.nodes));
-        let waits_for = self.gives_up.map_or(self.waits_for, |_| 0);
-        let leads = match self.voters {
-            Voters::Nobody => stores.contains(NodeId(0)),
-            Voters::Nodes | Voters::Watchers => self.elects(group),
+        let data_nodes = group.intersection(NodeSet::all(self.nodes));
+        let required_acks = self.ack_timeout.map_or(self.required_acks, |_| 0);
+        let can_elect = match self.voters {
+            Electorate::NoFailover => data_nodes.contains(NodeId(0)),
+            Electorate::DataNodes | Electorate::Sentinels => self.is_election_quorum(group),
         };
-        leads && stores.len() > waits_for.max(self.min)
+        can_elect && data_nodes.len() > required_acks.max(self.min_replicas)
     }
 }
 
-impl Turn<'_, Primary> {
-    fn tell(&mut self, to: NodeId, what: What) {
+impl StepContext<'_, PrimaryBackup> {
+    fn send(&mut self, to: NodeId, body: MessageBody) {
         let term = self.durable.term;
-        self.out.send(to, Message { term, what });
+        self.out.send(to, Message { term, body });
     }
 
-    fn on_message(&mut self, from: NodeId, Message { term, what }: Message) {
-        let trial = matches!(what, What::AskVote { trial: true, .. });
-        if term > self.durable.term && !trial {
-            self.enter(term);
+    fn on_message(&mut self, from: NodeId, Message { term, body }: Message) {
+        let pre_vote = matches!(body, MessageBody::RequestVote { pre_vote: true, .. });
+        if term > self.durable.term && !pre_vote {
+            self.enter_term(term);
         }
-        let of_now = term == self.durable.term;
-        match what {
-            What::AskVote { has, trial } => self.on_ask_vote(from, term, has, trial),
-            What::Vote { yes, trial } if yes && (of_now || trial) => self.on_vote(from, trial),
-            What::Fetch(has, begun) if of_now => self.on_fetch(from, has, begun),
-            What::Vote { .. } | What::Fetch(..) => {}
-            What::Here => {
-                if of_now {
-                    self.hears(from);
+        let is_current_term = term == self.durable.term;
+        match body {
+            MessageBody::RequestVote {
+                last_position,
+                pre_vote,
+            } => self.on_request_vote(from, term, last_position, pre_vote),
+            MessageBody::Vote { granted, pre_vote } if granted && (is_current_term || pre_vote) => {
+                self.on_vote(from, pre_vote)
+            }
+            MessageBody::Fetch(last_position, generation) if is_current_term => {
+                self.on_fetch(from, last_position, generation)
+            }
+            MessageBody::Vote { .. } | MessageBody::Fetch(..) => {}
+            MessageBody::HeartbeatAck => {
+                if is_current_term {
+                    self.mark_reachable(from);
                 }
             }
             // The sender is a deposed primary.
-            _ if !of_now => self.refuse(from),
-            _ if !self.follows(from) => {}
-            What::Lead => self.fetch(),
-            What::Entries(slot, entries, commit) => self.on_entries(slot, entries, commit),
-            What::Instead(asked, log) => self.on_instead(asked, *log),
+            _ if !is_current_term => self.reject_stale_primary(from),
+            _ if !self.try_follow(from) => {}
+            MessageBody::Heartbeat => self.fetch(),
+            MessageBody::Entries(slot, entries, commit) => self.on_entries(slot, entries, commit),
+            MessageBody::FullResync(position, log) => self.on_full_resync(position, *log),
         }
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
-        let Role::Primary { in_touch, .. } = &self.volatile.role else {
+        let Role::Primary { reachable, .. } = &self.volatile.role else {
             let primary = self.durable.primary;
             return self
                 .out
-                .answer(id, primary.map_or(Response::Busy, Response::Redirect));
+                .respond(id, primary.map_or(Response::Busy, Response::Redirect));
         };
         if let Command::Read { key } = command {
             let response = self.read(key);
-            return self.out.answer(id, response);
+            return self.out.respond(id, response);
         }
-        if let Some(response) = self.volatile.store.answered(id) {
-            return self.out.answer(id, response);
+        if let Some(response) = self.volatile.store.cached_response(id) {
+            return self.out.respond(id, response);
         }
-        if self.volatile.store.is_past(id) || self.durable.log.slot_of(id).is_some() {
+        if self.volatile.store.is_superseded(id) || self.durable.log.slot_of(id).is_some() {
             // The request is obsolete or already being replicated.
             return;
         }
-        let stores = NodeSet::all(self.config.nodes).without(self.me);
-        if in_touch.intersection(stores).len() < self.config.min {
-            return self.out.answer(id, Response::Failed);
+        let data_nodes = NodeSet::all(self.config.nodes).without(self.me);
+        if reachable.intersection(data_nodes).len() < self.config.min_replicas {
+            return self.out.respond(id, Response::Failed);
         }
-        if self.durable.log.end() - self.volatile.commit >= OPEN_MAX {
-            return self.out.answer(id, Response::Busy);
+        if self.durable.log.end() - self.volatile.commit >= MAX_UNCOMMITTED {
+            return self.out.respond(id, Response::Busy);
         }
         let request = Some(id);
-        self.append(Decree { request, command });
+        self.append(LogCommand { request, command });
     }
 
     fn read(&self, key: Key) -> Response {
@@ -431,13 +441,13 @@ impl Turn<'_, Primary> {
         match self.config.reads {
             // A new primary does not know the commit index until it has committed an entry of its
             // own term.
-            Reads::Done
+            ReadConcern::Committed
                 if commit < log.end() && log.term_before(commit) != Some(self.durable.term) =>
             {
                 return Response::Busy;
             }
-            Reads::Done => {}
-            Reads::Local => log.from(commit).for_each(|entry| {
+            ReadConcern::Committed => {}
+            ReadConcern::Local => log.entries_from(commit).for_each(|entry| {
                 store.apply(entry.decree);
             }),
         }
@@ -446,25 +456,25 @@ impl Turn<'_, Primary> {
     }
 
     /// Appends an entry in the current term and sends it to the replicas with pending fetches.
-    fn append(&mut self, decree: Decree) {
+    fn append(&mut self, decree: LogCommand) {
         let term = self.durable.term;
-        self.write(Entry {
+        self.append_entry(Entry {
             term,
             decree,
             extra: 0,
         });
         if self.volatile.commit + 1 == self.durable.log.end() {
-            self.be_patient();
+            self.reset_ack_timer();
         }
-        self.commit_what_is_enough();
-        self.hand_out(false);
+        self.advance_commit_index();
+        self.complete_fetches(false);
     }
 
     /// Appends an entry to the log and persists it.
-    fn write(&mut self, entry: Entry) {
+    fn append_entry(&mut self, entry: Entry) {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         self.durable.log.push(entry);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 }

@@ -2,15 +2,17 @@
 
 use quorate_core::ids::NodeId;
 
-use super::{Entry, Log, Message, Primary, Role, Tail, Timer, Turn, What};
-use crate::common::log::COMMITTED_MAX;
-use crate::{Note, Slot, Wait};
+use super::{
+    Entry, Log, LogPosition, Message, MessageBody, PrimaryBackup, Role, StepContext, Timer,
+};
+use crate::common::log::DEFAULT_COMPACTION_THRESHOLD;
+use crate::{ProtocolEvent, Slot, TimerDuration};
 
 /// The maximum number of entries in one message.
-const BATCH: usize = 64;
+const MAX_BATCH: usize = 64;
 
-impl Turn<'_, Primary> {
-    pub(super) fn tail(&self) -> Tail {
+impl StepContext<'_, PrimaryBackup> {
+    pub(super) fn last_position(&self) -> LogPosition {
         (self.durable.log.last_term(), self.durable.log.end())
     }
 
@@ -18,40 +20,45 @@ impl Turn<'_, Primary> {
     /// sentinel only acknowledges the heartbeat.
     pub(super) fn fetch(&mut self) {
         match self.durable.primary {
-            Some(primary) if self.config.stores(self.me) => {
-                let begun = self.durable.log.base().extra;
-                self.tell(primary, What::Fetch(self.tail(), begun));
+            Some(primary) if self.config.is_data_node(self.me) => {
+                let generation = self.durable.log.snapshot().extra;
+                self.send(
+                    primary,
+                    MessageBody::Fetch(self.last_position(), generation),
+                );
             }
-            Some(primary) if self.config.check_quorum => self.tell(primary, What::Here),
+            Some(primary) if self.config.check_quorum => {
+                self.send(primary, MessageBody::HeartbeatAck)
+            }
             _ => {}
         }
     }
 
-    pub(super) fn on_fetch(&mut self, from: NodeId, has: Tail, begun: u32) {
+    pub(super) fn on_fetch(&mut self, from: NodeId, position: LogPosition, generation: u32) {
         let log = &self.durable.log;
         let Role::Primary {
-            replicas, alone, ..
+            replicas, degraded, ..
         } = &mut self.volatile.role
         else {
             return;
         };
-        let (replica, (last, end)) = (&mut replicas[from.index()], has);
-        if log.term_before(end) == Some(last) && log.base().extra == begun {
+        let (replica, (last_term, end)) = (&mut replicas[from.index()], position);
+        if log.term_before(end) == Some(last_term) && log.snapshot().extra == generation {
             replica.end = replica.end.max(end);
-            replica.waits = true;
-            *alone &= end < log.end();
-            self.commit_what_is_enough();
-            self.hand_out(false);
+            replica.fetch_pending = true;
+            *degraded &= end < log.end();
+            self.advance_commit_index();
+            self.complete_fetches(false);
         } else {
             let log = Box::new(log.clone());
-            self.tell(from, What::Instead(has, log));
+            self.send(from, MessageBody::FullResync(position, log));
         }
-        self.hears(from);
+        self.mark_reachable(from);
     }
 
-    /// Answers the pending fetches for which there are new entries or, if `all` is set, all pending
+    /// Answers the pending fetches for which there are new entries or, if `even_if_empty` is set, all pending
     /// fetches.
-    pub(super) fn hand_out(&mut self, all: bool) {
+    pub(super) fn complete_fetches(&mut self, even_if_empty: bool) {
         let (term, commit) = (self.durable.term, self.volatile.commit);
         let log = &self.durable.log;
         let Role::Primary { replicas, .. } = &mut self.volatile.role else {
@@ -59,62 +66,63 @@ impl Turn<'_, Primary> {
         };
         for (node, replica) in (0u8..).map(NodeId).zip(replicas) {
             let from = replica.end;
-            if replica.waits && (all || from < log.end()) {
-                replica.waits = false;
-                let entries = log.from(from).take(BATCH).cloned().collect();
-                let what = What::Entries(from, entries, commit);
-                self.out.send(node, Message { term, what });
+            if replica.fetch_pending && (even_if_empty || from < log.end()) {
+                replica.fetch_pending = false;
+                let entries = log.entries_from(from).take(MAX_BATCH).cloned().collect();
+                let body = MessageBody::Entries(from, entries, commit);
+                self.out.send(node, Message { term, body });
             }
         }
     }
 
     /// In semi-synchronous mode, restarts the acknowledgment timer if entries are uncommitted, and
     /// cancels it otherwise.
-    pub(super) fn be_patient(&mut self) {
-        match self.config.gives_up {
-            Some(wait) if self.volatile.commit < self.durable.log.end() => {
-                self.out.set_timer(Timer::GiveUp, Wait::Exactly(wait));
+    pub(super) fn reset_ack_timer(&mut self) {
+        match self.config.ack_timeout {
+            Some(timeout) if self.volatile.commit < self.durable.log.end() => {
+                self.out
+                    .set_timer(Timer::AckTimeout, TimerDuration::Exactly(timeout));
             }
-            Some(_) => self.out.cancel_timer(Timer::GiveUp),
+            Some(_) => self.out.cancel_timer(Timer::AckTimeout),
             None => {}
         }
     }
 
     /// Falls back to asynchronous replication until a replica has caught up.
-    pub(super) fn on_give_up(&mut self) {
-        if let Role::Primary { alone, .. } = &mut self.volatile.role {
-            *alone = true;
-            self.commit_what_is_enough();
+    pub(super) fn on_ack_timeout(&mut self) {
+        if let Role::Primary { degraded, .. } = &mut self.volatile.role {
+            *degraded = true;
+            self.advance_commit_index();
         }
     }
 
     /// Commits the entries that enough replicas have acknowledged.
-    pub(super) fn commit_what_is_enough(&mut self) {
+    pub(super) fn advance_commit_index(&mut self) {
         let Role::Primary {
-            replicas, alone, ..
+            replicas, degraded, ..
         } = &self.volatile.role
         else {
             return;
         };
         let log = &self.durable.log;
-        let mut ends: Vec<Slot> = replicas.iter().map(|replica| replica.end).collect();
-        ends.sort_by(|one, other| other.cmp(one));
-        let to = match self.config.waits_for {
+        let mut log_ends: Vec<Slot> = replicas.iter().map(|replica| replica.end).collect();
+        log_ends.sort_by(|a, b| b.cmp(a));
+        let target = match self.config.required_acks {
             0 => log.end(),
-            _ if *alone => log.end(),
-            needed => ends[usize::from(needed) - 1],
+            _ if *degraded => log.end(),
+            needed => log_ends[usize::from(needed) - 1],
         };
         // Do not count acknowledgments of an earlier term's entries: a later primary could still
         // overwrite them (Raft, section 5.4.2).
-        if to > self.volatile.commit && log.term_before(to) == Some(self.durable.term) {
-            self.commit_up_to(to);
-            self.be_patient();
+        if target > self.volatile.commit && log.term_before(target) == Some(self.durable.term) {
+            self.commit_up_to(target);
+            self.reset_ack_timer();
         }
     }
 
-    fn commit_up_to(&mut self, to: Slot) {
-        let leads = matches!(self.volatile.role, Role::Primary { .. });
-        while self.volatile.commit < to {
+    fn commit_up_to(&mut self, target: Slot) {
+        let is_primary = matches!(self.volatile.role, Role::Primary { .. });
+        while self.volatile.commit < target {
             let slot = self.volatile.commit;
             let decree = self
                 .durable
@@ -122,39 +130,43 @@ impl Turn<'_, Primary> {
                 .get(slot)
                 .expect("committed slots are in the log")
                 .decree;
-            self.out.note(Note::Decided { slot, decree });
+            self.out.emit(ProtocolEvent::Decided { slot, decree });
             let response = self.volatile.store.apply(decree);
             self.volatile.commit += 1;
-            if let (true, Some(id), Some(response)) = (leads, decree.request, response) {
-                self.out.answer(id, response);
+            if let (true, Some(id), Some(response)) = (is_primary, decree.request, response) {
+                self.out.respond(id, response);
             }
         }
         let commit = self.volatile.commit;
-        self.durable.log.keep_short(commit, COMMITTED_MAX, self.out);
+        self.durable
+            .log
+            .maybe_compact(commit, DEFAULT_COMPACTION_THRESHOLD, self.out);
     }
 
     pub(super) fn on_entries(&mut self, from: Slot, entries: Vec<Entry>, commit: Slot) {
         if from != self.durable.log.end() {
             return; // Stale or duplicate message.
         }
-        if self.durable.blank && entries.len() < BATCH {
-            self.durable.blank = false; // A partial batch means that the replica has caught up.
+        if self.durable.disk_lost && entries.len() < MAX_BATCH {
+            self.durable.disk_lost = false; // A partial batch means that the replica has caught up.
             self.out.persist();
         }
-        entries.into_iter().for_each(|entry| self.write(entry));
+        entries
+            .into_iter()
+            .for_each(|entry| self.append_entry(entry));
         self.commit_up_to(commit.min(self.durable.log.end()));
         self.fetch();
     }
 
     /// Replaces a diverged log with the primary's, discarding any entries that only this node had.
-    pub(super) fn on_instead(&mut self, asked: Tail, theirs: Log) {
-        if asked != self.tail() {
+    pub(super) fn on_full_resync(&mut self, fetch_position: LogPosition, primary_log: Log) {
+        if fetch_position != self.last_position() {
             return; // Stale or duplicate message: the log has changed since that fetch.
         }
-        self.durable.blank = false;
-        self.durable.log.replace(theirs, self.out);
-        let base = self.durable.log.base();
-        (self.volatile.commit, self.volatile.store) = (base.end, base.store.clone());
+        self.durable.disk_lost = false;
+        self.durable.log.replace(primary_log, self.out);
+        let base = self.durable.log.snapshot();
+        (self.volatile.commit, self.volatile.store) = (base.end, base.state_machine.clone());
         self.fetch();
     }
 }

@@ -1,28 +1,28 @@
 //! Parameters, metadata and view model of the work queue.
 
 use quorate_core::ids::NodeId;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
 
-use super::{Durable, Message, Queue, Timer, Volatile};
+use super::{Durable, Message, Timer, Volatile, WorkQueue};
 use crate::any::AnyProtocol;
-use crate::inspect::{COMMITS, Face, Label, ONCE, Teach, number};
-use crate::param_reader::{Form, SESSIONS};
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::inspect::{COMMITS, Inspect, MessageReport, NodeReport, ONCE, number_field};
+use crate::param_reader::{ParamReader, SESSIONS};
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, param, phase, rule, spec};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(queue, nodes), 1..=9, 3)?;
-    let wait = form.millis(param!(queue, wait_ms), 500..=60_000, 1_500)?;
-    let sessions = form.switch(SESSIONS, true)?;
-    let forgetful = form.broken(rule!(queue, forgetful), &[PropertyId::Once], true);
-    let config = Queue {
-        nodes,
-        wait,
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let consumers = reader.node_count(param!(queue, nodes), 1..=9, 3)?;
+    let ack_timeout = reader.duration(param!(queue, wait_ms), 500..=60_000, 1_500)?;
+    let sessions = reader.switch(SESSIONS, true)?;
+    let no_deduplication = reader.rule_disabled(rule!(queue, forgetful), &[PropertyId::Once], true);
+    let config = WorkQueue {
+        consumers,
+        ack_timeout,
         sessions,
-        forgetful,
+        no_deduplication,
     };
     Ok(config.into())
 }
@@ -36,47 +36,62 @@ const PHASES: [Phase; 4] = [
 const WORK: usize = 2;
 const CONFIRM: usize = 3;
 
-impl Teach for Queue {
+impl Inspect for WorkQueue {
     /// This protocol has no votes to count.
-    type Question = ();
+    type VoteSubject = ();
 
-    fn spec(&self) -> Spec {
-        Spec {
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        ProtocolInfo {
+            simplifications: &[
                 key!("queue.simplified.services"),
                 key!("queue.simplified.one"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![ONCE, COMMITS],
-            reads: false,
-            led: false,
+            properties: vec![ONCE, COMMITS],
+            supports_read: false,
+            has_leader: false,
             ..spec!(queue)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<()> {
-        let (role, tone, caption, fields) = if me == self.queue() {
-            let count = durable.open.len() as u32;
-            let caption = match volatile.with {
-                Some(who) if count > 0 => say!("queue.caption.with", count = count, who = who),
+    fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
+        let (role, tone, caption, fields) = if me == self.broker() {
+            let count = durable.pending.len() as u32;
+            let caption = match volatile.assigned_to {
+                Some(consumer) if count > 0 => {
+                    say!("queue.caption.with", count = count, who = consumer)
+                }
                 _ => say!("queue.caption.empty"),
             };
-            let fields = vec![number(say!("queue.field.done"), durable.first)];
-            (say!("queue.role.queue"), Tone::Plain, Some(caption), fields)
+            let fields = vec![number_field(say!("queue.field.done"), durable.first_slot)];
+            (
+                say!("queue.role.queue"),
+                SemanticColor::Neutral,
+                Some(caption),
+                fields,
+            )
         } else if me == self.store() {
-            let fields = vec![number(say!("queue.field.stored"), durable.expected)];
-            (say!("queue.role.store"), Tone::Plain, None, fields)
+            let fields = vec![number_field(
+                say!("queue.field.stored"),
+                durable.next_expected,
+            )];
+            (
+                say!("queue.role.store"),
+                SemanticColor::Neutral,
+                None,
+                fields,
+            )
         } else {
             let caption = volatile
-                .work
-                .map(|(_, what)| say!("queue.caption.at", what = what));
+                .job
+                .map(|(_, command)| say!("queue.caption.at", what = command));
             let tone = match caption {
-                Some(_) => Tone::Accent,
-                None => Tone::Plain,
+                Some(_) => SemanticColor::Accent,
+                None => SemanticColor::Neutral,
             };
             (say!("queue.role.consumer"), tone, caption, Vec::new())
         };
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
@@ -85,20 +100,22 @@ impl Teach for Queue {
         }
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Work(_, what) => {
-                (say!("queue.message.work", what = *what), Tone::Accent, WORK)
-            }
-            Message::Effect(_, what) => (
-                say!("queue.message.effect", what = *what),
-                Tone::Plain,
+            Message::Deliver(_, command) => (
+                say!("queue.message.work", what = *command),
+                SemanticColor::Accent,
                 WORK,
             ),
-            Message::Stored(_) => (say!("queue.message.stored"), Tone::Yes, CONFIRM),
-            Message::Confirm(_) => (say!("queue.message.confirm"), Tone::Yes, CONFIRM),
+            Message::Apply(_, command) => (
+                say!("queue.message.effect", what = *command),
+                SemanticColor::Neutral,
+                WORK,
+            ),
+            Message::Applied(_) => (say!("queue.message.stored"), SemanticColor::Yes, CONFIRM),
+            Message::Ack(_) => (say!("queue.message.confirm"), SemanticColor::Yes, CONFIRM),
         };
-        Label {
+        MessageReport {
             text,
             tone,
             phase: Some(phase),
@@ -106,15 +123,15 @@ impl Teach for Queue {
         }
     }
 
-    fn answer(&self, _: &Message, (): &()) -> Option<bool> {
+    fn vote_in(&self, _: &Message, (): &()) -> Option<bool> {
         None
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Late => say!("queue.timer.late"),
-            Timer::Ready => say!("queue.timer.ready"),
-            Timer::Again => say!("queue.timer.again"),
+            Timer::Redeliver => say!("queue.timer.late"),
+            Timer::Process => say!("queue.timer.ready"),
+            Timer::Retry => say!("queue.timer.again"),
         }
     }
 }

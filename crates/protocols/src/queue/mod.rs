@@ -15,106 +15,108 @@ pub mod inspect;
 use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_core::say;
 
-use crate::common::state_machine::Store;
-use crate::{Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::common::state_machine::KvStateMachine;
+use crate::{
+    Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext, TimerDuration,
+};
 pub use inspect::build;
 
 /// The configuration of the consumers, the broker and the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Queue {
+pub struct WorkQueue {
     /// The number of consumers.
-    pub nodes: u8,
+    pub consumers: u8,
     /// A job that is not acknowledged within this time is redelivered to the next consumer.
-    pub wait: Micros,
+    pub ack_timeout: Micros,
     /// The broker deduplicates retried requests instead of enqueuing them again.
     pub sessions: bool,
     /// Disables the store's deduplication of jobs.
-    pub forgetful: bool,
+    pub no_deduplication: bool,
 }
 
 /// Durable state. The broker and the store each use only their own fields.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
     /// Broker: the jobs that have not been acknowledged.
-    pub open: VecDeque<Decree>,
+    pub pending: VecDeque<LogCommand>,
     /// Broker: the sequence number of the first pending job.
-    pub first: Slot,
+    pub first_slot: Slot,
     /// Broker: the number of each client's last enqueued request.
-    pub taken: BTreeMap<ClientId, u32>,
+    pub last_request: BTreeMap<ClientId, u32>,
     /// Broker: the consumer that receives the next delivery, in round-robin order.
-    pub next: u8,
+    pub next_consumer: u8,
     /// Store: the data.
-    pub store: Store,
+    pub store: KvStateMachine,
     /// Store: the sequence number of the next job to apply.
-    pub expected: Slot,
+    pub next_expected: Slot,
     /// Store: a command that was applied twice, which violates the exactly-once invariant.
-    pub twice: Option<Command>,
+    pub applied_twice: Option<Command>,
 }
 
 /// Volatile state, lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
     /// Consumer: the job in progress.
-    pub work: Option<(Slot, Command)>,
+    pub job: Option<(Slot, Command)>,
     /// Consumer: the job has been processed and its effect can be sent to the store.
-    pub ready: bool,
+    pub processed: bool,
     /// Broker: the consumer to which the first job was delivered.
-    pub with: Option<NodeId>,
+    pub assigned_to: Option<NodeId>,
 }
 
 /// A message about the job with the given sequence number.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// Broker to consumer: process this job.
-    Work(Slot, Command),
+    Deliver(Slot, Command),
     /// Consumer to store: apply this job's effect.
-    Effect(Slot, Command),
+    Apply(Slot, Command),
     /// Store to consumer: the effect has been applied.
-    Stored(Slot),
+    Applied(Slot),
     /// Consumer to broker: the job is complete.
-    Confirm(Slot),
+    Ack(Slot),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// The broker redelivers an unacknowledged job.
-    Late,
+    Redeliver,
     /// The consumer finishes processing its job.
-    Ready,
+    Process,
     /// The consumer resends an effect that the store has not confirmed.
-    Again,
+    Retry,
 }
 
-const READY: Wait = Wait::Exactly(Micros::from_millis(300));
-const AGAIN: Wait = Wait::Exactly(Micros::from_millis(400));
+const PROCESSING_TIME: TimerDuration = TimerDuration::Exactly(Micros::from_millis(300));
+const RETRY_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 /// The broker rejects requests while this many jobs are pending.
-const OPEN_MAX: usize = 64;
+const MAX_PENDING: usize = 64;
 
-impl Queue {
-    pub fn queue(&self) -> NodeId {
-        NodeId(self.nodes)
+impl WorkQueue {
+    pub fn broker(&self) -> NodeId {
+        NodeId(self.consumers)
     }
 
     pub fn store(&self) -> NodeId {
-        NodeId(self.nodes + 1)
+        NodeId(self.consumers + 1)
     }
 }
 
-impl Protocol for Queue {
+impl Protocol for WorkQueue {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        self.nodes + 2
+        self.consumers + 2
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable::default()
     }
 
@@ -123,164 +125,168 @@ impl Protocol for Queue {
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, .. } if me != self.queue() => {
-                turn.out.answer(id, Response::Redirect(self.queue()));
+            Input::Request { id, .. } if me != self.broker() => {
+                cx.out.respond(id, Response::Redirect(self.broker()));
             }
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Late) => turn.hand_out(),
-            Input::Timeout(Timer::Ready) => {
-                turn.volatile.ready = true;
-                turn.have_effect();
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Redeliver) => cx.deliver_next(),
+            Input::Timeout(Timer::Process) => {
+                cx.volatile.processed = true;
+                cx.send_effect();
             }
-            Input::Timeout(Timer::Again) => turn.have_effect(),
-            Input::Order(_) => {}
+            Input::Timeout(Timer::Retry) => cx.send_effect(),
+            Input::Admin(_) => {}
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
-        self.queue()
+    fn default_node(&self, _: ClientId) -> NodeId {
+        self.broker()
     }
 
-    fn never_fails(&self, node: NodeId) -> bool {
-        node >= self.queue()
+    fn is_external_service(&self, node: NodeId) -> bool {
+        node >= self.broker()
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        // The store has applied every job below `expected`. The broker holds the unacknowledged
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        // The store has applied every job below `next_expected`. The broker holds the unacknowledged
         // ones.
-        if slot < durable.expected {
-            return Held::Forgotten;
+        if slot < durable.next_expected {
+            return SlotContent::Compacted;
         }
-        let place = slot.checked_sub(durable.first);
-        let decree = place.and_then(|place| durable.open.get(place as usize));
-        decree.map_or(Held::Nothing, |decree| Held::Value(*decree))
+        let index = slot.checked_sub(durable.first_slot);
+        let decree = index.and_then(|index| durable.pending.get(index as usize));
+        decree.map_or(SlotContent::Empty, |decree| SlotContent::Value(*decree))
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
         durable.store.value(key)
     }
 
     fn is_replica(&self, node: NodeId, _: Key) -> bool {
-        self.never_fails(node)
+        self.is_external_service(node)
     }
 
-    fn unsound(&self, durable: &Durable) -> Option<Say> {
-        let twice = durable.twice?;
-        Some(say!("broken.once", what = twice))
+    fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
+        let applied_twice = durable.applied_twice?;
+        Some(say!("broken.once", what = applied_twice))
     }
 
     /// The broker never fails, so an enqueued job cannot be lost.
-    fn could_go_on_without(&self, _: NodeSet) -> Option<NodeSet> {
+    fn quorum_disjoint_from(&self, _: NodeSet) -> Option<NodeSet> {
         None
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        let services = [self.queue(), self.store()];
-        let there = services.iter().all(|service| group.contains(*service));
-        there && group.len() > services.len() as u8
+        let services = [self.broker(), self.store()];
+        let services_present = services.iter().all(|service| group.contains(*service));
+        services_present && group.len() > services.len() as u8
     }
 }
 
-impl Turn<'_, Queue> {
+impl StepContext<'_, WorkQueue> {
     /// Enqueues a job and answers the client without waiting for the job to run.
     fn on_request(&mut self, id: RequestId, command: Command) {
         if matches!(command, Command::Read { .. }) {
-            return self.out.answer(id, Response::Failed);
+            return self.out.respond(id, Response::Failed);
         }
         let durable = &mut *self.durable;
-        let known = durable.taken.get(&id.client);
-        if !self.config.sessions || known.is_none_or(|known| *known < id.number) {
-            if durable.open.len() == OPEN_MAX {
-                return self.out.answer(id, Response::Busy);
+        let last_number = durable.last_request.get(&id.client);
+        if !self.config.sessions || last_number.is_none_or(|last_number| *last_number < id.number) {
+            if durable.pending.len() == MAX_PENDING {
+                return self.out.respond(id, Response::Busy);
             }
             let request = Some(id);
-            let decree = Decree { request, command };
-            let slot = durable.first + durable.open.len() as Slot;
-            durable.taken.insert(id.client, id.number);
-            durable.open.push_back(decree);
+            let decree = LogCommand { request, command };
+            let slot = durable.first_slot + durable.pending.len() as Slot;
+            durable.last_request.insert(id.client, id.number);
+            durable.pending.push_back(decree);
             self.out.persist();
-            self.out.note(Note::Holds { slot, decree });
-            self.out.note(Note::Decided { slot, decree });
-            if self.volatile.with.is_none() {
-                self.hand_out();
+            self.out.emit(ProtocolEvent::Stored { slot, decree });
+            self.out.emit(ProtocolEvent::Decided { slot, decree });
+            if self.volatile.assigned_to.is_none() {
+                self.deliver_next();
             }
         }
-        self.out.answer(id, Response::Done { value: None });
+        self.out.respond(id, Response::Done { value: None });
     }
 
     /// Delivers the first job to the next consumer.
-    fn hand_out(&mut self) {
-        let Some(decree) = self.durable.open.front() else {
+    fn deliver_next(&mut self) {
+        let Some(decree) = self.durable.pending.front() else {
             return;
         };
-        let to = NodeId(self.durable.next);
-        let work = Message::Work(self.durable.first, decree.command);
-        self.durable.next = (self.durable.next + 1) % self.config.nodes;
-        self.volatile.with = Some(to);
+        let consumer = NodeId(self.durable.next_consumer);
+        let delivery = Message::Deliver(self.durable.first_slot, decree.command);
+        self.durable.next_consumer = (self.durable.next_consumer + 1) % self.config.consumers;
+        self.volatile.assigned_to = Some(consumer);
         self.out.persist();
-        self.out.send(to, work);
-        let wait = Wait::Exactly(self.config.wait);
-        self.out.set_timer(Timer::Late, wait);
+        self.out.send(consumer, delivery);
+        let ack_timeout = TimerDuration::Exactly(self.config.ack_timeout);
+        self.out.set_timer(Timer::Redeliver, ack_timeout);
     }
 
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Work(number, command) => {
-                self.volatile.work = Some((number, command));
-                self.volatile.ready = false;
-                self.out.cancel_timer(Timer::Again);
-                self.out.set_timer(Timer::Ready, READY);
+            Message::Deliver(slot, command) => {
+                self.volatile.job = Some((slot, command));
+                self.volatile.processed = false;
+                self.out.cancel_timer(Timer::Retry);
+                self.out.set_timer(Timer::Process, PROCESSING_TIME);
             }
-            Message::Effect(number, command) => {
-                self.on_effect(number, command);
-                self.out.send(from, Message::Stored(number));
+            Message::Apply(slot, command) => {
+                self.on_apply(slot, command);
+                self.out.send(from, Message::Applied(slot));
             }
-            Message::Stored(number) => {
-                if self.volatile.work.is_some_and(|(work, _)| work == number) {
-                    self.volatile.work = None;
-                    self.out.cancel_timer(Timer::Again);
-                    self.out.send(self.config.queue(), Message::Confirm(number));
+            Message::Applied(slot) => {
+                if self
+                    .volatile
+                    .job
+                    .is_some_and(|(current, _)| current == slot)
+                {
+                    self.volatile.job = None;
+                    self.out.cancel_timer(Timer::Retry);
+                    self.out.send(self.config.broker(), Message::Ack(slot));
                 }
             }
-            Message::Confirm(number) if number == self.durable.first => {
-                self.durable.open.pop_front();
-                self.durable.first += 1;
-                self.volatile.with = None;
+            Message::Ack(slot) if slot == self.durable.first_slot => {
+                self.durable.pending.pop_front();
+                self.durable.first_slot += 1;
+                self.volatile.assigned_to = None;
                 self.out.persist();
-                self.out.note(Note::Settled {
-                    below: self.durable.first,
+                self.out.emit(ProtocolEvent::Compacted {
+                    below: self.durable.first_slot,
                 });
-                self.out.cancel_timer(Timer::Late);
-                self.hand_out();
+                self.out.cancel_timer(Timer::Redeliver);
+                self.deliver_next();
             }
-            Message::Confirm(_) => {}
+            Message::Ack(_) => {}
         }
     }
 
-    fn have_effect(&mut self) {
-        if let Some((number, command)) = self.volatile.work.filter(|_| self.volatile.ready) {
-            let effect = Message::Effect(number, command);
+    fn send_effect(&mut self) {
+        if let Some((slot, command)) = self.volatile.job.filter(|_| self.volatile.processed) {
+            let effect = Message::Apply(slot, command);
             self.out.send(self.config.store(), effect);
-            self.out.set_timer(Timer::Again, AGAIN);
+            self.out.set_timer(Timer::Retry, RETRY_INTERVAL);
         }
     }
 
-    fn on_effect(&mut self, number: Slot, command: Command) {
+    fn on_apply(&mut self, slot: Slot, command: Command) {
         let durable = &mut *self.durable;
-        let again = number < durable.expected;
-        if again && !self.config.forgetful {
+        let is_duplicate = slot < durable.next_expected;
+        if is_duplicate && !self.config.no_deduplication {
             return;
         }
-        if again {
-            durable.twice = Some(command);
+        if is_duplicate {
+            durable.applied_twice = Some(command);
         }
-        durable.expected = durable.expected.max(number + 1);
+        durable.next_expected = durable.next_expected.max(slot + 1);
         durable.store.execute(command);
-        let below = durable.expected;
+        let below = durable.next_expected;
         self.out.persist();
-        self.out.note(Note::Settled { below });
+        self.out.emit(ProtocolEvent::Compacted { below });
     }
 }

@@ -3,46 +3,50 @@
 use quorate_core::ids::{NodeId, NodeSet};
 
 use super::log::Snapshot;
-use super::{Message, Raft, Role, Turn};
-use crate::{Note, Slot};
+use super::{Message, Raft, Role, StepContext};
+use crate::{ProtocolEvent, Slot};
 
-impl Turn<'_, Raft> {
+impl StepContext<'_, Raft> {
     /// Advances the leader's commit index to the longest prefix stored on a quorum (§5.3, §5.4.2).
-    pub(super) fn commit_what_a_quorum_has(&mut self) {
+    pub(super) fn advance_commit_index(&mut self) {
         let log = &self.durable.log;
         let Role::Leader(leader) = &self.volatile.role else {
             return;
         };
-        let holders = |end: Slot| {
-            let peers = leader.peers.iter().enumerate();
-            let have = peers.filter(|(_, peer)| peer.matched >= end);
-            let have: NodeSet = have.map(|(i, _)| NodeId(i as u8)).collect();
-            have.with(self.me)
+        let replicas = |end: Slot| {
+            let followers = leader.progress.iter().enumerate();
+            let matching = followers.filter(|(_, progress)| progress.match_index >= end);
+            let matching: NodeSet = matching.map(|(i, _)| NodeId(i as u8)).collect();
+            matching.with(self.me)
         };
-        let mut to = log.end();
-        while to > self.volatile.commit && !log.members().quorum(holders(to)) {
-            to -= 1;
+        let mut new_commit = log.end();
+        while new_commit > self.volatile.commit_index
+            && !log.members().is_quorum(replicas(new_commit))
+        {
+            new_commit -= 1;
         }
         // An entry from an earlier term can be overwritten even if a quorum stores it (Figure 8).
-        let own = log.term_before(to) == Some(self.durable.term);
-        if to > self.volatile.commit && (own || self.config.0.broken.count_old_terms) {
-            self.commit_up_to(to);
-            self.leave_if_removed();
-            self.pursue_goal();
-            self.answer_reads();
+        let is_current_term = log.term_before(new_commit) == Some(self.durable.current_term);
+        if new_commit > self.volatile.commit_index
+            && (is_current_term || self.config.0.disabled.commit_old_terms)
+        {
+            self.commit_up_to(new_commit);
+            self.step_down_if_removed();
+            self.advance_membership_change();
+            self.respond_to_ready_reads();
         }
     }
 
-    /// Commits and applies all slots below `to`, then compacts the log if necessary. Only the
+    /// Commits and applies all slots below `new_commit`, then compacts the log if necessary. Only the
     /// leader responds to clients.
-    pub(super) fn commit_up_to(&mut self, to: Slot) {
+    pub(super) fn commit_up_to(&mut self, new_commit: Slot) {
         assert!(
-            to <= self.durable.log.end(),
+            new_commit <= self.durable.log.end(),
             "cannot commit past the end of the log"
         );
-        let leads = self.leads();
-        while self.volatile.commit < to {
-            let slot = self.volatile.commit;
+        let is_leader = self.is_leader();
+        while self.volatile.commit_index < new_commit {
+            let slot = self.volatile.commit_index;
             let entry = self
                 .durable
                 .log
@@ -50,53 +54,56 @@ impl Turn<'_, Raft> {
                 .expect("uncommitted entries are not compacted");
             let decree = entry.decree;
             if let Some(members) = entry.extra.as_deref() {
-                let (voters, joining) = (members.voters, members.joining);
-                self.out.note(Note::Voters {
+                let (voters, new_voters) = (members.voters, members.new_voters);
+                self.out.emit(ProtocolEvent::VotersCommitted {
                     below: slot + 1,
                     voters,
-                    joining,
+                    new_voters,
                 });
             }
-            self.out.note(Note::Decided { slot, decree });
-            let response = self.volatile.latest.apply(decree);
-            self.volatile.commit += 1;
-            if let (true, Some(id), Some(response)) = (leads, decree.request, response) {
-                self.out.answer(id, response);
+            self.out.emit(ProtocolEvent::Decided { slot, decree });
+            let response = self.volatile.state_machine.apply(decree);
+            self.volatile.commit_index += 1;
+            if let (true, Some(id), Some(response)) = (is_leader, decree.request, response) {
+                self.out.respond(id, response);
             }
         }
-        let (commit, most) = (self.volatile.commit, self.config.0.compact);
-        self.durable.log.keep_short(commit, most, self.out);
+        let (commit, threshold) = (
+            self.volatile.commit_index,
+            self.config.0.compaction_threshold,
+        );
+        self.durable.log.maybe_compact(commit, threshold, self.out);
     }
 
     /// Steps down once a configuration that excludes this leader is committed.
-    fn leave_if_removed(&mut self) {
+    fn step_down_if_removed(&mut self) {
         let log = &self.durable.log;
-        if log.members_end() <= self.volatile.commit && !log.members().votes(self.me) {
-            self.step_down();
+        if log.members_end() <= self.volatile.commit_index && !log.members().is_voter(self.me) {
+            self.become_follower();
         }
     }
 
     /// Handles a snapshot, which the leader sends when it has compacted entries that this node
     /// lacks.
-    pub(super) fn on_install(&mut self, leader: NodeId, snapshot: &Snapshot, round: u32) {
-        if snapshot.end > self.volatile.commit {
+    pub(super) fn on_install_snapshot(&mut self, leader: NodeId, snapshot: &Snapshot, round: u32) {
+        if snapshot.end > self.volatile.commit_index {
             let log = &mut self.durable.log;
-            log.install(snapshot);
+            log.install_snapshot(snapshot);
             let end = log.end();
-            self.volatile.commit = snapshot.end;
-            self.volatile.latest = snapshot.store.clone();
+            self.volatile.commit_index = snapshot.end;
+            self.volatile.state_machine = snapshot.state_machine.clone();
             self.out.persist();
-            self.out.note(Note::Settled {
+            self.out.emit(ProtocolEvent::Compacted {
                 below: snapshot.end,
             });
-            self.out.note(Note::Cleared { from: end });
-            self.await_leader();
+            self.out.emit(ProtocolEvent::Truncated { from: end });
+            self.reset_election_timer();
         }
-        let matched = Message::Appended {
-            term: self.durable.term,
-            matched: snapshot.end,
+        let response = Message::AppendAccepted {
+            term: self.durable.current_term,
+            match_index: snapshot.end,
             round,
         };
-        self.out.send(leader, matched);
+        self.out.send(leader, response);
     }
 }

@@ -1,31 +1,31 @@
 //! Raft's parameters and the timeouts derived from them.
 
-use quorate_core::ids::{Micros, NODES_MAX, NodeId};
+use quorate_core::ids::{MAX_NODES, Micros, NodeId};
 
 use super::Raft;
 use crate::any::AnyProtocol;
-use crate::param_reader::{Form, SESSIONS};
-use crate::params::BadParam;
-use crate::{PropertyId, Wait, param, rule, words};
+use crate::param_reader::{ParamReader, SESSIONS};
+use crate::params::ParamError;
+use crate::{PropertyId, TimerDuration, param, rule, words};
 
 /// How election timeouts are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Timers {
+pub enum ElectionTimers {
     /// Randomized on every reset, as in the paper.
     Random,
     /// Fixed and increasing with the node id, so that elections are predictable and do not collide.
-    Spread,
+    Staggered,
     /// Fixed and equal on all nodes, so that split votes can repeat forever.
-    Aligned,
+    Identical,
 }
 
-/// How reads are served. See [`super::reads`].
+/// How reads are served. See [`super::read_mode`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Reads {
+pub enum ReadMode {
     /// The read is replicated as a log entry.
     Log,
     /// The leader confirms its leadership with a round of heartbeats.
-    Index,
+    ReadIndex,
     /// The leader answers locally while it holds a lease.
     Lease,
     /// Any node answers from its local state. This is not linearizable.
@@ -34,26 +34,26 @@ pub enum Reads {
 
 /// The membership change algorithm.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Change {
+pub enum ReconfigMode {
     /// Adds or removes one voter at a time (dissertation §4.1).
-    Single,
+    SingleServer,
     /// Joint consensus (dissertation §4.3).
     Joint,
 }
 
 /// Safety rules that are disabled to demonstrate the resulting failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// The leader commits entries of earlier terms by counting replicas (Figure 8).
-    pub count_old_terms: bool,
+    pub commit_old_terms: bool,
     /// A node forgets its vote on restart.
     pub forget_vote: bool,
     /// Voters skip the check that the candidate's log is up to date (§5.4.1).
     pub no_log_check: bool,
     /// A leader may change the membership before committing an entry in its term.
-    pub change_uncommitted: bool,
+    pub early_reconfig: bool,
     /// Leases make no allowance for clock drift.
-    pub trust_lease: bool,
+    pub ignore_clock_drift: bool,
 }
 
 /// The parameters of a Raft cluster.
@@ -64,28 +64,28 @@ pub struct Config {
     pub voters: u8,
     /// The number of initial learners, which have the highest node ids.
     pub learners: u8,
-    pub timers: Timers,
+    pub timers: ElectionTimers,
     pub pre_vote: bool,
     pub check_quorum: bool,
-    pub reads: Reads,
-    pub change: Change,
+    pub read_mode: ReadMode,
+    pub reconfig_mode: ReconfigMode,
     /// The number of committed entries at which the older half is compacted.
-    pub compact: u32,
+    pub compaction_threshold: u32,
     /// Whether client sessions deduplicate retried requests (dissertation §6.3).
     pub sessions: bool,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
     /// The base timeout. All timers are multiples of it.
-    pub patience: Micros,
+    pub timeout: Micros,
 }
 
 /// The properties at risk when committed entries can be overwritten.
-const LOGS_DIFFER: &[PropertyId] = &[
+const LOG_SAFETY: &[PropertyId] = &[
     PropertyId::Agreement,
     PropertyId::Survival,
     PropertyId::Linearizable,
 ];
 /// The properties at risk when, in addition, a term can have two leaders.
-const ALL_DIFFER: &[PropertyId] = &[
+const LOG_AND_ELECTION_SAFETY: &[PropertyId] = &[
     PropertyId::OneLeader,
     PropertyId::Agreement,
     PropertyId::Survival,
@@ -93,34 +93,46 @@ const ALL_DIFFER: &[PropertyId] = &[
 ];
 
 /// Constructs Raft from the parameters of a scenario.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(raft, nodes), 1..=NODES_MAX, 5)?;
-    let learners = form.nodes(param!(raft, learners), 0..=nodes - 1, 0)?;
-    let most = nodes - learners;
-    let voters = form.nodes(param!(raft, voters), 1..=most, most)?;
-    let timers = words!(raft, timers: random = Timers::Random, spread = Timers::Spread,
-        aligned = Timers::Aligned);
-    let timers = form.choice(param!(raft, timers), timers)?;
-    let pre_vote = form.switch(param!(raft, pre_vote), false)?;
-    let check_quorum = form.switch(param!(raft, check_quorum), false)?;
-    let reads = words!(raft, reads: log = Reads::Log, index = Reads::Index, lease = Reads::Lease,
-        stale = Reads::Stale);
-    let reads = form.choice(param!(raft, reads), reads)?;
-    let change = words!(raft, change: single = Change::Single, joint = Change::Joint);
-    let change = form.choice(param!(raft, change), change)?;
-    let compact = form.number(param!(raft, compact), 4..=1_000, 64)?;
-    let patience = form.millis(param!(raft, patience_ms), 20..=10_000, 250)?;
-    let sessions = form.switch(SESSIONS, true)?;
-    let (one_by_one, leases) = (change == Change::Single, reads == Reads::Lease);
-    let broken = Broken {
-        count_old_terms: form.broken(rule!(raft, count_old_terms), LOGS_DIFFER, true),
-        forget_vote: form.broken(rule!(raft, forget_vote), ALL_DIFFER, true),
-        no_log_check: form.broken(rule!(raft, no_log_check), ALL_DIFFER, true),
-        change_uncommitted: form.broken(rule!(raft, change_uncommitted), ALL_DIFFER, one_by_one),
-        trust_lease: form.broken(
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let nodes = reader.node_count(param!(raft, nodes), 1..=MAX_NODES, 5)?;
+    let learners = reader.node_count(param!(raft, learners), 0..=nodes - 1, 0)?;
+    let max_voters = nodes - learners;
+    let voters = reader.node_count(param!(raft, voters), 1..=max_voters, max_voters)?;
+    let timers = words!(raft, timers: random = ElectionTimers::Random, spread = ElectionTimers::Staggered,
+        aligned = ElectionTimers::Identical);
+    let timers = reader.choice(param!(raft, timers), timers)?;
+    let pre_vote = reader.switch(param!(raft, pre_vote), false)?;
+    let check_quorum = reader.switch(param!(raft, check_quorum), false)?;
+    let reads = words!(raft, reads: log = ReadMode::Log, index = ReadMode::ReadIndex, lease = ReadMode::Lease,
+        stale = ReadMode::Stale);
+    let read_mode = reader.choice(param!(raft, reads), reads)?;
+    let change =
+        words!(raft, change: single = ReconfigMode::SingleServer, joint = ReconfigMode::Joint);
+    let reconfig_mode = reader.choice(param!(raft, change), change)?;
+    let compaction_threshold = reader.number(param!(raft, compact), 4..=1_000, 64)?;
+    let timeout = reader.duration(param!(raft, patience_ms), 20..=10_000, 250)?;
+    let sessions = reader.switch(SESSIONS, true)?;
+    let (is_single_server, uses_leases) = (
+        reconfig_mode == ReconfigMode::SingleServer,
+        read_mode == ReadMode::Lease,
+    );
+    let disabled = DisabledRules {
+        commit_old_terms: reader.rule_disabled(rule!(raft, count_old_terms), LOG_SAFETY, true),
+        forget_vote: reader.rule_disabled(rule!(raft, forget_vote), LOG_AND_ELECTION_SAFETY, true),
+        no_log_check: reader.rule_disabled(
+            rule!(raft, no_log_check),
+            LOG_AND_ELECTION_SAFETY,
+            true,
+        ),
+        early_reconfig: reader.rule_disabled(
+            rule!(raft, change_uncommitted),
+            LOG_AND_ELECTION_SAFETY,
+            is_single_server,
+        ),
+        ignore_clock_drift: reader.rule_disabled(
             rule!(raft, trust_lease),
             &[PropertyId::Linearizable],
-            leases,
+            uses_leases,
         ),
     };
     let config = Config {
@@ -130,24 +142,24 @@ pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
         timers,
         pre_vote,
         check_quorum,
-        reads,
-        change,
-        compact,
+        read_mode,
+        reconfig_mode,
+        compaction_threshold,
         sessions,
-        broken,
-        patience,
+        disabled,
+        timeout,
     };
     Ok(Raft(config).into())
 }
 
 /// The minimum election timeout. This and the following constants are percentages of the base
 /// timeout.
-pub(super) const ELECTION_MIN: u64 = 400;
-const ELECTION_MAX: u64 = 800;
-pub(super) const HEARTBEAT: u64 = 40;
+pub(super) const MIN_ELECTION_PERCENT: u64 = 400;
+const MAX_ELECTION_PERCENT: u64 = 800;
+pub(super) const HEARTBEAT_PERCENT: u64 = 40;
 /// The lease duration. Clocks run at between half and double speed, so a lease on the slowest clock
 /// must expire by the time the minimum election timeout does on the fastest.
-const LEASE: u64 = ELECTION_MIN / 4;
+const LEASE_PERCENT: u64 = MIN_ELECTION_PERCENT / 4;
 
 impl Config {
     /// Returns the default configuration, in which all nodes vote and no extension is enabled.
@@ -156,56 +168,61 @@ impl Config {
             nodes,
             voters: nodes,
             learners: 0,
-            timers: Timers::Random,
+            timers: ElectionTimers::Random,
             pre_vote: false,
             check_quorum: false,
-            reads: Reads::Log,
-            change: Change::Single,
-            compact: 64,
+            read_mode: ReadMode::Log,
+            reconfig_mode: ReconfigMode::SingleServer,
+            compaction_threshold: 64,
             sessions: true,
-            broken: Broken::default(),
-            patience: Micros::from_millis(250),
+            disabled: DisabledRules::default(),
+            timeout: Micros::from_millis(250),
         }
     }
 
     /// Returns a percentage of the base timeout, at least one microsecond.
-    fn part(&self, percent: u64) -> Micros {
-        Micros((self.patience.0 * percent / 100).max(1))
+    fn scaled_timeout(&self, percent: u64) -> Micros {
+        Micros((self.timeout.0 * percent / 100).max(1))
     }
 
-    pub(super) fn after(&self, percent: u64) -> Wait {
-        Wait::Exactly(self.part(percent))
+    pub(super) fn fixed_timeout(&self, percent: u64) -> TimerDuration {
+        TimerDuration::Exactly(self.scaled_timeout(percent))
     }
 
-    pub(super) fn election_wait(&self, me: NodeId) -> Wait {
+    pub(super) fn election_timeout(&self, me: NodeId) -> TimerDuration {
         match self.timers {
-            Timers::Random => Wait::Between(self.part(ELECTION_MIN), self.part(ELECTION_MAX)),
-            Timers::Spread => self.after(ELECTION_MIN + 40 * u64::from(me.0)),
-            Timers::Aligned => self.after(ELECTION_MIN + 100),
+            ElectionTimers::Random => TimerDuration::Uniform(
+                self.scaled_timeout(MIN_ELECTION_PERCENT),
+                self.scaled_timeout(MAX_ELECTION_PERCENT),
+            ),
+            ElectionTimers::Staggered => {
+                self.fixed_timeout(MIN_ELECTION_PERCENT + 40 * u64::from(me.0))
+            }
+            ElectionTimers::Identical => self.fixed_timeout(MIN_ELECTION_PERCENT + 100),
         }
     }
 
-    pub(super) fn longest_election(&self) -> Micros {
-        self.part(ELECTION_MAX)
+    pub(super) fn max_election_timeout(&self) -> Micros {
+        self.scaled_timeout(MAX_ELECTION_PERCENT)
     }
 
     /// Returns the lease duration, measured on the leader's clock from when it sent the heartbeats.
-    pub(super) fn lease(&self) -> Micros {
-        self.part(if self.broken.trust_lease {
-            ELECTION_MIN
+    pub(super) fn lease_duration(&self) -> Micros {
+        self.scaled_timeout(if self.disabled.ignore_clock_drift {
+            MIN_ELECTION_PERCENT
         } else {
-            LEASE
+            LEASE_PERCENT
         })
     }
 
     /// Returns a time unit that evenly divides the lease and the minimum election timeout.
     pub(super) fn lease_unit(&self) -> Micros {
-        self.part(LEASE)
+        self.scaled_timeout(LEASE_PERCENT)
     }
 
     /// Returns whether a node that has recently heard from a leader rejects vote requests
     /// (dissertation §4.2.3).
-    pub(super) fn loyal_voters(&self) -> bool {
-        self.check_quorum || self.reads == Reads::Lease
+    pub(super) fn has_leader_stickiness(&self) -> bool {
+        self.check_quorum || self.read_mode == ReadMode::Lease
     }
 }

@@ -3,148 +3,174 @@
 use std::collections::VecDeque;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Decree;
+use quorate_core::op::LogCommand;
 
-use super::replication::Send;
-use super::{Ballot, ELECTION_MIN, Leader, Message, Peer, Raft, Reads, Role, Timer, Turn, Why};
-use crate::{Note, Slot};
+use super::replication::AppendReason;
+use super::{
+    FollowerProgress, Leader, MIN_ELECTION_PERCENT, Message, Raft, ReadMode, Role, StepContext,
+    Timer, VoteReason, VoteTally,
+};
+use crate::{ProtocolEvent, Slot};
 
-impl Turn<'_, Raft> {
-    pub(super) fn leads(&self) -> bool {
+impl StepContext<'_, Raft> {
+    pub(super) fn is_leader(&self) -> bool {
         matches!(self.volatile.role, Role::Leader(_))
     }
 
-    pub(super) fn may_lead(&self) -> bool {
-        self.durable.log.may_lead(self.me, self.volatile.commit)
+    pub(super) fn can_campaign(&self) -> bool {
+        self.durable
+            .log
+            .can_campaign(self.me, self.volatile.commit_index)
     }
 
     /// Restarts the election timer, or cancels it if this node is the leader or cannot campaign.
-    pub(super) fn await_leader(&mut self) {
-        if self.may_lead() && !self.leads() {
-            let wait = self.config.0.election_wait(self.me);
-            self.out.set_timer(Timer::Election, wait);
+    pub(super) fn reset_election_timer(&mut self) {
+        if self.can_campaign() && !self.is_leader() {
+            let timeout = self.config.0.election_timeout(self.me);
+            self.out.set_timer(Timer::Election, timeout);
         } else {
             self.out.cancel_timer(Timer::Election);
         }
     }
 
     /// Moves to a later term as a follower that has not voted.
-    pub(super) fn enter_term(&mut self, term: u32) {
-        assert!(term > self.durable.term, "the term must increase");
-        self.durable.term = term;
+    pub(super) fn advance_term(&mut self, term: u32) {
+        assert!(term > self.durable.current_term, "the term must increase");
+        self.durable.current_term = term;
         self.durable.voted_for = None;
         self.out.persist();
         self.volatile.leader = None;
-        self.step_down();
+        self.become_follower();
     }
 
-    pub(super) fn step_down(&mut self) {
-        if self.leads() {
-            for timer in [Timer::Heartbeat, Timer::Quorum, Timer::HandOver] {
+    pub(super) fn become_follower(&mut self) {
+        if self.is_leader() {
+            for timer in [
+                Timer::Heartbeat,
+                Timer::CheckQuorum,
+                Timer::LeadershipTransfer,
+            ] {
                 self.out.cancel_timer(timer);
             }
             self.volatile.leader = None;
             self.volatile.role = Role::Follower;
-            self.await_leader();
+            self.reset_election_timer();
         }
         self.volatile.role = Role::Follower;
-        debug_assert!(!self.leads(), "the node is a follower");
+        debug_assert!(!self.is_leader(), "the node is a follower");
     }
 
-    pub(super) fn on_election_due(&mut self) {
-        if self.leads() || !self.may_lead() {
+    pub(super) fn on_election_timeout(&mut self) {
+        if self.is_leader() || !self.can_campaign() {
             return;
         }
-        if self.volatile.loyal && self.config.0.reads == Reads::Lease {
-            return self.await_leader(); // honor the leader's lease even if the timer was fired early
+        if self.volatile.has_recent_leader && self.config.0.read_mode == ReadMode::Lease {
+            return self.reset_election_timer(); // honor the leader's lease even if the timer was fired early
         }
         self.volatile.leader = None;
         if self.config.0.pre_vote {
-            self.stand(Why::Trial);
+            self.campaign(VoteReason::PreVote);
         } else {
-            self.stand(Why::Silence);
+            self.campaign(VoteReason::ElectionTimeout);
         }
     }
 
     /// Starts an election or a PreVote by requesting votes from all voters.
-    fn stand(&mut self, why: Why) {
-        let ballot = Ballot {
-            yes: NodeSet::EMPTY.with(self.me),
-            no: NodeSet::EMPTY,
+    fn campaign(&mut self, reason: VoteReason) {
+        let tally = VoteTally {
+            granted: NodeSet::EMPTY.with(self.me),
+            rejected: NodeSet::EMPTY,
         };
-        let mut term = self.durable.term + 1;
-        if why == Why::Trial {
-            self.volatile.role = Role::Trial(ballot);
+        let mut term = self.durable.current_term + 1;
+        if reason == VoteReason::PreVote {
+            self.volatile.role = Role::PreCandidate(tally);
         } else {
-            self.enter_term(term);
-            term = self.durable.term;
+            self.advance_term(term);
+            term = self.durable.current_term;
             self.durable.voted_for = Some(self.me);
             self.out.persist();
-            self.volatile.role = Role::Candidate(ballot);
+            self.volatile.role = Role::Candidate(tally);
         }
-        self.await_leader();
+        self.reset_election_timer();
         let log = &self.durable.log;
-        let (end, last_term) = (log.end(), log.last_term());
-        let ask = Message::AskVote {
+        let (last_log_index, last_log_term) = (log.end(), log.last_term());
+        let request = Message::RequestVote {
             term,
-            end,
-            last_term,
-            why,
+            last_log_index,
+            last_log_term,
+            reason,
         };
         for to in log.members().all_voters().without(self.me).iter() {
-            self.out.send(to, ask.clone());
+            self.out.send(to, request.clone());
         }
         self.count_votes();
     }
 
-    /// Handles a vote request. `theirs` is the last term and last index of the candidate's log,
+    /// Handles a vote request. `candidate_log` is the last term and last index of the candidate's log,
     /// which compare lexicographically (§5.4.1).
-    pub(super) fn on_ask_vote(&mut self, from: NodeId, term: u32, theirs: (u32, Slot), why: Why) {
-        let trial = why == Why::Trial;
+    pub(super) fn on_request_vote(
+        &mut self,
+        from: NodeId,
+        term: u32,
+        candidate_log: (u32, Slot),
+        reason: VoteReason,
+    ) {
+        let is_pre_vote = reason == VoteReason::PreVote;
         // Leader stickiness: a node that cannot hear a live leader must not depose it.
-        let loyal = why != Why::HandedOver
-            && (self.volatile.loyal || self.leads())
-            && (trial || self.config.0.loyal_voters());
-        if !loyal && !trial && term > self.durable.term {
-            self.enter_term(term);
+        let has_live_leader = reason != VoteReason::LeadershipTransfer
+            && (self.volatile.has_recent_leader || self.is_leader())
+            && (is_pre_vote || self.config.0.has_leader_stickiness());
+        if !has_live_leader && !is_pre_vote && term > self.durable.current_term {
+            self.advance_term(term);
         }
         let log = &self.durable.log;
         let up_to_date =
-            theirs >= (log.last_term(), log.end()) || self.config.0.broken.no_log_check;
-        let free = if trial {
-            term > self.durable.term
+            candidate_log >= (log.last_term(), log.end()) || self.config.0.disabled.no_log_check;
+        let can_vote = if is_pre_vote {
+            term > self.durable.current_term
         } else {
-            term == self.durable.term && self.durable.voted_for.is_none_or(|one| one == from)
+            term == self.durable.current_term
+                && self
+                    .durable
+                    .voted_for
+                    .is_none_or(|candidate| candidate == from)
         };
-        let granted = !loyal && free && up_to_date;
-        if granted && !trial {
-            debug_assert!(!self.leads(), "a leader has already voted for itself");
+        let vote_granted = !has_live_leader && can_vote && up_to_date;
+        if vote_granted && !is_pre_vote {
+            debug_assert!(!self.is_leader(), "a leader has already voted for itself");
             self.durable.voted_for = Some(from);
             self.out.persist();
-            self.await_leader();
+            self.reset_election_timer();
         }
-        let vote = Message::Vote {
-            term: self.durable.term,
-            of: term,
-            trial,
-            granted,
+        let response = Message::RequestVoteResponse {
+            term: self.durable.current_term,
+            request_term: term,
+            pre_vote: is_pre_vote,
+            vote_granted,
         };
-        self.out.send(from, vote);
+        self.out.send(from, response);
     }
 
-    pub(super) fn on_vote(&mut self, from: NodeId, term: u32, of: u32, trial: bool, granted: bool) {
-        if term > self.durable.term {
-            return self.enter_term(term);
+    pub(super) fn on_request_vote_response(
+        &mut self,
+        from: NodeId,
+        term: u32,
+        of: u32,
+        trial: bool,
+        granted: bool,
+    ) {
+        if term > self.durable.current_term {
+            return self.advance_term(term);
         }
-        let ballot = match &mut self.volatile.role {
-            Role::Trial(ballot) if trial && of == self.durable.term + 1 => ballot,
-            Role::Candidate(ballot) if !trial && of == self.durable.term => ballot,
+        let tally = match &mut self.volatile.role {
+            Role::PreCandidate(tally) if trial && of == self.durable.current_term + 1 => tally,
+            Role::Candidate(tally) if !trial && of == self.durable.current_term => tally,
             _ => return,
         };
         if granted {
-            ballot.yes.insert(from);
+            tally.granted.insert(from);
         } else {
-            ballot.no.insert(from);
+            tally.rejected.insert(from);
         }
         self.count_votes();
     }
@@ -152,58 +178,60 @@ impl Turn<'_, Raft> {
     fn count_votes(&mut self) {
         let members = self.durable.log.members();
         match self.volatile.role {
-            Role::Trial(ballot) if members.quorum(ballot.yes) => self.stand(Why::Silence),
-            Role::Candidate(ballot) if members.quorum(ballot.yes) => self.lead(),
+            Role::PreCandidate(tally) if members.is_quorum(tally.granted) => {
+                self.campaign(VoteReason::ElectionTimeout)
+            }
+            Role::Candidate(tally) if members.is_quorum(tally.granted) => self.become_leader(),
             _ => {}
         }
     }
 
-    fn lead(&mut self) {
-        let begins = self.durable.log.end();
-        let peer = Peer {
-            matched: 0,
-            next: begins,
-            sure: false,
-            late: false,
-            round: 0,
-            heard: false,
+    fn become_leader(&mut self) {
+        let term_start = self.durable.log.end();
+        let progress = FollowerProgress {
+            match_index: 0,
+            next_index: term_start,
+            is_replicating: false,
+            ack_overdue: false,
+            acked_round: 0,
+            recently_active: false,
         };
         self.volatile.role = Role::Leader(Box::new(Leader {
-            peers: vec![peer; usize::from(self.config.0.nodes)],
-            begins,
+            progress: vec![progress; usize::from(self.config.0.nodes)],
+            term_start,
             round: 0,
-            rounds: VecDeque::new(),
-            reads: Vec::new(),
-            hands_to: None,
-            lease_void: false,
-            goal: None,
+            round_times: VecDeque::new(),
+            pending_reads: Vec::new(),
+            transferee: None,
+            lease_revoked: false,
+            target_members: None,
         }));
         self.volatile.leader = Some(self.me);
-        self.volatile.loyal = false;
+        self.volatile.has_recent_leader = false;
         self.out.cancel_timer(Timer::Election);
-        self.out.cancel_timer(Timer::Loyalty);
-        self.out.note(Note::Leads {
-            term: self.durable.term,
+        self.out.cancel_timer(Timer::LeaderContact);
+        self.out.emit(ProtocolEvent::BecameLeader {
+            term: self.durable.current_term,
         });
         let (members, below) = (*self.durable.log.members(), self.durable.log.members_end());
-        if below <= self.volatile.commit {
-            let (voters, joining) = (members.voters, members.joining);
-            self.out.note(Note::Voters {
+        if below <= self.volatile.commit_index {
+            let (voters, new_voters) = (members.voters, members.new_voters);
+            self.out.emit(ProtocolEvent::VotersCommitted {
                 below,
                 voters,
-                joining,
+                new_voters,
             });
         }
         if self.config.0.check_quorum {
-            let wait = self.config.0.after(ELECTION_MIN);
-            self.out.set_timer(Timer::Quorum, wait);
+            let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+            self.out.set_timer(Timer::CheckQuorum, timeout);
         }
         // Append a no-op so that entries of earlier terms can be committed (§5.4.2).
-        if !self.config.0.broken.count_old_terms {
-            self.append(Decree::GAP, None);
+        if !self.config.0.disabled.commit_old_terms {
+            self.append_as_leader(LogCommand::NOOP, None);
         }
-        self.on_heartbeat_due();
-        self.commit_what_a_quorum_has();
+        self.send_heartbeats();
+        self.advance_commit_index();
         debug_assert_eq!(
             self.durable.voted_for,
             Some(self.me),
@@ -213,96 +241,102 @@ impl Turn<'_, Raft> {
 
     /// Follows the sender of a leader's message and returns whether to process the message. A stale
     /// leader is sent a rejection with the current term.
-    pub(super) fn follow(&mut self, leader: NodeId, term: u32, prev: Slot, round: u32) -> bool {
-        if term < self.durable.term {
-            let refusal = Message::Rejected {
-                term: self.durable.term,
-                prev,
-                hint: prev,
+    pub(super) fn try_follow(
+        &mut self,
+        leader: NodeId,
+        term: u32,
+        prev_log_index: Slot,
+        round: u32,
+    ) -> bool {
+        if term < self.durable.current_term {
+            let rejection = Message::AppendRejected {
+                term: self.durable.current_term,
+                prev_log_index,
+                conflict_index: prev_log_index,
                 round,
             };
-            self.out.send(leader, refusal);
+            self.out.send(leader, rejection);
             return false;
         }
-        if term > self.durable.term {
-            self.enter_term(term);
+        if term > self.durable.current_term {
+            self.advance_term(term);
         }
-        if self.leads() {
+        if self.is_leader() {
             return false; // two leaders in one term, possible only with a safety rule disabled
         }
         self.volatile.role = Role::Follower;
         self.volatile.leader = Some(leader);
-        self.await_leader();
-        if self.config.0.pre_vote || self.config.0.loyal_voters() {
-            self.volatile.loyal = true;
-            let wait = self.config.0.after(ELECTION_MIN);
-            self.out.set_timer(Timer::Loyalty, wait);
+        self.reset_election_timer();
+        if self.config.0.pre_vote || self.config.0.has_leader_stickiness() {
+            self.volatile.has_recent_leader = true;
+            let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+            self.out.set_timer(Timer::LeaderContact, timeout);
         }
         true
     }
 
     /// CheckQuorum: steps down unless a quorum has responded since the previous check.
-    pub(super) fn on_quorum_check(&mut self) {
+    pub(super) fn on_check_quorum(&mut self) {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        let mut heard = NodeSet::EMPTY.with(self.me);
-        for (i, peer) in leader.peers.iter_mut().enumerate() {
-            if std::mem::take(&mut peer.heard) {
-                heard.insert(NodeId(i as u8));
+        let mut active = NodeSet::EMPTY.with(self.me);
+        for (i, progress) in leader.progress.iter_mut().enumerate() {
+            if std::mem::take(&mut progress.recently_active) {
+                active.insert(NodeId(i as u8));
             }
         }
-        if self.durable.log.members().quorum(heard) {
-            let wait = self.config.0.after(ELECTION_MIN);
-            self.out.set_timer(Timer::Quorum, wait);
+        if self.durable.log.members().is_quorum(active) {
+            let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+            self.out.set_timer(Timer::CheckQuorum, timeout);
         } else {
-            self.step_down();
+            self.become_follower();
         }
     }
 
     /// Starts a leadership transfer. The target is first brought up to date (dissertation §3.10).
-    pub(super) fn on_hand_over(&mut self, to: NodeId) {
-        let eligible = to != self.me && self.durable.log.members().votes(to);
+    pub(super) fn transfer_leadership(&mut self, to: NodeId) {
+        let eligible = to != self.me && self.durable.log.members().is_voter(to);
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        if !eligible || leader.hands_to.is_some() {
+        if !eligible || leader.transferee.is_some() {
             return;
         }
-        leader.hands_to = Some(to);
-        let wait = self.config.0.after(ELECTION_MIN);
-        self.out.set_timer(Timer::HandOver, wait);
-        self.send_append(to, Send::Heartbeat);
-        self.hand_over_if_ready();
+        leader.transferee = Some(to);
+        let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
+        self.out.set_timer(Timer::LeadershipTransfer, timeout);
+        self.send_append(to, AppendReason::Heartbeat);
+        self.maybe_send_timeout_now();
     }
 
     /// Sends `TimeoutNow` if a transfer is in progress and its target has the whole log.
-    pub(super) fn hand_over_if_ready(&mut self) {
+    pub(super) fn maybe_send_timeout_now(&mut self) {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
         let end = self.durable.log.end();
         if let Some(to) = leader
-            .hands_to
-            .filter(|to| leader.peers[to.index()].matched == end)
+            .transferee
+            .filter(|to| leader.progress[to.index()].match_index == end)
         {
-            leader.lease_void = true;
-            let term = self.durable.term;
+            leader.lease_revoked = true;
+            let term = self.durable.current_term;
             self.out.send(to, Message::TimeoutNow { term });
         }
     }
 
     /// Aborts the transfer and resumes accepting requests.
-    pub(super) fn on_hand_over_late(&mut self) {
+    pub(super) fn abort_transfer(&mut self) {
         if let Role::Leader(leader) = &mut self.volatile.role {
-            leader.hands_to = None;
+            leader.transferee = None;
         }
     }
 
     pub(super) fn on_timeout_now(&mut self, term: u32) {
-        let fits = term == self.durable.term && self.may_lead();
-        if fits && !self.leads() {
-            self.stand(Why::HandedOver);
+        let is_eligible = term == self.durable.current_term && self.can_campaign();
+        if is_eligible && !self.is_leader() {
+            self.campaign(VoteReason::LeadershipTransfer);
         }
     }
 }

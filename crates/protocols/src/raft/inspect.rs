@@ -1,22 +1,22 @@
 //! Introspection of Raft for the UI.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Order};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{AdminCommand, Command};
 use quorate_core::{key, say};
 
-use super::config::{Reads, Timers};
+use super::config::{ElectionTimers, ReadMode};
 use super::log::Entry;
-use super::membership::Members;
-use super::{Ballot, Durable, Leader, Message, Raft, Role, Timer, Volatile, Why};
-use crate::common::intersection::Overlap;
-use crate::common::log::{copied_by, sent};
+use super::membership::Membership;
+use super::{Durable, Leader, Message, Raft, Role, Timer, Volatile, VoteReason, VoteTally};
+use crate::common::intersection::QuorumIntersection;
+use crate::common::log::{append_label, replicas_of};
 use crate::common::quorum::majority;
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Count, Face, LINEARIZABLE, Label, ONE_LEADER,
-    SURVIVAL, ShownLog, Teach, answer_within, number, who,
+    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, ONE_LEADER, SURVIVAL, VoteCount, node_field, number_field, response_deadline,
 };
-use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase, spec};
 
 const PHASES: [Phase; 4] = [
@@ -30,29 +30,29 @@ const REPLICATE: usize = 2;
 
 /// The subject of a vote: an election or the replication of a slot.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Question {
-    Votes { term: u32, trial: bool },
-    Copies(Slot),
+pub enum RaftVote {
+    Election { term: u32, pre_vote: bool },
+    Replication(Slot),
 }
 
-impl Teach for Raft {
-    type Question = Question;
+impl Inspect for Raft {
+    type VoteSubject = RaftVote;
 
-    fn spec(&self) -> Spec {
+    fn info(&self) -> ProtocolInfo {
         let config = &self.0;
         let quorum = majority(config.voters);
-        let mut promises = vec![ONE_LEADER, AGREEMENT, SURVIVAL];
+        let mut properties = vec![ONE_LEADER, AGREEMENT, SURVIVAL];
         // Stale reads and duplicated requests violate linearizability. Identical election timeouts
         // can prevent progress.
-        if config.reads != Reads::Stale && config.sessions {
-            promises.push(LINEARIZABLE);
+        if config.read_mode != ReadMode::Stale && config.sessions {
+            properties.push(LINEARIZABLE);
         }
-        if config.timers != Timers::Aligned {
-            promises.extend([CONVERGES, ANSWERED]);
+        if config.timers != ElectionTimers::Identical {
+            properties.extend([CONVERGES, ANSWERED]);
         }
-        promises.push(COMMITS);
-        Spec {
-            simplified: &[
+        properties.push(COMMITS);
+        ProtocolInfo {
+            simplifications: &[
                 key!("raft.simplified.snapshot"),
                 key!("raft.simplified.batches"),
                 key!("raft.simplified.first_members"),
@@ -61,330 +61,396 @@ impl Teach for Raft {
                 key!("settings.honest"),
             ],
             phases: PHASES.to_vec(),
-            promises,
-            swaps: true,
-            appends: true,
-            overlaps: vec![Overlap::of_leader(quorum, quorum, config.voters)],
-            answer_within: answer_within(config.patience),
+            properties,
+            supports_swap: true,
+            supports_append: true,
+            intersections: vec![QuorumIntersection::for_leader(
+                quorum,
+                quorum,
+                config.voters,
+            )],
+            response_deadline: response_deadline(config.timeout),
             ..spec!(raft)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
-        let (term, members) = (durable.term, durable.log.members());
-        let votes = |ballot: &Ballot, trial| {
-            let what = say!("raft.counts.votes", who = me, term = term);
-            let question = Question::Votes { term, trial };
-            vec![count(
-                question,
-                what,
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<RaftVote> {
+        let (term, members) = (durable.current_term, durable.log.members());
+        let votes = |tally: &VoteTally, pre_vote| {
+            let title = say!("raft.counts.votes", who = me, term = term);
+            let subject = RaftVote::Election { term, pre_vote };
+            vec![vote_count(
+                subject,
+                title,
                 ELECT,
                 term,
-                (ballot.yes, ballot.no),
+                (tally.granted, tally.rejected),
                 members,
             )]
         };
         let (role, tone, counts) = match &volatile.role {
             Role::Leader(leader) => {
-                let copies = copies(me, durable, volatile, leader);
+                let count = replication_count(me, durable, volatile, leader);
                 (
                     say!("raft.role.leads", term = term),
-                    Tone::Accent,
-                    copies.into_iter().collect(),
+                    SemanticColor::Accent,
+                    count.into_iter().collect(),
                 )
             }
-            Role::Candidate(ballot) => (say!("role.candidate"), Tone::Wait, votes(ballot, false)),
-            Role::Trial(ballot) => (say!("raft.role.trial"), Tone::Wait, votes(ballot, true)),
-            Role::Follower if members.votes(me) => {
-                (say!("raft.role.follower"), Tone::Plain, Vec::new())
-            }
-            Role::Follower if members.learners.contains(me) => {
-                (say!("raft.role.learner"), Tone::Plain, Vec::new())
-            }
-            Role::Follower => (say!("raft.role.outside"), Tone::Plain, Vec::new()),
+            Role::Candidate(tally) => (
+                say!("role.candidate"),
+                SemanticColor::Wait,
+                votes(tally, false),
+            ),
+            Role::PreCandidate(tally) => (
+                say!("raft.role.trial"),
+                SemanticColor::Wait,
+                votes(tally, true),
+            ),
+            Role::Follower if members.is_voter(me) => (
+                say!("raft.role.follower"),
+                SemanticColor::Neutral,
+                Vec::new(),
+            ),
+            Role::Follower if members.learners.contains(me) => (
+                say!("raft.role.learner"),
+                SemanticColor::Neutral,
+                Vec::new(),
+            ),
+            Role::Follower => (
+                say!("raft.role.outside"),
+                SemanticColor::Neutral,
+                Vec::new(),
+            ),
         };
         let caption = match volatile.role {
             Role::Follower | Role::Leader(_) => None,
             _ => Some(say!("caption.candidate", term = term)),
         };
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
             counts,
-            fields: fields(durable, volatile),
+            fields: node_fields(durable, volatile),
         }
     }
 
-    fn kept_by(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
+    fn commit_quorum(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
         let members = leader.log.members();
         let voters = match members.is_joint() {
-            true => members.joining,
+            true => members.new_voters,
             false => members.voters,
         };
         Some((voters, majority(voters.len())))
     }
 
     fn term(&self, durable: &Durable) -> Option<u64> {
-        Some(durable.term.into())
+        Some(durable.current_term.into())
     }
 
-    fn log(&self, durable: &Durable, volatile: &Volatile) -> Option<ShownLog> {
+    fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         Some(
             durable
                 .log
-                .shown(volatile.commit, |term| say!("log.term", term = term)),
+                .to_view(volatile.commit_index, |term| say!("log.term", term = term)),
         )
     }
 
-    fn message(&self, message: &Message) -> Label {
-        let label = |text, tone, phase, fields| Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
+        let label = |text, tone, phase, fields| MessageReport {
             text,
             tone,
             phase,
             fields,
         };
-        let term = |value: u32| number(say!("field.term"), value);
-        let ends = |end: Slot| number(say!("raft.field.end"), end);
+        let term_field = |value: u32| number_field(say!("field.term"), value);
+        let index_field = |end: Slot| number_field(say!("raft.field.end"), end);
         match message {
-            Message::AskVote {
-                term: t,
-                end,
-                last_term,
-                why,
+            Message::RequestVote {
+                term: term,
+                last_log_index,
+                last_log_term,
+                reason,
             } => {
-                let (text, phase) = match why {
-                    Why::Trial => (say!("raft.message.would_you", term = *t), None),
-                    Why::Silence => (say!("message.elect", term = *t), Some(ELECT)),
-                    Why::HandedOver => (say!("raft.message.handed_over", term = *t), Some(ELECT)),
+                let (text, phase) = match reason {
+                    VoteReason::PreVote => (say!("raft.message.would_you", term = *term), None),
+                    VoteReason::ElectionTimeout => {
+                        (say!("message.elect", term = *term), Some(ELECT))
+                    }
+                    VoteReason::LeadershipTransfer => {
+                        (say!("raft.message.handed_over", term = *term), Some(ELECT))
+                    }
                 };
-                let last = number(say!("raft.field.last_term"), *last_term);
-                label(text, Tone::Wait, phase, vec![term(*t), ends(*end), last])
-            }
-            Message::Vote {
-                term: t,
-                trial,
-                granted,
-                ..
-            } => {
-                let (text, tone) = match (granted, trial) {
-                    (true, false) => (say!("message.support"), Tone::Yes),
-                    (true, true) => (say!("raft.message.i_would"), Tone::Yes),
-                    (false, _) => (say!("message.refuse"), Tone::No),
-                };
-                label(text, tone, Some(ELECT), vec![term(*t)])
-            }
-            Message::Append {
-                term: t,
-                prev,
-                prev_term,
-                entries,
-                commit,
-                ..
-            } => {
-                let (text, tone, phase) = match sent(entries, entry) {
-                    Some(text) => (text, Tone::Accent, Some(REPLICATE)),
-                    None => (say!("message.i_lead", term = *t), Tone::Plain, None),
-                };
-                let mut fields = vec![
-                    term(*t),
-                    number(say!("raft.field.prev"), *prev),
-                    number(say!("raft.field.prev_term"), *prev_term),
-                    number(say!("raft.field.commit"), *commit),
-                ];
-                fields.extend((*prev..).zip(entries).take(4).map(entry_field));
-                label(text, tone, phase, fields)
-            }
-            Message::Appended {
-                term: t, matched, ..
-            } => {
-                let text = say!("raft.message.appended", end = *matched);
+                let last_term_field = number_field(say!("raft.field.last_term"), *last_log_term);
                 label(
                     text,
-                    Tone::Yes,
-                    Some(REPLICATE),
-                    vec![term(*t), ends(*matched)],
+                    SemanticColor::Wait,
+                    phase,
+                    vec![
+                        term_field(*term),
+                        index_field(*last_log_index),
+                        last_term_field,
+                    ],
                 )
             }
-            Message::Rejected {
-                term: t,
-                prev,
-                hint,
+            Message::RequestVoteResponse {
+                term: term,
+                pre_vote,
+                vote_granted,
                 ..
             } => {
-                let text = match hint < prev {
-                    true => say!("raft.message.differ", slot = *prev),
-                    false => say!("message.outdated", term = *t),
+                let (text, tone) = match (vote_granted, pre_vote) {
+                    (true, false) => (say!("message.support"), SemanticColor::Yes),
+                    (true, true) => (say!("raft.message.i_would"), SemanticColor::Yes),
+                    (false, _) => (say!("message.refuse"), SemanticColor::No),
                 };
-                label(text, Tone::No, Some(REPLICATE), vec![term(*t), ends(*hint)])
+                label(text, tone, Some(ELECT), vec![term_field(*term)])
             }
-            Message::Install {
-                term: t, snapshot, ..
+            Message::AppendEntries {
+                term: term,
+                prev_log_index,
+                prev_log_term,
+                entries,
+                leader_commit,
+                ..
+            } => {
+                let (text, tone, phase) = match append_label(entries, entry_label) {
+                    Some(text) => (text, SemanticColor::Accent, Some(REPLICATE)),
+                    None => (
+                        say!("message.i_lead", term = *term),
+                        SemanticColor::Neutral,
+                        None,
+                    ),
+                };
+                let mut fields = vec![
+                    term_field(*term),
+                    number_field(say!("raft.field.prev"), *prev_log_index),
+                    number_field(say!("raft.field.prev_term"), *prev_log_term),
+                    number_field(say!("raft.field.commit"), *leader_commit),
+                ];
+                fields.extend((*prev_log_index..).zip(entries).take(4).map(entry_field));
+                label(text, tone, phase, fields)
+            }
+            Message::AppendAccepted {
+                term: term,
+                match_index,
+                ..
+            } => {
+                let text = say!("raft.message.appended", end = *match_index);
+                label(
+                    text,
+                    SemanticColor::Yes,
+                    Some(REPLICATE),
+                    vec![term_field(*term), index_field(*match_index)],
+                )
+            }
+            Message::AppendRejected {
+                term: term,
+                prev_log_index,
+                conflict_index,
+                ..
+            } => {
+                let text = match conflict_index < prev_log_index {
+                    true => say!("raft.message.differ", slot = *prev_log_index),
+                    false => say!("message.outdated", term = *term),
+                };
+                label(
+                    text,
+                    SemanticColor::No,
+                    Some(REPLICATE),
+                    vec![term_field(*term), index_field(*conflict_index)],
+                )
+            }
+            Message::InstallSnapshot {
+                term: term,
+                snapshot,
+                ..
             } => {
                 let text = say!("log.message.install", end = snapshot.end);
                 label(
                     text,
-                    Tone::Accent,
+                    SemanticColor::Accent,
                     Some(REPLICATE),
-                    vec![term(*t), ends(snapshot.end)],
+                    vec![term_field(*term), index_field(snapshot.end)],
                 )
             }
-            Message::TimeoutNow { term: t } => label(
+            Message::TimeoutNow { term: term } => label(
                 say!("raft.message.take_over"),
-                Tone::Wait,
+                SemanticColor::Wait,
                 Some(ELECT),
-                vec![term(*t)],
+                vec![term_field(*term)],
             ),
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
-        match (message, *question) {
+    fn vote_in(&self, message: &Message, subject: &RaftVote) -> Option<bool> {
+        match (message, *subject) {
             (
-                Message::Vote {
-                    of, trial, granted, ..
+                Message::RequestVoteResponse {
+                    request_term,
+                    pre_vote,
+                    vote_granted,
+                    ..
                 },
-                Question::Votes { term, trial: asked },
-            ) => (*of == term && *trial == asked).then_some(*granted),
-            (Message::Appended { matched, .. }, Question::Copies(slot)) => {
-                (*matched > slot).then_some(true)
+                RaftVote::Election {
+                    term,
+                    pre_vote: is_pre_vote,
+                },
+            ) => (*request_term == term && *pre_vote == is_pre_vote).then_some(*vote_granted),
+            (Message::AppendAccepted { match_index, .. }, RaftVote::Replication(slot)) => {
+                (*match_index > slot).then_some(true)
             }
             _ => None,
         }
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
             Timer::Election => say!("raft.timer.election"),
             Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::Quorum => say!("raft.timer.quorum"),
-            Timer::Loyalty => say!("raft.timer.loyalty"),
-            Timer::HandOver => say!("raft.timer.hand_over"),
+            Timer::CheckQuorum => say!("raft.timer.quorum"),
+            Timer::LeaderContact => say!("raft.timer.loyalty"),
+            Timer::LeadershipTransfer => say!("raft.timer.hand_over"),
         }
     }
 
-    fn election(&self, timer: Timer) -> Option<Micros> {
-        (timer == Timer::Election).then(|| self.0.longest_election())
+    fn max_election_timeout(&self, timer: Timer) -> Option<Micros> {
+        (timer == Timer::Election).then(|| self.0.max_election_timeout())
     }
 
     /// Offers leadership transfers and membership changes on the leader.
-    fn orders(
+    fn admin_commands(
         &self,
         me: NodeId,
         durable: &Durable,
         volatile: &Volatile,
         up: NodeSet,
-    ) -> Vec<Order> {
+    ) -> Vec<AdminCommand> {
         /// The maximum number of commands of each kind to offer.
-        const ORDERS_MAX: usize = 8;
+        const MAX_COMMANDS: usize = 8;
         if !matches!(volatile.role, Role::Leader(_)) {
             return Vec::new();
         }
         let members = durable.log.members();
         let voters = members.all_voters();
-        let outside = NodeSet::all(self.0.nodes).difference(members.everyone());
-        let mut orders = Vec::new();
-        let mut offer = |nodes: NodeSet, order: fn(NodeId) -> Order| {
-            orders.extend(nodes.iter().take(ORDERS_MAX).map(order));
+        let non_members = NodeSet::all(self.0.nodes).difference(members.all_members());
+        let mut commands = Vec::new();
+        let mut offer = |nodes: NodeSet, command: fn(NodeId) -> AdminCommand| {
+            commands.extend(nodes.iter().take(MAX_COMMANDS).map(command));
         };
-        offer(voters.without(me), Order::HandOver);
-        offer(outside.union(members.learners), Order::AddVoter);
-        offer(outside, Order::AddLearner);
+        offer(voters.without(me), AdminCommand::TransferLeadership);
+        offer(non_members.union(members.learners), AdminCommand::AddVoter);
+        offer(non_members, AdminCommand::AddLearner);
         if voters.len() > 1 {
-            offer(voters, Order::Remove);
+            offer(voters, AdminCommand::Remove);
         }
-        offer(members.learners, Order::Remove);
+        offer(members.learners, AdminCommand::Remove);
         if !up.is_empty() && up != voters {
-            orders.push(Order::Voters(up));
+            commands.push(AdminCommand::SetVoters(up));
         }
-        orders
+        commands
     }
 }
 
 /// Counts the replicas of the leader's first uncommitted entry of its own term, if there is one.
-fn copies(
+fn replication_count(
     me: NodeId,
     durable: &Durable,
     volatile: &Volatile,
     leader: &Leader,
-) -> Option<Count<Question>> {
-    let slot = volatile.commit.max(leader.begins);
-    let held = durable.log.get(slot)?;
-    let yes = copied_by(me, slot, leader.peers.iter().map(|peer| peer.matched));
-    let what = say!("log.counts.copies", what = entry(held), slot = slot + 1);
-    let question = Question::Copies(slot);
-    let answers = (yes, NodeSet::EMPTY);
-    let mut count = count(
-        question,
-        what,
+) -> Option<VoteCount<RaftVote>> {
+    let slot = volatile.commit_index.max(leader.term_start);
+    let log_entry = durable.log.get(slot)?;
+    let yes = replicas_of(
+        me,
+        slot,
+        leader.progress.iter().map(|progress| progress.match_index),
+    );
+    let title = say!(
+        "log.counts.copies",
+        what = entry_label(log_entry),
+        slot = slot + 1
+    );
+    let subject = RaftVote::Replication(slot);
+    let votes = (yes, NodeSet::EMPTY);
+    let mut count = vote_count(
+        subject,
+        title,
         REPLICATE,
-        durable.term,
-        answers,
+        durable.current_term,
+        votes,
         durable.log.members(),
     );
-    count.request = held.decree.request;
+    count.request = log_entry.decree.request;
     Some(count)
 }
 
 /// Builds a vote count. In a joint configuration, it shows the voter set that lacks more votes.
-fn count(
-    question: Question,
-    what: Say,
+fn vote_count(
+    subject: RaftVote,
+    title: LocalizedMsg,
     phase: usize,
     term: u32,
     (yes, no): (NodeSet, NodeSet),
-    members: &Members,
-) -> Count<Question> {
+    members: &Membership,
+) -> VoteCount<RaftVote> {
     let missing = |set: NodeSet| majority(set.len()).saturating_sub(yes.intersection(set).len());
-    let joint = members.is_joint() && missing(members.joining) > missing(members.voters);
-    let voters = if joint {
-        members.joining
+    let use_new_voters =
+        members.is_joint() && missing(members.new_voters) > missing(members.voters);
+    let voters = if use_new_voters {
+        members.new_voters
     } else {
         members.voters
     };
-    Count {
-        question,
-        what,
+    VoteCount {
+        subject,
+        title,
         phase,
-        age: term.into(),
+        term: term.into(),
         request: None,
         yes: yes.intersection(voters),
         no: no.intersection(voters),
         members: voters,
-        need: majority(voters.len()),
-        heavy: None,
+        quorum_size: majority(voters.len()),
+        weighted_voter: None,
     }
 }
 
 /// Returns the display text of an entry.
-fn entry(entry: &Entry) -> Say {
+fn entry_label(entry: &Entry) -> LocalizedMsg {
     match (&entry.extra, entry.decree.command) {
-        (Some(members), _) => set_of(members),
-        (None, Command::Nothing) => say!("raft.entry.blank", term = entry.term),
+        (Some(members), _) => membership_label(members),
+        (None, Command::Noop) => say!("raft.entry.blank", term = entry.term),
         (None, command) => say!("plain.command", what = command),
     }
 }
 
-fn in_term(term: u32) -> Say {
+fn term_label(term: u32) -> LocalizedMsg {
     say!("log.term", term = term)
 }
 
-fn entry_field((slot, held): (Slot, &Entry)) -> Field {
-    Field {
+fn entry_field((slot, log_entry): (Slot, &Entry)) -> InspectorField {
+    InspectorField {
         name: say!(
             "field.log.entry",
             slot = slot + 1,
-            attempt = in_term(held.term)
+            attempt = term_label(log_entry.term)
         ),
-        value: entry(held),
+        value: entry_label(log_entry),
     }
 }
 
 /// Returns the display text of a configuration.
-fn set_of(members: &Members) -> Say {
+fn membership_label(members: &Membership) -> LocalizedMsg {
     let (voters, learners) = (members.voters, members.learners);
     if members.is_joint() {
-        say!("raft.members.joint", old = voters, new = members.joining)
+        say!("raft.members.joint", old = voters, new = members.new_voters)
     } else if learners.is_empty() {
         say!("raft.members.voters", voters = voters)
     } else {
@@ -397,39 +463,46 @@ fn set_of(members: &Members) -> Say {
 }
 
 /// Returns the inspector rows of a node.
-fn fields(durable: &Durable, volatile: &Volatile) -> Vec<Field> {
+fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
     let log = &durable.log;
-    let mut fields = vec![number(say!("field.term"), durable.term)];
+    let mut fields = vec![number_field(say!("field.term"), durable.current_term)];
     fields.extend(
         durable
             .voted_for
-            .map(|node| who(say!("raft.field.voted_for"), node)),
+            .map(|node| node_field(say!("raft.field.voted_for"), node)),
     );
     if let Role::Leader(leader) = &volatile.role {
         fields.extend(
             leader
-                .hands_to
-                .map(|node| who(say!("raft.field.hands_to"), node)),
+                .transferee
+                .map(|node| node_field(say!("raft.field.hands_to"), node)),
         );
-        fields.extend(leader.goal.as_deref().map(|goal| Field {
+        fields.extend(leader.target_members.as_deref().map(|goal| InspectorField {
             name: say!("raft.field.goal"),
-            value: set_of(goal),
+            value: membership_label(goal),
         }));
-        if !leader.reads.is_empty() {
-            fields.push(number(say!("raft.field.reads"), leader.reads.len() as u32));
+        if !leader.pending_reads.is_empty() {
+            fields.push(number_field(
+                say!("raft.field.reads"),
+                leader.pending_reads.len() as u32,
+            ));
         }
     } else {
-        fields.extend(volatile.leader.map(|node| who(say!("field.primary"), node)));
+        fields.extend(
+            volatile
+                .leader
+                .map(|node| node_field(say!("field.primary"), node)),
+        );
     }
-    if volatile.loyal {
-        fields.push(Field {
+    if volatile.has_recent_leader {
+        fields.push(InspectorField {
             name: say!("raft.field.loyal"),
             value: say!("raft.yes"),
         });
     }
-    fields.push(Field {
+    fields.push(InspectorField {
         name: say!("raft.field.members"),
-        value: set_of(log.members()),
+        value: membership_label(log.members()),
     });
     fields
 }

@@ -5,25 +5,25 @@ use std::ops::Deref;
 use quorate_core::ids::NodeId;
 
 use super::Raft;
-use super::membership::Members;
+use super::membership::Membership;
 use crate::common::log;
 use crate::{Outbox, Slot};
 
 /// The new configuration, if the entry is a configuration change.
-type Named = Option<Box<Members>>;
-pub type Entry = log::Entry<Named>;
-pub type Snapshot = log::Snapshot<Named>;
+type ConfigChange = Option<Box<Membership>>;
+pub type Entry = log::Entry<ConfigChange>;
+pub type Snapshot = log::Snapshot<ConfigChange>;
 
 /// One node's log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Log {
-    log: log::Log<Named>,
+    log: log::Log<ConfigChange>,
     /// The latest configuration in the log, and the slot after its entry.
-    members: (Members, Slot),
+    members: (Membership, Slot),
 }
 
 impl Deref for Log {
-    type Target = log::Log<Named>;
+    type Target = log::Log<ConfigChange>;
 
     fn deref(&self) -> &Self::Target {
         &self.log
@@ -31,15 +31,15 @@ impl Deref for Log {
 }
 
 impl Log {
-    pub fn new(sessions: bool, members: Members) -> Log {
+    pub fn new(sessions: bool, members: Membership) -> Log {
         Log {
-            log: log::Log::with(sessions, Some(Box::new(members))),
+            log: log::Log::new(sessions, Some(Box::new(members))),
             members: (members, 0),
         }
     }
 
     /// Returns the latest configuration, which takes effect even before it is committed.
-    pub fn members(&self) -> &Members {
+    pub fn members(&self) -> &Membership {
         &self.members.0
     }
 
@@ -52,40 +52,43 @@ impl Log {
     ///
     /// This includes a voter whose removal is not known to be committed, because it may be the only
     /// node that can complete the change (dissertation §4.2.2).
-    pub fn may_lead(&self, node: NodeId, commit: Slot) -> bool {
-        if self.members.0.votes(node) || self.members.1 <= commit {
-            return self.members.0.votes(node);
+    pub fn can_campaign(&self, node: NodeId, commit_index: Slot) -> bool {
+        if self.members.0.is_voter(node) || self.members.1 <= commit_index {
+            return self.members.0.is_voter(node);
         }
         // Check the last committed configuration and all later ones.
-        let known = (commit - self.base().end) as usize;
+        let committed_len = (commit_index - self.snapshot().end) as usize;
         let committed = self
-            .from(0)
-            .take(known)
+            .entries_from(0)
+            .take(committed_len)
             .filter_map(|entry| entry.extra.as_ref());
-        let committed = committed.last().or(self.base().extra.as_ref());
-        let mut after = self.from(commit).filter_map(|entry| entry.extra.as_ref());
-        committed.is_some_and(|members| members.votes(node)) || after.any(|m| m.votes(node))
+        let committed = committed.last().or(self.snapshot().extra.as_ref());
+        let mut uncommitted = self
+            .entries_from(commit_index)
+            .filter_map(|entry| entry.extra.as_ref());
+        committed.is_some_and(|members| members.is_voter(node))
+            || uncommitted.any(|m| m.is_voter(node))
     }
 
     pub fn push(&mut self, entry: Entry) {
-        let named = entry.extra.as_deref().copied();
+        let change = entry.extra.as_deref().copied();
         self.log.push(entry);
-        if let Some(members) = named {
+        if let Some(members) = change {
             self.members = (members, self.end());
         }
     }
 
-    /// Removes the entries at or after `from`, reverting to an earlier configuration if necessary.
+    /// Removes the entries at or after `entries_from`, reverting to an earlier configuration if necessary.
     pub fn truncate(&mut self, from: Slot, out: &mut Outbox<Raft>) {
         self.log.truncate(from, out);
         if self.members.1 > from {
-            self.find_members();
+            self.recompute_members();
         }
     }
 
-    /// Compacts the log once it holds at least `most` committed entries.
-    pub fn keep_short(&mut self, commit: Slot, most: Slot, out: &mut Outbox<Raft>) {
-        self.log.keep_short(commit, most, out);
+    /// Compacts the log once it holds at least `threshold` committed entries.
+    pub fn maybe_compact(&mut self, commit_index: Slot, threshold: Slot, out: &mut Outbox<Raft>) {
+        self.log.maybe_compact(commit_index, threshold, out);
         debug_assert!(
             self.members.1 <= self.end(),
             "the configuration entry is within the log"
@@ -93,17 +96,17 @@ impl Log {
     }
 
     /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
-    pub fn install(&mut self, snapshot: &Snapshot) {
-        self.log.install(snapshot);
-        self.find_members();
+    pub fn install_snapshot(&mut self, snapshot: &Snapshot) {
+        self.log.install_snapshot(snapshot);
+        self.recompute_members();
     }
 
-    fn find_members(&mut self) {
-        let base = self.base();
-        let first = (base.extra.as_deref(), base.end);
-        let entries = (base.end + 1..).zip(self.from(0));
-        let named = entries.filter_map(|(end, entry)| Some((Some(entry.extra.as_deref()?), end)));
-        let (members, end) = named.last().unwrap_or(first);
+    fn recompute_members(&mut self) {
+        let snapshot = self.snapshot();
+        let first = (snapshot.extra.as_deref(), snapshot.end);
+        let entries = (snapshot.end + 1..).zip(self.entries_from(0));
+        let changes = entries.filter_map(|(end, entry)| Some((Some(entry.extra.as_deref()?), end)));
+        let (members, end) = changes.last().unwrap_or(first);
         self.members = (
             *members.expect("the snapshot always has a configuration"),
             end,

@@ -1,217 +1,227 @@
 //! Cluster configurations and membership changes (dissertation chapter 4).
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Order};
+use quorate_core::op::{AdminCommand, Command, LogCommand};
 
-use super::{Change, Config, Raft, Role, Turn};
+use super::{Config, Raft, ReconfigMode, Role, StepContext};
 use crate::common::quorum::majority;
 
 /// A cluster configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Members {
+pub struct Membership {
     pub voters: NodeSet,
     /// In a joint configuration, the new voters (C_new), while `voters` is C_old. Otherwise empty.
-    pub joining: NodeSet,
+    pub new_voters: NodeSet,
     /// Non-voting members, which receive the log but do not count toward quorums.
     pub learners: NodeSet,
 }
 
-impl Members {
-    pub fn initial(config: &Config) -> Members {
+impl Membership {
+    pub fn initial(config: &Config) -> Membership {
         let all = NodeSet::all(config.nodes);
-        Members {
+        Membership {
             voters: NodeSet::all(config.voters),
-            joining: NodeSet::EMPTY,
+            new_voters: NodeSet::EMPTY,
             learners: all.difference(NodeSet::all(config.nodes - config.learners)),
         }
     }
 
     pub fn is_joint(&self) -> bool {
-        !self.joining.is_empty()
+        !self.new_voters.is_empty()
     }
 
-    pub fn votes(&self, node: NodeId) -> bool {
+    pub fn is_voter(&self, node: NodeId) -> bool {
         self.all_voters().contains(node)
     }
 
     pub fn all_voters(&self) -> NodeSet {
-        self.voters.union(self.joining)
+        self.voters.union(self.new_voters)
     }
 
     /// Returns all nodes that receive the log.
-    pub fn everyone(&self) -> NodeSet {
+    pub fn all_members(&self) -> NodeSet {
         self.all_voters().union(self.learners)
     }
 
     /// Returns whether `yes` contains a majority of the voters, and of the new voters if joint.
-    pub fn quorum(&self, yes: NodeSet) -> bool {
-        let enough = |voters: NodeSet| yes.intersection(voters).len() >= majority(voters.len());
-        enough(self.voters) && (self.joining.is_empty() || enough(self.joining))
+    pub fn is_quorum(&self, yes: NodeSet) -> bool {
+        let has_majority =
+            |voters: NodeSet| yes.intersection(voters).len() >= majority(voters.len());
+        has_majority(self.voters) && (self.new_voters.is_empty() || has_majority(self.new_voters))
     }
 
     /// Returns an identifier for this configuration: a bitmap if it consists of voters only and
     /// they fit, and otherwise an FNV-1a hash.
-    fn mark(&self) -> u32 {
-        if let Some(mark) = Command::mark_of_voters(self.voters)
-            && self.everyone() == self.voters
+    fn fingerprint(&self) -> u32 {
+        if let Some(fingerprint) = Command::encode_voters(self.voters)
+            && self.all_members() == self.voters
         {
-            return mark;
+            return fingerprint;
         }
-        let sets = [self.voters, self.joining, self.learners];
+        let sets = [self.voters, self.new_voters, self.learners];
         let sets = sets.into_iter();
         let nodes = sets.flat_map(|set| set.iter().map(|node| node.0).chain([255]));
-        let mixed = nodes.fold(0x811c_9dc5, |mark: u32, byte| {
-            (mark ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+        let hash = nodes.fold(0x811c_9dc5, |fingerprint: u32, byte| {
+            (fingerprint ^ u32::from(byte)).wrapping_mul(0x0100_0193)
         });
-        mixed & !Command::VOTERS
+        hash & !Command::VOTER_MASK_FLAG
     }
 
     /// Returns the log command that represents this configuration.
-    pub fn decree(&self) -> Decree {
-        Decree {
+    pub fn to_command(&self) -> LogCommand {
+        LogCommand {
             request: None,
-            command: Command::Members { mark: self.mark() },
+            command: Command::Reconfigure {
+                config_tag: self.fingerprint(),
+            },
         }
     }
 
-    /// Returns the next configuration on the way to `goal`, or `None` while new voters are still
+    /// Returns the next configuration on the way to `target_members`, or `None` while new voters are still
     /// catching up. A new voter first joins as a learner, so that quorums never wait for an empty
     /// log.
-    fn towards(
+    fn next_step_toward(
         &self,
-        goal: &Members,
+        target: &Membership,
         caught_up: NodeSet,
-        change: Change,
+        mode: ReconfigMode,
         me: NodeId,
-    ) -> Option<Members> {
-        let newcomers = goal.voters.difference(self.voters);
-        let strangers = newcomers.union(goal.learners).difference(self.everyone());
-        if !strangers.is_empty() {
-            let learners = self.learners.union(strangers);
-            return Some(Members { learners, ..*self });
+    ) -> Option<Membership> {
+        let added_voters = target.voters.difference(self.voters);
+        let non_members = added_voters
+            .union(target.learners)
+            .difference(self.all_members());
+        if !non_members.is_empty() {
+            let learners = self.learners.union(non_members);
+            return Some(Membership { learners, ..*self });
         }
-        if self.voters == goal.voters {
-            return Some(*goal);
+        if self.voters == target.voters {
+            return Some(*target);
         }
-        if change == Change::Joint {
-            let ready = newcomers.difference(caught_up).is_empty();
-            return ready.then_some(Members {
-                joining: goal.voters,
+        if mode == ReconfigMode::Joint {
+            let ready = added_voters.difference(caught_up).is_empty();
+            return ready.then_some(Membership {
+                new_voters: target.voters,
                 ..*self
             });
         }
-        if !newcomers.is_empty() {
-            let node = newcomers.intersection(caught_up).iter().next()?;
-            return Some(Members {
+        if !added_voters.is_empty() {
+            let node = added_voters.intersection(caught_up).iter().next()?;
+            return Some(Membership {
                 voters: self.voters.with(node),
                 learners: self.learners.without(node),
                 ..*self
             });
         }
         // Remove the leader last.
-        let leaving = self.voters.difference(goal.voters);
+        let leaving = self.voters.difference(target.voters);
         let node = leaving.without(me).iter().next().unwrap_or(me);
-        Some(Members {
+        Some(Membership {
             voters: self.voters.without(node),
             ..*self
         })
     }
 
     /// Returns the configuration that follows this joint configuration.
-    fn settled(&self) -> Members {
-        Members {
-            voters: self.joining,
-            joining: NodeSet::EMPTY,
-            learners: self.learners.difference(self.joining),
+    fn leave_joint(&self) -> Membership {
+        Membership {
+            voters: self.new_voters,
+            new_voters: NodeSet::EMPTY,
+            learners: self.learners.difference(self.new_voters),
         }
     }
 
     /// Returns the configuration that an admin command asks for.
-    fn ordered(&self, order: Order) -> Members {
+    fn with_command(&self, command: AdminCommand) -> Membership {
         let (mut voters, mut learners) = (self.voters, self.learners);
-        match order {
-            Order::AddLearner(node) if !voters.contains(node) => {
+        match command {
+            AdminCommand::AddLearner(node) if !voters.contains(node) => {
                 learners.insert(node);
             }
-            Order::AddVoter(node) => {
+            AdminCommand::AddVoter(node) => {
                 voters.insert(node);
             }
-            Order::Remove(node) => {
+            AdminCommand::Remove(node) => {
                 voters.remove(node);
                 learners.remove(node);
             }
-            Order::Voters(set) => voters = set,
-            Order::AddLearner(_) | Order::HandOver(_) => {}
+            AdminCommand::SetVoters(set) => voters = set,
+            AdminCommand::AddLearner(_) | AdminCommand::TransferLeadership(_) => {}
         }
-        Members {
+        Membership {
             voters,
-            joining: NodeSet::EMPTY,
+            new_voters: NodeSet::EMPTY,
             learners: learners.difference(voters),
         }
     }
 }
 
-impl Turn<'_, Raft> {
+impl StepContext<'_, Raft> {
     /// Sets the leader's target configuration. It replaces any previous target and is lost when the
     /// leader changes.
-    pub(super) fn on_change_of_members(&mut self, order: Order) {
+    pub(super) fn on_membership_change(&mut self, command: AdminCommand) {
         let members = *self.durable.log.members();
-        let now = if members.is_joint() {
-            members.settled()
+        let current = if members.is_joint() {
+            members.leave_joint()
         } else {
             members
         };
-        let goal = now.ordered(order);
+        let target = current.with_command(command);
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        if goal.voters.is_empty() {
+        if target.voters.is_empty() {
             return; // a cluster needs at least one voter
         }
-        leader.goal = (goal != now).then(|| Box::new(goal));
-        self.pursue_goal();
+        leader.target_members = (target != current).then(|| Box::new(target));
+        self.advance_membership_change();
     }
 
     /// Appends the next configuration toward the target, once the previous one is committed.
-    pub(super) fn pursue_goal(&mut self) {
+    pub(super) fn advance_membership_change(&mut self) {
         let log = &self.durable.log;
         let members = *log.members();
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        if log.members_end() > self.volatile.commit {
+        if log.members_end() > self.volatile.commit_index {
             return; // only one change may be uncommitted
         }
         if members.is_joint() {
-            return self.change_to(members.settled());
+            return self.propose_membership(members.leave_joint());
         }
         // Until it commits an entry of its own term, a leader cannot rule out an uncommitted change
         // by an earlier leader. The dissertation originally omitted this rule.
-        let knows = self.volatile.commit > leader.begins;
-        if !knows && !self.config.0.broken.change_uncommitted {
+        let has_committed_in_term = self.volatile.commit_index > leader.term_start;
+        if !has_committed_in_term && !self.config.0.disabled.early_reconfig {
             return;
         }
-        let Some(goal) = leader.goal.as_deref().copied() else {
+        let Some(target) = leader.target_members.as_deref().copied() else {
             return;
         };
-        if goal == members {
-            leader.goal = None;
+        if target == members {
+            leader.target_members = None;
             return;
         }
-        let commit = self.volatile.commit;
+        let commit_index = self.volatile.commit_index;
         let caught_up = |node: &NodeId| {
-            let peer = leader.peers[node.index()];
-            peer.sure && peer.matched >= commit
+            let progress = leader.progress[node.index()];
+            progress.is_replicating && progress.match_index >= commit_index
         };
-        let learning = members.learners.iter().filter(caught_up).collect();
-        if let Some(next) = members.towards(&goal, learning, self.config.0.change, self.me) {
-            self.change_to(next);
+        let ready_learners = members.learners.iter().filter(caught_up).collect();
+        if let Some(next) = members.next_step_toward(
+            &target,
+            ready_learners,
+            self.config.0.reconfig_mode,
+            self.me,
+        ) {
+            self.propose_membership(next);
         }
     }
 
     /// Appends and replicates a configuration. It takes effect immediately, but can be overwritten
     /// until it is committed.
-    fn change_to(&mut self, members: Members) {
+    fn propose_membership(&mut self, members: Membership) {
         debug_assert!(
             !members.voters.is_empty(),
             "a cluster needs at least one voter"
@@ -221,8 +231,8 @@ impl Turn<'_, Raft> {
             *self.durable.log.members(),
             "the configuration must change"
         );
-        self.append(members.decree(), Some(Box::new(members)));
-        self.spread();
-        self.commit_what_a_quorum_has();
+        self.append_as_leader(members.to_command(), Some(Box::new(members)));
+        self.broadcast_append();
+        self.advance_commit_index();
     }
 }

@@ -5,7 +5,7 @@
 //! # Algorithm
 //!
 //! - **Leader election** (§5.2). A follower whose election timer fires starts a new term and sends
-//!   `AskVote`. Each node casts one durable vote per term, and only for a candidate whose log is at
+//!   `RequestVote`. Each node casts one durable vote per term, and only for a candidate whose log is at
 //!   least as up to date as its own (§5.4.1).
 //! - **Log replication** (§5.3). The leader sends each follower the entries after their common
 //!   prefix, backing up until the consistency check passes. Conflicting entries are overwritten.
@@ -16,7 +16,7 @@
 //! [`Config`] selects these extensions from the dissertation: PreVote (§9.6), CheckQuorum (§6.2),
 //! leader stickiness (§4.2.3), ReadIndex and lease reads (§6.4), and single-server (§4.1) or joint
 //! consensus (§4.3) membership changes. Leadership transfer (§3.10), snapshots (chapter 5) and
-//! learners are always available. [`Broken`] disables individual safety rules.
+//! learners are always available. [`DisabledRules`] disables individual safety rules.
 //!
 //! # Quorum rule
 //!
@@ -50,14 +50,14 @@ pub mod replication;
 pub mod state;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, Order, RequestId};
+use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 
-use crate::{Capabilities, Held, Input, Outbox, Protocol, Slot, State, Turn};
-pub use config::{Broken, Change, Config, Reads, Timers, build};
-use config::{ELECTION_MIN, HEARTBEAT};
+use crate::{Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
+pub use config::{Config, DisabledRules, ElectionTimers, ReadMode, ReconfigMode, build};
+use config::{HEARTBEAT_PERCENT, MIN_ELECTION_PERCENT};
 use log::{Entry, Log, Snapshot};
-use membership::Members;
-pub use state::{Ballot, Durable, Leader, Peer, Role, Volatile, WaitingRead};
+use membership::Membership;
+pub use state::{Durable, FollowerProgress, Leader, PendingRead, Role, Volatile, VoteTally};
 
 /// The Raft protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -65,13 +65,13 @@ pub struct Raft(pub Config);
 
 /// The reason for a vote request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Why {
+pub enum VoteReason {
     /// A PreVote, which checks whether the node could win without starting a term.
-    Trial,
+    PreVote,
     /// A regular election after an election timeout.
-    Silence,
+    ElectionTimeout,
     /// An election requested by the leader through `TimeoutNow`. It overrides leader stickiness.
-    HandedOver,
+    LeadershipTransfer,
 }
 
 /// The Raft RPCs and their responses.
@@ -80,43 +80,43 @@ pub enum Why {
 /// leadership for ReadIndex and lease reads.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    AskVote {
+    RequestVote {
         term: u32,
-        end: Slot,
-        last_term: u32,
-        why: Why,
+        last_log_index: Slot,
+        last_log_term: u32,
+        reason: VoteReason,
     },
-    Vote {
+    RequestVoteResponse {
         term: u32,
         /// The term of the request. For a PreVote, this is the term that the candidate would start.
-        of: u32,
-        trial: bool,
-        granted: bool,
+        request_term: u32,
+        pre_vote: bool,
+        vote_granted: bool,
     },
-    /// Replicates `entries` starting at slot `prev`. Without entries, it is a heartbeat.
-    Append {
+    /// Replicates `entries` starting at slot `prev_log_index`. Without entries, it is a heartbeat.
+    AppendEntries {
         term: u32,
-        prev: Slot,
-        prev_term: u32,
+        prev_log_index: Slot,
+        prev_log_term: u32,
         entries: Vec<Entry>,
-        commit: Slot,
+        leader_commit: Slot,
         round: u32,
     },
-    /// The follower's log matches the leader's in all slots below `matched`.
-    Appended {
+    /// The follower's log matches the leader's in all slots below `match_index`.
+    AppendAccepted {
         term: u32,
-        matched: Slot,
+        match_index: Slot,
         round: u32,
     },
-    /// The consistency check at `prev` failed, or the leader's term is stale. `hint` is the slot
+    /// The consistency check at `prev_log_index` failed, or the leader's term is stale. `conflict_index` is the slot
     /// from which the leader should retry.
-    Rejected {
+    AppendRejected {
         term: u32,
-        prev: Slot,
-        hint: Slot,
+        prev_log_index: Slot,
+        conflict_index: Slot,
         round: u32,
     },
-    Install {
+    InstallSnapshot {
         term: u32,
         snapshot: Box<Snapshot>,
         round: u32,
@@ -130,11 +130,11 @@ pub enum Timer {
     Election,
     Heartbeat,
     /// The leader checks that a quorum has been active recently.
-    Quorum,
+    CheckQuorum,
     /// The minimum election timeout has passed since the last message from the leader.
-    Loyalty,
+    LeaderContact,
     /// The leader aborts a leadership transfer that has not completed.
-    HandOver,
+    LeadershipTransfer,
 }
 
 impl Protocol for Raft {
@@ -150,16 +150,16 @@ impl Protocol for Raft {
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             // Only lease reads depend on clocks.
-            time_unit: (self.0.reads == Reads::Lease).then(|| self.0.lease_unit()),
+            time_unit: (self.0.read_mode == ReadMode::Lease).then(|| self.0.lease_unit()),
             ..Capabilities::default()
         }
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable {
-            term: 0,
+            current_term: 0,
             voted_for: None,
-            log: Log::new(self.0.sessions, Members::initial(&self.0)),
+            log: Log::new(self.0.sessions, Membership::initial(&self.0)),
         }
     }
 
@@ -167,145 +167,157 @@ impl Protocol for Raft {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if again && self.0.broken.forget_vote {
+        if is_restart && self.0.disabled.forget_vote {
             durable.voted_for = None;
         }
         // The node may have acknowledged the leader just before crashing, and the leader's lease
         // depends on that.
-        let loyal = again && self.0.loyal_voters();
-        if loyal {
-            out.set_timer(Timer::Loyalty, self.0.after(ELECTION_MIN));
+        let has_recent_leader = is_restart && self.0.has_leader_stickiness();
+        if has_recent_leader {
+            out.set_timer(
+                Timer::LeaderContact,
+                self.0.fixed_timeout(MIN_ELECTION_PERCENT),
+            );
         }
-        if durable.log.may_lead(me, durable.log.base().end) {
-            out.set_timer(Timer::Election, self.0.election_wait(me));
+        if durable.log.can_campaign(me, durable.log.snapshot().end) {
+            out.set_timer(Timer::Election, self.0.election_timeout(me));
         }
         Volatile {
             role: Role::Follower,
             leader: None,
-            commit: durable.log.base().end,
-            latest: durable.log.base().store.clone(),
-            loyal,
+            commit_index: durable.log.snapshot().end,
+            state_machine: durable.log.snapshot().state_machine.clone(),
+            has_recent_leader,
         }
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Timeout(Timer::Election) => turn.on_election_due(),
-            Input::Timeout(Timer::Heartbeat) => turn.on_heartbeat_due(),
-            Input::Timeout(Timer::Quorum) => turn.on_quorum_check(),
-            Input::Timeout(Timer::Loyalty) => turn.volatile.loyal = false,
-            Input::Timeout(Timer::HandOver) => turn.on_hand_over_late(),
-            Input::Order(order) => turn.on_order(order),
-            Input::Message { from, message } => turn.on_message(from, message),
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Timeout(Timer::Election) => cx.on_election_timeout(),
+            Input::Timeout(Timer::Heartbeat) => cx.send_heartbeats(),
+            Input::Timeout(Timer::CheckQuorum) => cx.on_check_quorum(),
+            Input::Timeout(Timer::LeaderContact) => cx.volatile.has_recent_leader = false,
+            Input::Timeout(Timer::LeadershipTransfer) => cx.abort_transfer(),
+            Input::Admin(command) => cx.on_admin_command(command),
+            Input::Message { from, message } => cx.on_message(from, message),
         }
         debug_assert!(
-            turn.volatile.commit <= turn.durable.log.end(),
+            cx.volatile.commit_index <= cx.durable.log.end(),
             "the commit index is within the log"
         );
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let members = Members::initial(&self.0);
-        let rest = members.voters.difference(keepers);
-        members.quorum(rest).then_some(rest)
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let members = Membership::initial(&self.0);
+        let rest = members.voters.difference(holders);
+        members.is_quorum(rest).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        Members::initial(&self.0).quorum(group)
+        Membership::initial(&self.0).is_quorum(group)
     }
 
-    fn stored(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
-        volatile.latest.value(key)
+    fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
+        volatile.state_machine.value(key)
     }
 }
 
-impl Turn<'_, Raft> {
+impl StepContext<'_, Raft> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::AskVote {
+            Message::RequestVote {
                 term,
-                end,
-                last_term,
-                why,
-            } => self.on_ask_vote(from, term, (last_term, end), why),
-            Message::Vote {
+                last_log_index,
+                last_log_term,
+                reason,
+            } => self.on_request_vote(from, term, (last_log_term, last_log_index), reason),
+            Message::RequestVoteResponse {
                 term,
-                of,
-                trial,
-                granted,
-            } => self.on_vote(from, term, of, trial, granted),
-            Message::Append {
+                request_term,
+                pre_vote,
+                vote_granted,
+            } => self.on_request_vote_response(from, term, request_term, pre_vote, vote_granted),
+            Message::AppendEntries {
                 term,
-                prev,
-                prev_term,
+                prev_log_index,
+                prev_log_term,
                 entries,
-                commit,
+                leader_commit,
                 round,
             } => {
-                if self.follow(from, term, prev, round) {
-                    self.on_append(from, (prev, prev_term), entries, commit, round);
+                if self.try_follow(from, term, prev_log_index, round) {
+                    self.on_append_entries(
+                        from,
+                        (prev_log_index, prev_log_term),
+                        entries,
+                        leader_commit,
+                        round,
+                    );
                 }
             }
-            Message::Install {
+            Message::InstallSnapshot {
                 term,
                 snapshot,
                 round,
             } => {
-                if self.follow(from, term, snapshot.end, round) {
-                    self.on_install(from, &snapshot, round);
+                if self.try_follow(from, term, snapshot.end, round) {
+                    self.on_install_snapshot(from, &snapshot, round);
                 }
             }
-            Message::Appended {
+            Message::AppendAccepted {
                 term,
-                matched,
+                match_index,
                 round,
                 ..
-            } => self.on_appended(from, term, matched, round),
-            Message::Rejected {
+            } => self.on_append_accepted(from, term, match_index, round),
+            Message::AppendRejected {
                 term,
-                prev,
-                hint,
+                prev_log_index,
+                conflict_index,
                 round,
-            } => self.on_rejected(from, term, prev, hint, round),
+            } => self.on_append_rejected(from, term, prev_log_index, conflict_index, round),
             Message::TimeoutNow { term } => self.on_timeout_now(term),
         }
     }
 
-    fn on_order(&mut self, order: Order) {
-        match order {
-            Order::HandOver(to) => self.on_hand_over(to),
-            Order::AddLearner(_) | Order::AddVoter(_) | Order::Remove(_) | Order::Voters(_) => {
-                self.on_change_of_members(order);
+    fn on_admin_command(&mut self, command: AdminCommand) {
+        match command {
+            AdminCommand::TransferLeadership(to) => self.transfer_leadership(to),
+            AdminCommand::AddLearner(_)
+            | AdminCommand::AddVoter(_)
+            | AdminCommand::Remove(_)
+            | AdminCommand::SetVoters(_) => {
+                self.on_membership_change(command);
             }
         }
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
-        if let (Command::Read { key }, Reads::Stale) = (command, self.config.0.reads) {
-            return self.answer_read(id, key);
+        if let (Command::Read { key }, ReadMode::Stale) = (command, self.config.0.read_mode) {
+            return self.respond_to_read(id, key);
         }
-        if let Some(response) = self.volatile.latest.answered(id) {
-            return self.out.answer(id, response);
+        if let Some(response) = self.volatile.state_machine.cached_response(id) {
+            return self.out.respond(id, response);
         }
-        if self.volatile.latest.is_past(id) {
+        if self.volatile.state_machine.is_superseded(id) {
             return; // the client has moved on to a later request
         }
-        match (command, self.config.0.reads) {
-            _ if !self.leads() => self.send_elsewhere(id),
-            (Command::Read { key }, Reads::Index | Reads::Lease) => self.read(id, key),
+        match (command, self.config.0.read_mode) {
+            _ if !self.is_leader() => self.redirect_to_leader(id),
+            (Command::Read { key }, ReadMode::ReadIndex | ReadMode::Lease) => self.read(id, key),
             _ => self.propose(id, command),
         }
     }

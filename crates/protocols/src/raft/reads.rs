@@ -9,57 +9,59 @@
 //! - **Stale reads** skip the check and are not linearizable.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Decree, Key, RequestId, Response};
+use quorate_core::op::{Key, LogCommand, RequestId, Response};
 
-use super::replication::Send;
-use super::{Leader, Raft, Reads, Role, Turn, WaitingRead};
+use super::replication::AppendReason;
+use super::{Leader, PendingRead, Raft, ReadMode, Role, StepContext};
 
 /// The number of rounds whose send times are kept. Older rounds cannot establish a lease.
-const ROUNDS_MAX: usize = 16;
+const MAX_ROUNDS: usize = 16;
 
 impl Leader {
     /// Starts a heartbeat round. Responses to subsequent messages confirm leadership as of `clock`.
     pub(super) fn begin_round(&mut self, clock: Micros) {
         self.round += 1;
-        self.rounds.push_back((self.round, clock));
-        if self.rounds.len() > ROUNDS_MAX {
-            self.rounds.pop_front();
+        self.round_times.push_back((self.round, clock));
+        if self.round_times.len() > MAX_ROUNDS {
+            self.round_times.pop_front();
         }
         debug_assert!(
-            self.rounds.len() <= ROUNDS_MAX,
+            self.round_times.len() <= MAX_ROUNDS,
             "the number of tracked rounds is bounded"
         );
     }
 
     /// Returns the nodes that have acknowledged `round` or a later one, including the leader.
-    fn answered(&self, round: u32, me: NodeId) -> NodeSet {
-        let peers = self.peers.iter().enumerate();
-        let answered = peers.filter(|(_, peer)| peer.round >= round);
-        let answered: NodeSet = answered.map(|(i, _)| NodeId(i as u8)).collect();
-        answered.with(me)
+    fn acked_by(&self, round: u32, me: NodeId) -> NodeSet {
+        let followers = self.progress.iter().enumerate();
+        let acked = followers.filter(|(_, progress)| progress.acked_round >= round);
+        let acked: NodeSet = acked.map(|(i, _)| NodeId(i as u8)).collect();
+        acked.with(me)
     }
 }
 
-impl Turn<'_, Raft> {
+impl StepContext<'_, Raft> {
     /// Serves a read under the lease if possible, and otherwise through ReadIndex.
     pub(super) fn read(&mut self, id: RequestId, key: Key) {
-        if self.may_answer_alone() {
-            return self.answer_read(id, key);
+        if self.has_valid_lease() {
+            return self.respond_to_read(id, key);
         }
         let Role::Leader(leader) = &mut self.volatile.role else {
             unreachable!("only a leader serves linearizable reads")
         };
-        if leader.reads.iter().any(|read| read.id == id) {
+        if leader.pending_reads.iter().any(|read| read.id == id) {
             return; // a retry of a pending read
         }
         // A client has one outstanding request, so this one supersedes any earlier one.
-        leader.reads.retain(|read| read.id.client != id.client);
-        let begins = leader.begins;
+        leader
+            .pending_reads
+            .retain(|read| read.id.client != id.client);
+        let term_start = leader.term_start;
         leader.begin_round(self.clock);
         let round = leader.round;
-        leader.reads.push(WaitingRead { id, key, round });
-        if begins == self.durable.log.end() {
-            self.append(Decree::GAP, None); // the initial no-op was skipped because a rule is disabled
+        leader.pending_reads.push(PendingRead { id, key, round });
+        if term_start == self.durable.log.end() {
+            self.append_as_leader(LogCommand::NOOP, None); // the initial no-op was skipped because a rule is disabled
         }
         for to in self
             .durable
@@ -69,73 +71,78 @@ impl Turn<'_, Raft> {
             .without(self.me)
             .iter()
         {
-            self.send_append(to, Send::News);
+            self.send_append(to, AppendReason::Replicate);
         }
-        self.answer_reads();
+        self.respond_to_ready_reads();
     }
 
     /// Answers the pending reads whose round a quorum has acknowledged.
-    pub(super) fn answer_reads(&mut self) {
+    pub(super) fn respond_to_ready_reads(&mut self) {
         let members = *self.durable.log.members();
-        let knows = self.knows_all_committed();
+        let is_caught_up = self.has_committed_in_term();
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        let confirmed = |round| members.quorum(leader.answered(round, self.me));
+        let confirmed = |round| members.is_quorum(leader.acked_by(round, self.me));
         // Rounds before the latest confirmed one can no longer extend the lease.
         if let Some(latest) = leader
-            .rounds
+            .round_times
             .iter()
             .rposition(|(round, _)| confirmed(*round))
         {
-            leader.rounds.drain(..latest);
+            leader.round_times.drain(..latest);
         }
-        if !knows || leader.reads.is_empty() {
+        if !is_caught_up || leader.pending_reads.is_empty() {
             return;
         }
-        let waiting = std::mem::take(&mut leader.reads);
-        let (ready, waiting): (Vec<_>, Vec<_>) = waiting
+        let pending = std::mem::take(&mut leader.pending_reads);
+        let (ready, pending): (Vec<_>, Vec<_>) = pending
             .into_iter()
-            .partition(|read| members.quorum(leader.answered(read.round, self.me)));
-        leader.reads = waiting;
+            .partition(|read| members.is_quorum(leader.acked_by(read.round, self.me)));
+        leader.pending_reads = pending;
         for read in ready {
-            self.answer_read(read.id, read.key);
+            self.respond_to_read(read.id, read.key);
         }
     }
 
-    pub(super) fn answer_read(&mut self, id: RequestId, key: Key) {
-        let value = self.volatile.latest.value(key);
-        self.out.answer(id, Response::Done { value });
+    pub(super) fn respond_to_read(&mut self, id: RequestId, key: Key) {
+        let value = self.volatile.state_machine.value(key);
+        self.out.respond(id, Response::Done { value });
     }
 
     /// Returns whether this node is a leader that has committed an entry in its term, and therefore
     /// knows of all earlier commits.
-    fn knows_all_committed(&self) -> bool {
+    fn has_committed_in_term(&self) -> bool {
         match &self.volatile.role {
-            Role::Leader(leader) => self.volatile.commit > leader.begins,
+            Role::Leader(leader) => self.volatile.commit_index > leader.term_start,
             _ => false,
         }
     }
 
     /// Returns whether, by this node's clock, no other leader can have been elected yet.
-    fn may_answer_alone(&self) -> bool {
+    fn has_valid_lease(&self) -> bool {
         let Role::Leader(leader) = &self.volatile.role else {
             return false;
         };
-        if self.config.0.reads != Reads::Lease || leader.lease_void || !self.knows_all_committed() {
+        if self.config.0.read_mode != ReadMode::Lease
+            || leader.lease_revoked
+            || !self.has_committed_in_term()
+        {
             return false;
         }
         let members = self.durable.log.members();
-        let confirmed = |round| members.quorum(leader.answered(round, self.me));
-        let mut rounds = leader.rounds.iter().rev();
-        let since = rounds.find(|(round, _)| confirmed(*round));
-        since.is_some_and(|(_, sent)| self.clock.minus(*sent) < self.config.0.lease())
+        let confirmed = |round| members.is_quorum(leader.acked_by(round, self.me));
+        let mut rounds = leader.round_times.iter().rev();
+        let last_confirmed = rounds.find(|(round, _)| confirmed(*round));
+        last_confirmed.is_some_and(|(_, sent_at)| {
+            self.clock.saturating_sub(*sent_at) < self.config.0.lease_duration()
+        })
     }
 
     /// Redirects a client to the leader, or responds with `Busy` if the leader is unknown.
-    pub(super) fn send_elsewhere(&mut self, id: RequestId) {
+    pub(super) fn redirect_to_leader(&mut self, id: RequestId) {
         let leader = self.volatile.leader.filter(|leader| *leader != self.me);
         self.out
-            .answer(id, leader.map_or(Response::Busy, Response::Redirect));
+            .respond(id, leader.map_or(Response::Busy, Response::Redirect));
     }
 }

@@ -1,155 +1,166 @@
-//! Log replication (§5.3): sending and handling `Append` messages and their responses.
+//! Log replication (§5.3): sending and handling `AppendEntries` messages and their responses.
 
 use quorate_core::ids::NodeId;
-use quorate_core::op::{Command, Decree, RequestId, Response};
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
 use super::log::Entry;
-use super::membership::Members;
-use super::{HEARTBEAT, Message, Raft, Reads, Role, Timer, Turn};
-use crate::{Note, Slot};
+use super::membership::Membership;
+use super::{HEARTBEAT_PERCENT, Message, Raft, ReadMode, Role, StepContext, Timer};
+use crate::{ProtocolEvent, Slot};
 
 /// The maximum number of entries per message.
-const BATCH: usize = 64;
+const MAX_ENTRIES_PER_MESSAGE: usize = 64;
 
 /// The leader rejects requests while this many entries are uncommitted.
-const OPEN_MAX: Slot = 192;
+const MAX_UNCOMMITTED: Slot = 192;
 
 /// The reason for sending to a follower.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Send {
+pub(super) enum AppendReason {
     /// There are entries to send, or a read round to confirm.
-    News,
+    Replicate,
     Heartbeat,
 }
 
-impl Turn<'_, Raft> {
+impl StepContext<'_, Raft> {
     /// Appends a client request to the leader's log and replicates it.
     pub(super) fn propose(&mut self, id: RequestId, command: Command) {
         let Role::Leader(leader) = &self.volatile.role else {
             unreachable!("only a leader proposes")
         };
-        let open = self.durable.log.end() - self.volatile.commit;
-        if leader.hands_to.is_some() || open >= OPEN_MAX {
-            return self.out.answer(id, Response::Busy);
+        let uncommitted = self.durable.log.end() - self.volatile.commit_index;
+        if leader.transferee.is_some() || uncommitted >= MAX_UNCOMMITTED {
+            return self.out.respond(id, Response::Busy);
         }
         // A retry of a pending request is answered when the original is committed.
         if self.durable.log.slot_of(id).is_none() {
             let request = Some(id);
-            self.append(Decree { request, command }, None);
-            self.spread();
-            self.commit_what_a_quorum_has();
+            self.append_as_leader(LogCommand { request, command }, None);
+            self.broadcast_append();
+            self.advance_commit_index();
         }
     }
 
     /// Appends an entry of the current term to the leader's log and persists it.
-    pub(super) fn append(&mut self, decree: Decree, members: Option<Box<Members>>) {
-        debug_assert!(self.leads(), "only a leader creates entries");
-        let term = self.durable.term;
+    pub(super) fn append_as_leader(
+        &mut self,
+        decree: LogCommand,
+        members: Option<Box<Membership>>,
+    ) {
+        debug_assert!(self.is_leader(), "only a leader creates entries");
+        let term = self.durable.current_term;
         let entry = Entry {
             term,
             decree,
             extra: members,
         };
-        self.write(entry);
+        self.push_entry(entry);
         self.out.persist();
     }
 
     /// Adds an entry to the log. The caller must persist it.
-    fn write(&mut self, entry: Entry) {
+    fn push_entry(&mut self, entry: Entry) {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         debug_assert!(
-            entry.term <= self.durable.term,
+            entry.term <= self.durable.current_term,
             "an entry's term never exceeds the current term"
         );
         self.durable.log.push(entry);
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 
     /// Sends new entries to all followers that are not being probed.
-    pub(super) fn spread(&mut self) {
+    pub(super) fn broadcast_append(&mut self) {
         for to in self
             .durable
             .log
             .members()
-            .everyone()
+            .all_members()
             .without(self.me)
             .iter()
         {
             let Role::Leader(leader) = &self.volatile.role else {
                 return;
             };
-            if leader.peers[to.index()].sure {
-                self.send_append(to, Send::News);
+            if leader.progress[to.index()].is_replicating {
+                self.send_append(to, AppendReason::Replicate);
             }
         }
     }
 
     /// Sends heartbeats, which also retransmit unacknowledged entries.
-    pub(super) fn on_heartbeat_due(&mut self) {
+    pub(super) fn send_heartbeats(&mut self) {
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        if self.config.0.reads == Reads::Lease {
+        if self.config.0.read_mode == ReadMode::Lease {
             leader.begin_round(self.clock);
         }
         for to in self
             .durable
             .log
             .members()
-            .everyone()
+            .all_members()
             .without(self.me)
             .iter()
         {
-            self.send_append(to, Send::Heartbeat);
+            self.send_append(to, AppendReason::Heartbeat);
         }
-        let wait = self.config.0.after(HEARTBEAT);
-        self.out.set_timer(Timer::Heartbeat, wait);
+        let interval = self.config.0.fixed_timeout(HEARTBEAT_PERCENT);
+        self.out.set_timer(Timer::Heartbeat, interval);
     }
 
     /// Sends a follower the entries from its next index on, or a snapshot if they are compacted.
-    pub(super) fn send_append(&mut self, to: NodeId, what: Send) {
-        let (term, commit) = (self.durable.term, self.volatile.commit);
+    pub(super) fn send_append(&mut self, to: NodeId, reason: AppendReason) {
+        let (term, leader_commit) = (self.durable.current_term, self.volatile.commit_index);
         let log = &self.durable.log;
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
         let round = leader.round;
-        let peer = &mut leader.peers[to.index()];
-        let on_its_way = peer.next;
-        let mut at_most = BATCH;
-        if what == Send::Heartbeat && peer.sure && peer.matched < peer.next {
+        let progress = &mut leader.progress[to.index()];
+        let sent_end = progress.next_index;
+        let mut max_entries = MAX_ENTRIES_PER_MESSAGE;
+        if reason == AppendReason::Heartbeat
+            && progress.is_replicating
+            && progress.match_index < progress.next_index
+        {
             // The entries may still be in flight, so retransmit only from the second heartbeat on.
-            if !std::mem::replace(&mut peer.late, true) {
-                at_most = 0;
+            if !std::mem::replace(&mut progress.ack_overdue, true) {
+                max_entries = 0;
             }
-            peer.next = peer.matched;
+            progress.next_index = progress.match_index;
         }
         debug_assert!(
-            peer.next <= log.end(),
+            progress.next_index <= log.end(),
             "the next index is within the leader's log"
         );
-        let message = if let Some(prev_term) = log.term_before(peer.next) {
-            let entries: Vec<Entry> = log.from(peer.next).take(at_most).cloned().collect();
-            let prev = peer.next;
-            if peer.sure {
-                peer.next += entries.len() as Slot;
+        let message = if let Some(prev_log_term) = log.term_before(progress.next_index) {
+            let entries: Vec<Entry> = log
+                .entries_from(progress.next_index)
+                .take(max_entries)
+                .cloned()
+                .collect();
+            let prev_log_index = progress.next_index;
+            if progress.is_replicating {
+                progress.next_index += entries.len() as Slot;
             }
-            if at_most == 0 {
-                peer.next = on_its_way;
+            if max_entries == 0 {
+                progress.next_index = sent_end;
             }
-            Message::Append {
+            Message::AppendEntries {
                 term,
-                prev,
-                prev_term,
+                prev_log_index,
+                prev_log_term,
                 entries,
-                commit,
+                leader_commit,
                 round,
             }
         } else {
-            peer.next = log.base().end;
-            Message::Install {
+            progress.next_index = log.snapshot().end;
+            Message::InstallSnapshot {
                 term,
-                snapshot: Box::new(log.base().clone()),
+                snapshot: Box::new(log.snapshot().clone()),
                 round,
             }
         };
@@ -157,142 +168,151 @@ impl Turn<'_, Raft> {
     }
 
     /// The receiver side of AppendEntries (Figure 2). The caller has already checked the term.
-    pub(super) fn on_append(
+    pub(super) fn on_append_entries(
         &mut self,
         leader: NodeId,
-        (prev, prev_term): (Slot, u32),
+        (prev_log_index, prev_log_term): (Slot, u32),
         entries: Vec<Entry>,
-        commit: Slot,
+        leader_commit: Slot,
         round: u32,
     ) {
-        let term = self.durable.term;
+        let term = self.durable.current_term;
         let log = &self.durable.log;
-        let base = log.base().end;
-        let agrees = prev < base || log.term_before(prev) == Some(prev_term);
-        if !agrees {
+        let snapshot_end = log.snapshot().end;
+        let is_consistent =
+            prev_log_index < snapshot_end || log.term_before(prev_log_index) == Some(prev_log_term);
+        if !is_consistent {
             // Let the leader skip the whole conflicting term, or back up to the end of this log.
-            let hint = match log.term_before(prev) {
-                Some(_) => log.term_begins(prev),
+            let conflict_index = match log.term_before(prev_log_index) {
+                Some(_) => log.term_start(prev_log_index),
                 None => log.end(),
             };
-            let refusal = Message::Rejected {
+            let rejection = Message::AppendRejected {
                 term,
-                prev,
-                hint,
+                prev_log_index,
+                conflict_index,
                 round,
             };
-            return self.out.send(leader, refusal);
+            return self.out.send(leader, rejection);
         }
         let members_before = log.members_end();
-        let mut at = prev;
-        let mut wrote = false;
+        let mut slot = prev_log_index;
+        let mut appended = false;
         for entry in entries {
-            let mine = self.durable.log.get(at).map(|mine| mine.term);
-            if at >= base && mine != Some(entry.term) {
-                if mine.is_some() {
-                    self.cut_off(at);
+            let existing = self.durable.log.get(slot).map(|existing| existing.term);
+            if slot >= snapshot_end && existing != Some(entry.term) {
+                if existing.is_some() {
+                    self.truncate_conflicting(slot);
                 }
-                self.write(entry);
-                wrote = true;
+                self.push_entry(entry);
+                appended = true;
             }
-            at += 1;
+            slot += 1;
         }
-        if wrote {
+        if appended {
             self.out.persist();
         }
-        self.commit_up_to(commit.min(at));
-        if self.durable.log.members_end() != members_before || !self.may_lead() {
-            self.await_leader(); // this node may have gained or lost its vote
+        self.commit_up_to(leader_commit.min(slot));
+        if self.durable.log.members_end() != members_before || !self.can_campaign() {
+            self.reset_election_timer(); // this node may have gained or lost its vote
         }
-        let matched = Message::Appended {
+        let response = Message::AppendAccepted {
             term,
-            matched: at,
+            match_index: slot,
             round,
         };
-        self.out.send(leader, matched);
+        self.out.send(leader, response);
     }
 
     /// Removes entries that conflict with the leader's log.
     ///
     /// With a safety rule disabled, these can include committed entries. The state machine is then
     /// rebuilt from the remaining log.
-    fn cut_off(&mut self, from: Slot) {
-        let unbroken = from >= self.volatile.commit;
+    fn truncate_conflicting(&mut self, from: Slot) {
+        let is_uncommitted = from >= self.volatile.commit_index;
         self.durable.log.truncate(from, self.out);
-        if !unbroken {
-            self.volatile.commit = from;
-            self.volatile.latest = self.durable.log.base().store.clone();
-            let below = from - self.durable.log.base().end;
-            for entry in self.durable.log.from(0).take(below as usize) {
-                self.volatile.latest.apply(entry.decree);
+        if !is_uncommitted {
+            self.volatile.commit_index = from;
+            self.volatile.state_machine = self.durable.log.snapshot().state_machine.clone();
+            let kept_len = from - self.durable.log.snapshot().end;
+            for entry in self.durable.log.entries_from(0).take(kept_len as usize) {
+                self.volatile.state_machine.apply(entry.decree);
             }
         }
     }
 
-    pub(super) fn on_appended(&mut self, from: NodeId, term: u32, matched: Slot, round: u32) {
-        if !self.hear_back(from, term, round) {
+    pub(super) fn on_append_accepted(
+        &mut self,
+        from: NodeId,
+        term: u32,
+        match_index: Slot,
+        round: u32,
+    ) {
+        if !self.record_response(from, term, round) {
             return;
         }
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
         let end = self.durable.log.end();
-        let peer = &mut leader.peers[from.index()];
-        peer.sure = true;
-        peer.late &= matched <= peer.matched;
-        peer.matched = peer.matched.max(matched.min(end));
-        peer.next = peer.next.max(peer.matched);
-        let more = peer.next < end;
-        self.commit_what_a_quorum_has();
-        if more {
-            self.send_append(from, Send::News);
+        let progress = &mut leader.progress[from.index()];
+        progress.is_replicating = true;
+        progress.ack_overdue &= match_index <= progress.match_index;
+        progress.match_index = progress.match_index.max(match_index.min(end));
+        progress.next_index = progress.next_index.max(progress.match_index);
+        let has_more = progress.next_index < end;
+        self.advance_commit_index();
+        if has_more {
+            self.send_append(from, AppendReason::Replicate);
         }
-        self.pursue_goal();
-        self.hand_over_if_ready();
-        self.answer_reads();
+        self.advance_membership_change();
+        self.maybe_send_timeout_now();
+        self.respond_to_ready_reads();
     }
 
-    pub(super) fn on_rejected(
+    pub(super) fn on_append_rejected(
         &mut self,
         from: NodeId,
         term: u32,
-        prev: Slot,
-        hint: Slot,
+        prev_log_index: Slot,
+        conflict_index: Slot,
         round: u32,
     ) {
-        if !self.hear_back(from, term, round) {
+        if !self.record_response(from, term, round) {
             return;
         }
         let Role::Leader(leader) = &mut self.volatile.role else {
             return;
         };
-        let peer = &mut leader.peers[from.index()];
-        if hint == 0 {
-            peer.matched = 0; // the follower may have lost its disk
+        let progress = &mut leader.progress[from.index()];
+        if conflict_index == 0 {
+            progress.match_index = 0; // the follower may have lost its disk
         }
-        let next = hint.min(prev.saturating_sub(1)).max(peer.matched);
-        if next < peer.next {
-            peer.next = next;
-            self.send_append(from, Send::News);
+        let next_index = conflict_index
+            .min(prev_log_index.saturating_sub(1))
+            .max(progress.match_index);
+        if next_index < progress.next_index {
+            progress.next_index = next_index;
+            self.send_append(from, AppendReason::Replicate);
         }
-        self.answer_reads();
+        self.respond_to_ready_reads();
     }
 
     /// Handles the part common to all responses: steps down on a later term, and otherwise records
     /// the follower as active. Returns whether this node leads the response's term.
-    fn hear_back(&mut self, from: NodeId, term: u32, round: u32) -> bool {
-        if term > self.durable.term {
-            self.enter_term(term);
+    fn record_response(&mut self, from: NodeId, term: u32, round: u32) -> bool {
+        if term > self.durable.current_term {
+            self.advance_term(term);
         }
-        let this_term = term == self.durable.term;
+        let is_current_term = term == self.durable.current_term;
         let Role::Leader(leader) = &mut self.volatile.role else {
             return false;
         };
-        if this_term {
-            let peer = &mut leader.peers[from.index()];
-            peer.heard = true;
-            peer.round = peer.round.max(round);
+        if is_current_term {
+            let progress = &mut leader.progress[from.index()];
+            progress.recently_active = true;
+            progress.acked_round = progress.acked_round.max(round);
         }
-        this_term
+        is_current_term
     }
 }

@@ -6,15 +6,15 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId};
 
 use super::log::Log;
-use super::membership::Members;
+use super::membership::Membership;
 use crate::Slot;
-use crate::common::state_machine::Store;
+use crate::common::state_machine::KvStateMachine;
 
 /// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
     /// The latest term that this node has seen. It never decreases.
-    pub term: u32,
+    pub current_term: u32,
     /// The candidate that received this node's vote in the current term.
     pub voted_for: Option<NodeId>,
     pub log: Log,
@@ -27,10 +27,10 @@ pub struct Volatile {
     /// The leader of the current term, if known.
     pub leader: Option<NodeId>,
     /// All slots below this one are committed and applied. It never exceeds the end of the log.
-    pub commit: Slot,
-    pub latest: Store,
+    pub commit_index: Slot,
+    pub state_machine: KvStateMachine,
     /// The node heard from a leader within the minimum election timeout.
-    pub loyal: bool,
+    pub has_recent_leader: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -38,63 +38,63 @@ pub enum Role {
     /// Also covers learners and non-members, which differ only in the configuration.
     Follower,
     /// Collecting PreVotes, without having started a new term.
-    Trial(Ballot),
-    Candidate(Ballot),
+    PreCandidate(VoteTally),
+    Candidate(VoteTally),
     Leader(Box<Leader>),
 }
 
 /// The votes that a candidate has received.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Ballot {
-    pub yes: NodeSet,
+pub struct VoteTally {
+    pub granted: NodeSet,
     /// For display only: it shows why an election is failing.
-    pub no: NodeSet,
+    pub rejected: NodeSet,
 }
 
 /// The volatile state of a leader.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Leader {
     /// Indexed by node id. The leader's own element is unused.
-    pub peers: Vec<Peer>,
+    pub progress: Vec<FollowerProgress>,
     /// The first slot of this leader's term.
-    pub begins: Slot,
+    pub term_start: Slot,
     /// The current heartbeat round, used to confirm leadership for reads.
     pub round: u32,
     /// Recent rounds and their send times on the leader's clock, starting with the latest confirmed
     /// round.
-    pub rounds: VecDeque<(u32, Micros)>,
+    pub round_times: VecDeque<(u32, Micros)>,
     /// Reads that are waiting for their round to be confirmed.
-    pub reads: Vec<WaitingRead>,
+    pub pending_reads: Vec<PendingRead>,
     /// The target of the leadership transfer in progress.
-    pub hands_to: Option<NodeId>,
+    pub transferee: Option<NodeId>,
     /// `TimeoutNow` was sent in this term. Its recipient may take over at any time, so leases are
     /// no longer safe.
-    pub lease_void: bool,
+    pub lease_revoked: bool,
     /// The configuration that an ongoing membership change is heading for.
-    pub goal: Option<Box<Members>>,
+    pub target_members: Option<Box<Membership>>,
 }
 
 /// The leader's replication state for one follower.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Peer {
+pub struct FollowerProgress {
     /// The follower's log is known to match the leader's in all slots below this one.
-    pub matched: Slot,
+    pub match_index: Slot,
     /// The next slot to send.
-    pub next: Slot,
+    pub next_index: Slot,
     /// The follower has accepted an append, so entries are pipelined. Until then, the leader probes
     /// for the end of the common prefix.
-    pub sure: bool,
+    pub is_replicating: bool,
     /// Entries sent before the last heartbeat are still unacknowledged.
-    pub late: bool,
+    pub ack_overdue: bool,
     /// The latest heartbeat round that the follower has acknowledged.
-    pub round: u32,
+    pub acked_round: u32,
     /// The follower has responded since the last CheckQuorum timeout.
-    pub heard: bool,
+    pub recently_active: bool,
 }
 
 /// A ReadIndex read, which is answered once a quorum acknowledges `round`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct WaitingRead {
+pub struct PendingRead {
     pub id: RequestId,
     pub key: Key,
     pub round: u32,

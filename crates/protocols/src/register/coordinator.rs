@@ -3,230 +3,246 @@
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 
-use super::version::{Item, Version};
-use super::{Choice, Message, Operation, Register, Stage, Timer, Turn, Versions, place};
-use crate::{Note, Wait};
+use super::version::{Version, VersionedValue};
+use super::{
+    Message, OpPhase, Operation, Register, ReplicaSelection, StepContext, Timer, Versioning,
+    key_index,
+};
+use crate::{ProtocolEvent, TimerDuration};
 
 /// The coordinator gives up on an operation after this many timeouts.
-const TRIES_MAX: u8 = 4;
+const MAX_ATTEMPTS: u8 = 4;
 
-impl Turn<'_, Register> {
+impl StepContext<'_, Register> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
         let (key, value) = match command {
             Command::Write { key, value } => (key, Some(value)),
             Command::Read { key } => (key, None),
             // Read-modify-write operations need consensus: two of them could both see the old
             // value.
-            Command::Swap { .. } | Command::Append { .. } => {
-                return self.out.answer(id, Response::Failed);
+            Command::CompareAndSwap { .. } | Command::Append { .. } => {
+                return self.out.respond(id, Response::Failed);
             }
-            Command::Nothing | Command::Members { .. } => return,
+            Command::Noop | Command::Reconfigure { .. } => return,
         };
-        let known = self.volatile.operations.get(&id.client);
-        if known.is_some_and(|op| op.id > id || op.id == id && op.stage != Stage::Answered) {
+        let current = self.volatile.operations.get(&id.client);
+        if current.is_some_and(|op| op.id > id || op.id == id && op.phase != OpPhase::Answered) {
             return; // Stale or duplicate request.
         }
-        if value.is_some() && !self.begin(id) {
+        if value.is_some() && !self.mark_write_started(id) {
             return;
         }
         // A new request means that the client has abandoned its previous one.
         self.volatile.operations.remove(&id.client);
         let op = Operation::new(id, key, value);
         match value {
-            Some(value) if !self.config.ask_first => self.write(op, value),
-            _ => self.ask_all(op),
+            Some(value) if !self.config.query_before_write => self.start_write(op, value),
+            _ => self.start_phase(op),
         }
     }
 
     /// Durably records that a write has started. Returns `false` if it, or a later one, already
     /// has.
-    fn begin(&mut self, id: RequestId) -> bool {
-        if self.durable.begun.get(&id.client) >= Some(&id.number) {
+    fn mark_write_started(&mut self, id: RequestId) -> bool {
+        if self.durable.started_writes.get(&id.client) >= Some(&id.number) {
             return false;
         }
-        self.durable.begun.insert(id.client, id.number);
+        self.durable.started_writes.insert(id.client, id.number);
         self.out.persist();
         true
     }
 
     /// Sends the current phase's request to the selected replicas and starts the timers.
-    fn ask_all(&mut self, mut op: Operation) {
+    fn start_phase(&mut self, mut op: Operation) {
         let client = op.id.client;
-        for to in self.first_asked(&op).iter() {
-            self.ask(&mut op, to, None);
+        for to in self.initial_targets(&op).iter() {
+            self.send_request(&mut op, to, None);
         }
-        let late = Wait::Exactly(self.config.patience);
-        self.out.set_timer(Timer::Late(client), late);
-        if self.config.speculate && self.config.choice != Choice::All {
-            let slow = Wait::Exactly(self.config.part(40));
-            self.out.set_timer(Timer::Slow(client), slow);
+        let timeout = TimerDuration::Exactly(self.config.timeout);
+        self.out.set_timer(Timer::Timeout(client), timeout);
+        if self.config.speculate && self.config.selection != ReplicaSelection::All {
+            let speculation_delay = TimerDuration::Exactly(self.config.timeout_percent(40));
+            self.out
+                .set_timer(Timer::Speculate(client), speculation_delay);
         }
-        self.proceed(op);
+        self.advance(op);
     }
 
     /// Sends the current phase's request to one node. A request to this node itself is handled
     /// directly.
-    fn ask(&mut self, op: &mut Operation, to: NodeId, instead_of: Option<NodeId>) {
+    fn send_request(&mut self, op: &mut Operation, to: NodeId, intended_for: Option<NodeId>) {
         let (id, key) = (op.id, op.key);
-        op.asked.insert(to);
-        match op.stage {
-            Stage::Ask if to == self.me => op.hear(to, self.newest(key)),
-            Stage::Ask => self.out.send(to, Message::Ask { id, key }),
-            Stage::Store(item) if to == self.me => {
-                self.keep_for(key, item, instead_of);
+        op.contacted.insert(to);
+        match op.phase {
+            OpPhase::Query if to == self.me => op.record_reply(to, self.newest(key)),
+            OpPhase::Query => self.out.send(to, Message::Query { id, key }),
+            OpPhase::Store(item) if to == self.me => {
+                self.store_or_hint(key, item, intended_for);
                 op.replied.insert(to);
             }
-            Stage::Store(item) => {
-                let store = Message::Store {
+            OpPhase::Store(item) => {
+                let message = Message::Store {
                     id,
                     key,
                     item,
-                    instead_of,
+                    intended_for,
                 };
-                self.out.send(to, store);
+                self.out.send(to, message);
             }
-            Stage::Answered => unreachable!("completed operations send no requests"),
+            OpPhase::Answered => unreachable!("completed operations send no requests"),
         }
     }
 
-    pub(super) fn on_tell(&mut self, from: NodeId, id: RequestId, item: Option<Item>) {
-        let Some(mut op) = self.resume(from, id, |stage| !matches!(stage, Stage::Store(_))) else {
+    pub(super) fn on_query_reply(
+        &mut self,
+        from: NodeId,
+        id: RequestId,
+        item: Option<VersionedValue>,
+    ) {
+        let Some(mut op) =
+            self.take_operation(from, id, |phase| !matches!(phase, OpPhase::Store(_)))
+        else {
             return;
         };
-        let before = op.newest();
-        op.hear(from, item);
-        if op.stage == Stage::Ask {
-            return self.proceed(op);
+        let previous_newest = op.newest();
+        op.record_reply(from, item);
+        if op.phase == OpPhase::Query {
+            return self.advance(op);
         }
-        match op.newest() > before {
-            true => self.repair(&op, op.behind()),
-            false => self.repair(&op, op.behind().intersection(NodeSet::EMPTY.with(from))),
+        match op.newest() > previous_newest {
+            true => self.repair(&op, op.stale_nodes()),
+            false => self.repair(
+                &op,
+                op.stale_nodes().intersection(NodeSet::EMPTY.with(from)),
+            ),
         }
-        if op.silent().is_empty() {
+        if op.unanswered().is_empty() {
             self.stop_timers(id.client);
         } else {
             self.volatile.operations.insert(id.client, op);
         }
     }
 
-    pub(super) fn on_stored(&mut self, from: NodeId, id: RequestId, version: Version) {
-        let stores = |stage| matches!(stage, Stage::Store(item) if item.version == version);
-        if let Some(mut op) = self.resume(from, id, stores) {
+    pub(super) fn on_store_ack(&mut self, from: NodeId, id: RequestId, version: Version) {
+        let is_storing_version =
+            |phase| matches!(phase, OpPhase::Store(item) if item.version == version);
+        if let Some(mut op) = self.take_operation(from, id, is_storing_version) {
             op.replied.insert(from);
-            self.proceed(op);
+            self.advance(op);
         }
     }
 
     /// Removes and returns the operation that a reply belongs to, or `None` if the reply is stale.
     /// The first remote reply of a phase also updates the proximity order.
-    fn resume(
+    fn take_operation(
         &mut self,
         from: NodeId,
         id: RequestId,
-        is_at: impl Fn(Stage) -> bool,
+        expects_reply: impl Fn(OpPhase) -> bool,
     ) -> Option<Operation> {
         let op = self.volatile.operations.get(&id.client)?;
-        if op.id != id || !is_at(op.stage) {
+        if op.id != id || !expects_reply(op.phase) {
             return None;
         }
         if op.replied.without(self.me).is_empty() {
-            self.is_near(from);
+            self.promote_responder(from);
         }
         self.volatile.operations.remove(&id.client)
     }
 
     /// Ends the current phase if it has a quorum. Otherwise, stores the operation to await more
     /// replies.
-    fn proceed(&mut self, op: Operation) {
-        if op.replied.len() < op.need(self.config) {
+    fn advance(&mut self, op: Operation) {
+        if op.replied.len() < op.quorum(self.config) {
             self.volatile.operations.insert(op.id.client, op);
             return;
         }
-        match (op.stage, op.value) {
-            (Stage::Store(item), _) => self.finish(op, Some(item)),
-            (_, Some(value)) => self.write(op, value),
-            (_, None) => self.choose(op),
+        match (op.phase, op.value) {
+            (OpPhase::Store(item), _) => self.finish(op, Some(item)),
+            (_, Some(value)) => self.start_write(op, value),
+            (_, None) => self.resolve_read(op),
         }
     }
 
     /// Assigns a unique version, higher than any that the coordinator must supersede, and starts
     /// the store phase.
-    fn write(&mut self, op: Operation, value: u32) {
-        let place = place(op.key);
-        let stamp = |item: Option<Item>| item.map_or(0, |item| item.version.stamp);
-        let known = match self.config.versions {
-            _ if self.config.ask_first => stamp(op.newest()),
-            Versions::Counter => {
-                let own = stamp(self.durable.copies[place].newest());
-                own.max(self.volatile.seen[place])
+    fn start_write(&mut self, op: Operation, value: u32) {
+        let index = key_index(op.key);
+        let timestamp_of =
+            |item: Option<VersionedValue>| item.map_or(0, |item| item.version.timestamp);
+        let highest_known = match self.config.versioning {
+            _ if self.config.query_before_write => timestamp_of(op.newest()),
+            Versioning::Counter => {
+                let local = timestamp_of(self.durable.values[index].newest());
+                local.max(self.volatile.highest_read[index])
             }
-            Versions::Clock => 0,
+            Versioning::Clock => 0,
         };
-        let made = &mut self.durable.made[place];
-        let next = known.max(*made) + 1;
-        *made = match self.config.versions {
-            Versions::Counter => next,
-            Versions::Clock => next.max(self.clock.0),
+        let last_timestamp = &mut self.durable.last_timestamp[index];
+        let next = highest_known.max(*last_timestamp) + 1;
+        *last_timestamp = match self.config.versioning {
+            Versioning::Counter => next,
+            Versioning::Clock => next.max(self.clock.0),
         };
         let version = Version {
-            stamp: *made,
+            timestamp: *last_timestamp,
             node: self.me,
         };
         self.out.persist();
-        self.store(op, Item { version, value }, NodeSet::EMPTY);
+        self.start_store_phase(op, VersionedValue { version, value }, NodeSet::EMPTY);
     }
 
     /// Picks the newest of a read's replies, and writes it back first if too few replicas have it.
-    fn choose(&mut self, op: Operation) {
-        let chosen = match self.config.broken.no_choosing {
-            true => op.told.first().and_then(|(_, item)| *item),
+    fn resolve_read(&mut self, op: Operation) {
+        let chosen = match self.config.disabled.ignore_versions {
+            true => op.replies.first().and_then(|(_, item)| *item),
             false => op.newest(),
         };
         let Some(item) = chosen else {
             return self.finish(op, None);
         };
         if self.config.read_ahead {
-            let seen = &mut self.volatile.seen[place(op.key)];
-            *seen = item.version.stamp.max(*seen);
+            let highest_read = &mut self.volatile.highest_read[key_index(op.key)];
+            *highest_read = item.version.timestamp.max(*highest_read);
         }
         let holders = op.holders(item);
-        if self.config.write_back && holders.len() < self.config.need_to_write() {
-            self.store(op, item, holders);
+        if self.config.write_back && holders.len() < self.config.acks_needed() {
+            self.start_store_phase(op, item, holders);
         } else {
             self.finish(op, Some(item));
         }
     }
 
     /// Starts the store phase. `holders` already have the value and count as acknowledgments.
-    fn store(&mut self, mut op: Operation, item: Item, holders: NodeSet) {
-        op.stage = Stage::Store(item);
-        (op.asked, op.replied) = (holders, holders);
-        self.ask_all(op);
+    fn start_store_phase(&mut self, mut op: Operation, item: VersionedValue, holders: NodeSet) {
+        op.phase = OpPhase::Store(item);
+        (op.contacted, op.replied) = (holders, holders);
+        self.start_phase(op);
     }
 
     /// Answers the client and, for a read, starts read repair.
-    fn finish(&mut self, mut op: Operation, item: Option<Item>) {
+    fn finish(&mut self, mut op: Operation, item: Option<VersionedValue>) {
         let client = op.id.client;
         self.stop_timers(client);
         if op.value.is_some() {
             let command = op.command();
-            self.out.note(Note::Wrote { command });
-            return self.out.answer(op.id, Response::Done { value: None });
+            self.out.emit(ProtocolEvent::WriteCommitted { command });
+            return self.out.respond(op.id, Response::Done { value: None });
         }
         let value = item.map(|item| item.value);
-        self.out.answer(op.id, Response::Done { value });
+        self.out.respond(op.id, Response::Done { value });
         if !self.config.read_repair {
             return;
         }
-        if let Stage::Store(_) = op.stage {
+        if let OpPhase::Store(_) = op.phase {
             // Replicas that were sent the write-back need no repair.
-            return self.repair(&op, op.behind().difference(op.asked));
+            return self.repair(&op, op.stale_nodes().difference(op.contacted));
         }
-        self.repair(&op, op.behind());
-        if !op.silent().is_empty() {
-            op.stage = Stage::Answered;
-            let late = Wait::Exactly(self.config.part(200));
-            self.out.set_timer(Timer::Late(client), late);
+        self.repair(&op, op.stale_nodes());
+        if !op.unanswered().is_empty() {
+            op.phase = OpPhase::Answered;
+            let timeout = TimerDuration::Exactly(self.config.timeout_percent(200));
+            self.out.set_timer(Timer::Timeout(client), timeout);
             self.volatile.operations.insert(client, op);
         }
     }
@@ -236,66 +252,67 @@ impl Turn<'_, Register> {
         let Some(item) = op.newest() else { return };
         for to in nodes.iter() {
             if to == self.me {
-                self.keep(op.key, item);
+                self.store_local(op.key, item);
             } else {
-                self.out.send(to, Message::Newer(vec![(op.key, item)]));
+                self.out.send(to, Message::Repair(vec![(op.key, item)]));
             }
         }
     }
 
     fn stop_timers(&mut self, client: ClientId) {
-        self.out.cancel_timer(Timer::Late(client));
-        self.out.cancel_timer(Timer::Slow(client));
+        self.out.cancel_timer(Timer::Timeout(client));
+        self.out.cancel_timer(Timer::Speculate(client));
     }
 
     /// Retries all replicas that have not replied and, with sloppy quorums, contacts substitutes.
-    pub(super) fn on_late(&mut self, client: ClientId) {
+    pub(super) fn on_timeout(&mut self, client: ClientId) {
         let Some(mut op) = self.volatile.operations.remove(&client) else {
             return;
         };
-        if op.stage == Stage::Answered {
+        if op.phase == OpPhase::Answered {
             return; // Stop waiting for late replies to repair.
         }
-        op.tries += 1;
-        self.are_far(op.silent());
-        if op.tries == TRIES_MAX {
+        op.timeouts += 1;
+        self.demote_unresponsive(op.unanswered());
+        if op.timeouts == MAX_ATTEMPTS {
             return self.give_up(&op);
         }
         let config = self.config;
-        let silent = config.replicas_of(op.key).difference(op.replied);
-        for to in silent.iter() {
-            self.ask(&mut op, to, None);
+        let unresponsive = config.replicas_of(op.key).difference(op.replied);
+        for to in unresponsive.iter() {
+            self.send_request(&mut op, to, None);
         }
         // The first retry uses one substitute per missing replica. Later retries use all other
         // nodes.
-        let count = match op.tries {
-            1 => silent.len(),
+        let count = match op.timeouts {
+            1 => unresponsive.len(),
             _ => config.nodes,
         };
-        let absent: Vec<NodeId> = silent.iter().collect();
-        let others = config.ring(op.key).skip(config.replicas.into());
+        let absent: Vec<NodeId> = unresponsive.iter().collect();
+        let others = config.preference_list(op.key).skip(config.replicas.into());
         let substitutes = others.take(count.into());
         for (to, absent) in substitutes.zip(absent.into_iter().cycle()) {
             if config.sloppy && !op.replied.contains(to) {
-                self.ask(&mut op, to, Some(absent));
+                self.send_request(&mut op, to, Some(absent));
             }
         }
-        let late = Wait::Exactly(config.patience);
-        self.out.set_timer(Timer::Late(client), late);
-        self.proceed(op);
+        let timeout = TimerDuration::Exactly(config.timeout);
+        self.out.set_timer(Timer::Timeout(client), timeout);
+        self.advance(op);
     }
 
     /// Sends a speculative request to the next best replica.
-    pub(super) fn on_slow(&mut self, client: ClientId) {
+    pub(super) fn on_speculate(&mut self, client: ClientId) {
         let Some(mut op) = self.volatile.operations.remove(&client) else {
             return;
         };
-        if let Some(to) = self.one_more(&op) {
-            self.ask(&mut op, to, None);
-            let slow = Wait::Exactly(self.config.part(40));
-            self.out.set_timer(Timer::Slow(client), slow);
+        if let Some(to) = self.next_target(&op) {
+            self.send_request(&mut op, to, None);
+            let speculation_delay = TimerDuration::Exactly(self.config.timeout_percent(40));
+            self.out
+                .set_timer(Timer::Speculate(client), speculation_delay);
         }
-        self.proceed(op);
+        self.advance(op);
     }
 
     /// Ends an operation that has run out of retries.
@@ -303,12 +320,14 @@ impl Turn<'_, Register> {
     /// A read can safely be retried. A write in its store phase may have reached some replica and
     /// become visible later, so its outcome is reported as unknown.
     fn give_up(&mut self, op: &Operation) {
-        let response = match (op.value, op.stage) {
+        let response = match (op.value, op.phase) {
             (None, _) => Response::Busy,
-            (_, Stage::Store(_)) if !self.config.broken.partial_failed => Response::Unsure,
+            (_, OpPhase::Store(_)) if !self.config.disabled.report_partial_as_failed => {
+                Response::Indeterminate
+            }
             _ => Response::Failed,
         };
-        self.out.answer(op.id, response);
+        self.out.respond(op.id, response);
         self.stop_timers(op.id.client);
     }
 }

@@ -2,19 +2,19 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_core::{key, say};
 
-use super::version::{Item, Version};
-use super::{Durable, Message, Register, Stage, Timer, Versions, Volatile, place};
-use crate::common::intersection::Overlap;
+use super::version::{Version, VersionedValue};
+use super::{Durable, Message, OpPhase, Register, Timer, Versioning, Volatile, key_index};
+use crate::common::intersection::QuorumIntersection;
 use crate::common::quorum::Quorum;
 use crate::inspect::{
-    ANSWERED, COMMITS, CONVERGES, Count, Face, LINEARIZABLE, Label, SEQUENTIAL, Teach,
-    answer_within,
+    ANSWERED, COMMITS, CONVERGES, Inspect, LINEARIZABLE, MessageReport, NodeReport, SEQUENTIAL,
+    VoteCount, response_deadline,
 };
-use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
 use crate::{phase, spec};
 
 const PHASES: [Phase; 4] = [
@@ -23,25 +23,25 @@ const PHASES: [Phase; 4] = [
     phase!(register, store),
     Phase::ANSWER,
 ];
-const ASK: usize = 1;
-const STORE: usize = 2;
+const QUERY_PHASE: usize = 1;
+const STORE_PHASE: usize = 2;
 
-impl Teach for Register {
+impl Inspect for Register {
     /// The request whose replies are being counted, with the version being stored or `None` in the
     /// query phase.
-    type Question = (RequestId, Option<Version>);
+    type VoteSubject = (RequestId, Option<Version>);
 
-    fn spec(&self) -> Spec {
-        let write = (key!("register.meeting.write"), self.need_to_write());
-        let read = (key!("register.meeting.read"), self.need_to_read());
-        let overlap = |one: (TextKey, u8), other: (TextKey, u8)| Overlap {
-            one: (one.0, Quorum::of_size(one.1)),
-            other: (other.0, Quorum::of_size(other.1)),
-            nodes: self.who_may_answer(Key(0)).len(),
-            liars: 0,
+    fn info(&self) -> ProtocolInfo {
+        let write = (key!("register.meeting.write"), self.acks_needed());
+        let read = (key!("register.meeting.read"), self.replies_needed());
+        let overlap = |first: (TextKey, u8), second: (TextKey, u8)| QuorumIntersection {
+            first: (first.0, Quorum::of_size(first.1)),
+            second: (second.0, Quorum::of_size(second.1)),
+            nodes: self.eligible_nodes(Key(0)).len(),
+            max_byzantine: 0,
         };
-        Spec {
-            simplified: &[
+        ProtocolInfo {
+            simplifications: &[
                 key!("register.simplified.members"),
                 key!("settings.honest"),
                 key!("register.simplified.siblings"),
@@ -50,62 +50,70 @@ impl Teach for Register {
                 key!("register.simplified.compare"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![
+            properties: vec![
                 LINEARIZABLE,
                 SEQUENTIAL,
                 ANSWERED,
-                CONVERGES.made(self.anti_entropy),
+                CONVERGES.guaranteed_if(self.anti_entropy),
                 COMMITS,
             ],
-            overlaps: vec![overlap(write, read), overlap(write, write)],
-            answer_within: answer_within(self.patience),
-            led: false,
-            keeps: self.write,
+            intersections: vec![overlap(write, read), overlap(write, write)],
+            response_deadline: response_deadline(self.timeout),
+            has_leader: false,
+            commit_quorum_size: self.write_quorum,
             ..spec!(register)
         }
     }
 
-    fn node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Self::Question> {
+    fn describe_node(
+        &self,
+        _: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<Self::VoteSubject> {
         let operations = volatile.operations.values();
-        let open = operations.filter(|op| op.stage != Stage::Answered);
-        let counts = open.map(|op| {
-            let what = match (op.stage, op.value) {
-                (Stage::Store(item), Some(_)) => {
-                    say!("register.counts.copies", what = self.item(op.key, item))
+        let active = operations.filter(|op| op.phase != OpPhase::Answered);
+        let counts = active.map(|op| {
+            let label = match (op.phase, op.value) {
+                (OpPhase::Store(item), Some(_)) => {
+                    say!(
+                        "register.counts.copies",
+                        what = self.value_label(op.key, item)
+                    )
                 }
-                (Stage::Store(item), None) => {
+                (OpPhase::Store(item), None) => {
                     say!(
                         "register.counts.written_back",
-                        what = self.item(op.key, item)
+                        what = self.value_label(op.key, item)
                     )
                 }
                 (_, Some(_)) => say!("register.counts.versions", what = op.command()),
                 (_, None) => say!("register.counts.replies", what = op.command()),
             };
-            let (version, phase) = match op.stage {
-                Stage::Store(item) => (Some(item.version), STORE),
-                _ => (None, ASK),
+            let (version, phase) = match op.phase {
+                OpPhase::Store(item) => (Some(item.version), STORE_PHASE),
+                _ => (None, QUERY_PHASE),
             };
-            Count {
-                question: (op.id, version),
-                what,
+            VoteCount {
+                subject: (op.id, version),
+                title: label,
                 phase,
-                age: 0,
+                term: 0,
                 request: Some(op.id),
                 yes: op.replied,
                 no: NodeSet::EMPTY,
-                members: self.who_may_answer(op.key),
-                need: op.need(self),
-                heavy: None,
+                members: self.eligible_nodes(op.key),
+                quorum_size: op.quorum(self),
+                weighted_voter: None,
             }
         });
         let counts: Vec<_> = counts.collect();
         let (role, tone) = match (counts.is_empty(), durable.hints.is_empty()) {
-            (false, _) => (say!("role.coordinator"), Tone::Accent),
-            (_, false) => (say!("register.role.substitute"), Tone::Wait),
-            _ => (say!("register.role.replica"), Tone::Plain),
+            (false, _) => (say!("role.coordinator"), SemanticColor::Accent),
+            (_, false) => (say!("register.role.substitute"), SemanticColor::Wait),
+            _ => (say!("register.role.replica"), SemanticColor::Neutral),
         };
-        Face {
+        NodeReport {
             role,
             tone,
             caption: self.caption(durable),
@@ -114,20 +122,20 @@ impl Teach for Register {
         }
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Ask { key, .. } => {
+            Message::Query { key, .. } => {
                 let command = Command::Read { key: *key };
                 (
                     say!("register.message.ask", what = command),
-                    Tone::Accent,
-                    Some(ASK),
+                    SemanticColor::Accent,
+                    Some(QUERY_PHASE),
                 )
             }
-            Message::Tell { item, .. } => {
+            Message::QueryReply { item, .. } => {
                 let text = match item {
                     Some(item) => {
-                        let version = self.version(item.version);
+                        let version = self.version_label(item.version);
                         say!(
                             "register.message.tell",
                             value = item.value,
@@ -136,45 +144,54 @@ impl Teach for Register {
                     }
                     None => say!("register.message.nothing"),
                 };
-                (text, Tone::Yes, Some(ASK))
+                (text, SemanticColor::Yes, Some(QUERY_PHASE))
             }
             Message::Store {
                 key,
                 item,
-                instead_of,
+                intended_for,
                 ..
             } => {
-                let what = self.item(*key, *item);
-                let text = match instead_of {
-                    Some(who) => say!("register.held_for", what = what, who = *who),
-                    None => what,
+                let label = self.value_label(*key, *item);
+                let text = match intended_for {
+                    Some(node) => say!("register.held_for", what = label, who = *node),
+                    None => label,
                 };
-                (text, Tone::Accent, Some(STORE))
+                (text, SemanticColor::Accent, Some(STORE_PHASE))
             }
-            Message::Stored { version, .. } => {
-                let version = self.version(*version);
+            Message::StoreAck { version, .. } => {
+                let version = self.version_label(*version);
                 let text = say!("register.message.stored", version = version);
-                (text, Tone::Yes, Some(STORE))
+                (text, SemanticColor::Yes, Some(STORE_PHASE))
             }
-            Message::Newer(items) => {
+            Message::Repair(items) => {
                 let text = match items.as_slice() {
-                    [(key, item)] => say!("register.message.newer", what = self.item(*key, *item)),
+                    [(key, item)] => say!(
+                        "register.message.newer",
+                        what = self.value_label(*key, *item)
+                    ),
                     many => say!("register.message.newer_many", count = many.len() as u32),
                 };
-                (text, Tone::Plain, Some(STORE))
+                (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
-            Message::HandOver { key, item } => {
-                let what = self.item(*key, *item);
-                let text = say!("register.message.hand_over", what = what);
-                (text, Tone::Plain, Some(STORE))
+            Message::Handoff { key, item } => {
+                let label = self.value_label(*key, *item);
+                let text = say!("register.message.hand_over", what = label);
+                (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
-            Message::TookOver { .. } => {
-                (say!("register.message.took_over"), Tone::Yes, Some(STORE))
-            }
-            Message::Compare { .. } => (say!("register.message.compare"), Tone::Plain, None),
+            Message::HandoffAck { .. } => (
+                say!("register.message.took_over"),
+                SemanticColor::Yes,
+                Some(STORE_PHASE),
+            ),
+            Message::AntiEntropy { .. } => (
+                say!("register.message.compare"),
+                SemanticColor::Neutral,
+                None,
+            ),
         };
         let fields = Vec::new();
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -182,83 +199,86 @@ impl Teach for Register {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Self::Question) -> Option<bool> {
+    fn vote_in(&self, message: &Message, question: &Self::VoteSubject) -> Option<bool> {
         let answered = match message {
-            Message::Tell { id, .. } => (*id, None),
-            Message::Stored { id, version } => (*id, Some(*version)),
+            Message::QueryReply { id, .. } => (*id, None),
+            Message::StoreAck { id, version } => (*id, Some(*version)),
             _ => return None,
         };
         (answered == *question).then_some(true)
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Late(client) => say!("register.timer.late", who = client),
-            Timer::Slow(client) => say!("register.timer.slow", who = client),
-            Timer::HandOver => say!("register.timer.hand_over"),
-            Timer::Compare => say!("register.timer.compare"),
+            Timer::Timeout(client) => say!("register.timer.late", who = client),
+            Timer::Speculate(client) => say!("register.timer.slow", who = client),
+            Timer::Handoff => say!("register.timer.hand_over"),
+            Timer::AntiEntropy => say!("register.timer.compare"),
         }
     }
 }
 
 impl Register {
     /// Describes the node's first stored value and its sibling, if any, or else its first hint.
-    fn caption(&self, durable: &Durable) -> Option<Say> {
-        let own = (0..Key::COUNT).map(Key).find_map(|key| {
-            let copies = &durable.copies[place(key)];
-            let what = self.item(key, copies.newest()?);
-            Some(match copies.siblings().first() {
-                Some(sibling) => say!("register.siblings", what = what, value = sibling.value),
-                None => what,
+    fn caption(&self, durable: &Durable) -> Option<LocalizedMsg> {
+        let stored = (0..Key::COUNT).map(Key).find_map(|key| {
+            let siblings = &durable.values[key_index(key)];
+            let label = self.value_label(key, siblings.newest()?);
+            Some(match siblings.siblings().first() {
+                Some(sibling) => say!("register.siblings", what = label, value = sibling.value),
+                None => label,
             })
         });
-        own.or_else(|| {
+        stored.or_else(|| {
             let hint = durable.hints.first()?;
-            let what = self.item(hint.key, hint.item);
+            let label = self.value_label(hint.key, hint.item);
             Some(say!(
                 "register.held_for",
-                what = what,
-                who = hint.instead_of
+                what = label,
+                who = hint.intended_for
             ))
         })
     }
 
     /// Lists the versions of all stored values, and all hints.
-    fn fields(&self, durable: &Durable) -> Vec<Field> {
+    fn fields(&self, durable: &Durable) -> Vec<InspectorField> {
         let mut fields = Vec::new();
         for key in (0..Key::COUNT).map(Key) {
-            let copies = &durable.copies[place(key)];
-            for item in copies.newest().iter().chain(copies.siblings()) {
+            let siblings = &durable.values[key_index(key)];
+            for item in siblings.newest().iter().chain(siblings.siblings()) {
                 let value = item.value;
-                fields.push(Field {
+                fields.push(InspectorField {
                     name: say!(
                         "register.field.version",
                         what = Command::Write { key, value }
                     ),
-                    value: self.version(item.version),
+                    value: self.version_label(item.version),
                 });
             }
         }
-        fields.extend(durable.hints.iter().map(|hint| Field {
-            name: say!("register.field.hint", who = hint.instead_of),
-            value: self.item(hint.key, hint.item),
+        fields.extend(durable.hints.iter().map(|hint| InspectorField {
+            name: say!("register.field.hint", who = hint.intended_for),
+            value: self.value_label(hint.key, hint.item),
         }));
         fields
     }
 
     /// Formats a version as `v3.2`, or as a time and a node.
-    fn version(&self, version: Version) -> Say {
-        let (stamp, who) = (version.stamp, version.node);
-        match self.versions {
-            Versions::Counter => say!("register.version", n = stamp, who = who),
-            Versions::Clock => say!("register.version.clock", at = Micros(stamp), who = who),
+    fn version_label(&self, version: Version) -> LocalizedMsg {
+        let (timestamp, node) = (version.timestamp, version.node);
+        match self.versioning {
+            Versioning::Counter => say!("register.version", n = timestamp, who = node),
+            Versioning::Clock => say!("register.version.clock", at = Micros(timestamp), who = node),
         }
     }
 
     /// Formats a value as `x = 7 (v3.2)`.
-    fn item(&self, key: Key, item: Item) -> Say {
+    fn value_label(&self, key: Key, item: VersionedValue) -> LocalizedMsg {
         let value = item.value;
-        let (command, version) = (Command::Write { key, value }, self.version(item.version));
+        let (command, version) = (
+            Command::Write { key, value },
+            self.version_label(item.version),
+        );
         say!("register.item", what = command, version = version)
     }
 }

@@ -36,31 +36,31 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn, Wait};
-pub use config::{Broken, Choice, Register, Versions, build};
-pub use operation::{Operation, Stage};
-use version::{Copies, Item, Version};
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
+pub use config::{DisabledRules, Register, ReplicaSelection, Versioning, build};
+pub use operation::{OpPhase, Operation};
+use version::{SiblingSet, Version, VersionedValue};
 
 /// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Durable {
     /// This node's replica of each key.
-    pub copies: [Copies; Key::COUNT as usize],
+    pub values: [SiblingSet; Key::COUNT as usize],
     /// Values held for hinted handoff, at most one per intended replica and key.
     pub hints: Vec<Hint>,
     /// The last timestamp that this node issued for each key, so that no version is ever reused.
-    made: [u64; Key::COUNT as usize],
+    last_timestamp: [u64; Key::COUNT as usize],
     /// The number of each client's latest write started here, so that a duplicated request is not
     /// executed twice.
-    begun: BTreeMap<ClientId, u32>,
+    started_writes: BTreeMap<ClientId, u32>,
 }
 
 /// A value held on behalf of a replica that did not respond.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Hint {
-    pub instead_of: NodeId,
+    pub intended_for: NodeId,
     pub key: Key,
-    pub item: Item,
+    pub item: VersionedValue,
 }
 
 /// State that is lost on restart.
@@ -70,66 +70,66 @@ pub struct Volatile {
     pub operations: BTreeMap<ClientId, Operation>,
     /// The highest timestamp that this node has read for each key. Maintained only with
     /// `read_ahead`.
-    seen: [u64; Key::COUNT as usize],
+    highest_read: [u64; Key::COUNT as usize],
     /// The other nodes, with the most recent first responder first. Maintained only for
-    /// `Choice::Nearest`.
-    near: Vec<NodeId>,
+    /// `ReplicaSelection::Nearest`.
+    proximity_order: Vec<NodeId>,
     /// The peer of the last anti-entropy exchange.
-    compared_with: u8,
+    last_sync_peer: u8,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// Requests the recipient's newest version of a key.
-    Ask {
+    Query {
         id: RequestId,
         key: Key,
     },
-    Tell {
+    QueryReply {
         id: RequestId,
-        item: Option<Item>,
+        item: Option<VersionedValue>,
     },
-    /// Stores a value on the recipient or, if `instead_of` is set, as a hint for that replica.
+    /// Stores a value on the recipient or, if `intended_for` is set, as a hint for that replica.
     Store {
         id: RequestId,
         key: Key,
-        item: Item,
-        instead_of: Option<NodeId>,
+        item: VersionedValue,
+        intended_for: Option<NodeId>,
     },
     /// Acknowledges that the sender has persisted this version or a newer one.
-    Stored {
+    StoreAck {
         id: RequestId,
         version: Version,
     },
     /// Newer values for a stale replica, from read repair or anti-entropy. Not acknowledged.
-    Newer(Vec<(Key, Item)>),
+    Repair(Vec<(Key, VersionedValue)>),
     /// Delivers a hinted value to its intended replica.
-    HandOver {
+    Handoff {
         key: Key,
-        item: Item,
+        item: VersionedValue,
     },
-    TookOver {
+    HandoffAck {
         key: Key,
         version: Version,
     },
     /// The sender's version of every key. The recipient replies with any newer values.
-    Compare {
+    AntiEntropy {
         versions: Box<[Option<Version>; Key::COUNT as usize]>,
         /// Set on the reply to an exchange, which must not trigger another one.
-        back: bool,
+        is_reply: bool,
     },
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// The current phase of this client's operation has timed out.
-    Late(ClientId),
+    Timeout(ClientId),
     /// Sends a speculative request to one more replica.
-    Slow(ClientId),
+    Speculate(ClientId),
     /// Retries hinted handoff.
-    HandOver,
+    Handoff,
     /// Starts an anti-entropy exchange.
-    Compare,
+    AntiEntropy,
 }
 
 impl Protocol for Register {
@@ -142,7 +142,7 @@ impl Protocol for Register {
         self.nodes
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable::default()
     }
 
@@ -150,56 +150,60 @@ impl Protocol for Register {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        _again: bool,
+        _restarted: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
         if !durable.hints.is_empty() {
-            let wait = Wait::Between(self.part(100), self.part(200));
-            out.set_timer(Timer::HandOver, wait);
+            let wait = TimerDuration::Uniform(self.timeout_percent(100), self.timeout_percent(200));
+            out.set_timer(Timer::Handoff, wait);
         }
         if self.anti_entropy && self.nodes > 1 {
-            let wait = Wait::Between(self.part(300), self.part(600));
-            out.set_timer(Timer::Compare, wait);
+            let wait = TimerDuration::Uniform(self.timeout_percent(300), self.timeout_percent(600));
+            out.set_timer(Timer::AntiEntropy, wait);
         }
         let others = (1..self.nodes).map(|i| NodeId((me.0 + i) % self.nodes));
-        let near = others.filter(|_| self.choice == Choice::Nearest).collect();
+        let proximity_order = others
+            .filter(|_| self.selection == ReplicaSelection::Nearest)
+            .collect();
         Volatile {
-            near,
-            compared_with: me.0,
+            proximity_order,
+            last_sync_peer: me.0,
             ..Volatile::default()
         }
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Late(client)) => turn.on_late(client),
-            Input::Timeout(Timer::Slow(client)) => turn.on_slow(client),
-            Input::Timeout(Timer::HandOver) => turn.on_hand_over_due(),
-            Input::Timeout(Timer::Compare) => turn.on_compare_due(),
-            Input::Order(_) => {} // Membership is fixed and there is no leader.
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Timeout(client)) => cx.on_timeout(client),
+            Input::Timeout(Timer::Speculate(client)) => cx.on_speculate(client),
+            Input::Timeout(Timer::Handoff) => cx.send_hints(),
+            Input::Timeout(Timer::AntiEntropy) => cx.start_anti_entropy(),
+            Input::Admin(_) => {} // Membership is fixed and there is no leader.
         }
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.nodes)
     }
 
     /// A register has no log slots.
-    fn held(&self, _: &Durable, _: Slot) -> Held {
-        Held::Nothing
+    fn slot_content(&self, _: &Durable, _: Slot) -> SlotContent {
+        SlotContent::Empty
     }
 
     /// A write retried at another coordinator would get a second version, and could resurrect a
     /// value that was overwritten in between.
-    fn may_repeat(&self, command: Command) -> bool {
+    fn is_retryable(&self, command: Command) -> bool {
         matches!(command, Command::Read { .. })
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
-        durable.copies[place(key)].newest().map(|item| item.value)
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+        durable.values[key_index(key)]
+            .newest()
+            .map(|item| item.value)
     }
 
     fn is_replica(&self, node: NodeId, key: Key) -> bool {
@@ -208,33 +212,35 @@ impl Protocol for Register {
 
     /// Returns whether `group` contains a read quorum and a write quorum for every key.
     fn can_serve(&self, group: NodeSet) -> bool {
-        let need = self.need_to_read().max(self.need_to_write());
-        let able = |key| self.who_may_answer(key).intersection(group);
-        (0..Key::COUNT).all(|key| able(Key(key)).len() >= need)
+        let quorum = self.replies_needed().max(self.acks_needed());
+        let available = |key| self.eligible_nodes(key).intersection(group);
+        (0..Key::COUNT).all(|key| available(Key(key)).len() >= quorum)
     }
 }
 
-impl Turn<'_, Register> {
+impl StepContext<'_, Register> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Ask { id, key } => self.on_ask(from, id, key),
-            Message::Tell { id, item } => self.on_tell(from, id, item),
+            Message::Query { id, key } => self.on_query(from, id, key),
+            Message::QueryReply { id, item } => self.on_query_reply(from, id, item),
             Message::Store {
                 id,
                 key,
                 item,
-                instead_of,
-            } => self.on_store(from, id, key, item, instead_of),
-            Message::Stored { id, version } => self.on_stored(from, id, version),
-            Message::Newer(items) => self.on_newer(&items),
-            Message::HandOver { key, item } => self.on_hand_over(from, key, item),
-            Message::TookOver { key, version } => self.on_took_over(from, key, version),
-            Message::Compare { versions, back } => self.on_compare(from, &versions[..], back),
+                intended_for,
+            } => self.on_store(from, id, key, item, intended_for),
+            Message::StoreAck { id, version } => self.on_store_ack(from, id, version),
+            Message::Repair(items) => self.on_repair(&items),
+            Message::Handoff { key, item } => self.on_handoff(from, key, item),
+            Message::HandoffAck { key, version } => self.on_handoff_ack(from, key, version),
+            Message::AntiEntropy { versions, is_reply } => {
+                self.on_anti_entropy(from, &versions[..], is_reply)
+            }
         }
     }
 }
 
 /// Returns a key's index in the per-key arrays.
-fn place(key: Key) -> usize {
+fn key_index(key: Key) -> usize {
     usize::from(key.0 % Key::COUNT)
 }

@@ -4,14 +4,14 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 
 use super::Register;
-use super::version::{Item, Version};
+use super::version::{Version, VersionedValue};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Stage {
+pub enum OpPhase {
     /// Collecting R replies to find the newest version.
-    Ask,
+    Query,
     /// Collecting W acknowledgments that the value has been persisted.
-    Store(Item),
+    Store(VersionedValue),
     /// The client has been answered, but late replies can still trigger read repair.
     Answered,
 }
@@ -23,15 +23,15 @@ pub struct Operation {
     pub key: Key,
     /// The value to write, or `None` for a read.
     pub value: Option<u32>,
-    pub stage: Stage,
+    pub phase: OpPhase,
     /// The nodes contacted in the current phase.
-    pub asked: NodeSet,
+    pub contacted: NodeSet,
     /// The nodes that have replied in the current phase.
     pub replied: NodeSet,
     /// The replies of the query phase, sorted by node.
-    pub told: Vec<(NodeId, Option<Item>)>,
+    pub replies: Vec<(NodeId, Option<VersionedValue>)>,
     /// The number of timeouts so far.
-    pub tries: u8,
+    pub timeouts: u8,
 }
 
 impl Operation {
@@ -40,11 +40,11 @@ impl Operation {
             id,
             key,
             value,
-            stage: Stage::Ask,
-            asked: NodeSet::EMPTY,
+            phase: OpPhase::Query,
+            contacted: NodeSet::EMPTY,
             replied: NodeSet::EMPTY,
-            told: Vec::new(),
-            tries: 0,
+            replies: Vec::new(),
+            timeouts: 0,
         }
     }
 
@@ -57,45 +57,46 @@ impl Operation {
     }
 
     /// Returns the number of replies that the current phase needs.
-    pub fn need(&self, config: &Register) -> u8 {
-        match (self.stage, self.value) {
-            (Stage::Store(_), _) => config.need_to_write(),
-            (_, None) => config.need_to_read(),
-            (_, Some(_)) => config.read,
+    pub fn quorum(&self, config: &Register) -> u8 {
+        match (self.phase, self.value) {
+            (OpPhase::Store(_), _) => config.acks_needed(),
+            (_, None) => config.replies_needed(),
+            (_, Some(_)) => config.read_quorum,
         }
     }
 
     /// Returns the contacted nodes that have not replied.
-    pub fn silent(&self) -> NodeSet {
-        self.asked.difference(self.replied)
+    pub fn unanswered(&self) -> NodeSet {
+        self.contacted.difference(self.replied)
     }
 
     /// Records a reply in the query phase, ignoring duplicates.
-    pub fn hear(&mut self, from: NodeId, item: Option<Item>) {
+    pub fn record_reply(&mut self, from: NodeId, item: Option<VersionedValue>) {
         if self.replied.insert(from) {
-            let at = self.told.partition_point(|(node, _)| *node < from);
-            self.told.insert(at, (from, item));
+            let index = self.replies.partition_point(|(node, _)| *node < from);
+            self.replies.insert(index, (from, item));
         }
     }
 
-    pub fn newest(&self) -> Option<Item> {
-        self.told.iter().filter_map(|(_, item)| *item).max()
+    pub fn newest(&self) -> Option<VersionedValue> {
+        self.replies.iter().filter_map(|(_, item)| *item).max()
     }
 
     /// Returns the nodes that reported exactly this version.
-    pub fn holders(&self, item: Item) -> NodeSet {
-        self.who(|held| held == Some(item.version))
+    pub fn holders(&self, item: VersionedValue) -> NodeSet {
+        self.nodes_where(|version| version == Some(item.version))
     }
 
     /// Returns the nodes that reported an older version than the newest one seen.
-    pub fn behind(&self) -> NodeSet {
+    pub fn stale_nodes(&self) -> NodeSet {
         let newest = self.newest().map(|item| item.version);
-        self.who(|held| held < newest)
+        self.nodes_where(|version| version < newest)
     }
 
-    fn who(&self, is: impl Fn(Option<Version>) -> bool) -> NodeSet {
-        let told = self.told.iter();
-        told.filter(|(_, item)| is(item.map(|item| item.version)))
+    fn nodes_where(&self, predicate: impl Fn(Option<Version>) -> bool) -> NodeSet {
+        let replies = self.replies.iter();
+        replies
+            .filter(|(_, item)| predicate(item.map(|item| item.version)))
             .map(|(node, _)| *node)
             .collect()
     }

@@ -3,21 +3,21 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId};
 
-use super::version::{Item, Version};
-use super::{Hint, Message, Register, Timer, Turn, place};
-use crate::Wait;
+use super::version::{Version, VersionedValue};
+use super::{Hint, Message, Register, StepContext, Timer, key_index};
+use crate::TimerDuration;
 
-impl Turn<'_, Register> {
-    pub(super) fn on_ask(&mut self, from: NodeId, id: RequestId, key: Key) {
+impl StepContext<'_, Register> {
+    pub(super) fn on_query(&mut self, from: NodeId, id: RequestId, key: Key) {
         let item = self.newest(key);
-        self.out.send(from, Message::Tell { id, item });
+        self.out.send(from, Message::QueryReply { id, item });
     }
 
     /// Returns this node's newest value for a key, including hints held for other replicas.
-    pub(super) fn newest(&self, key: Key) -> Option<Item> {
+    pub(super) fn newest(&self, key: Key) -> Option<VersionedValue> {
         let hints = self.durable.hints.iter().filter(|hint| hint.key == key);
-        let held = hints.map(|hint| hint.item).max();
-        held.max(self.durable.copies[place(key)].newest())
+        let hinted = hints.map(|hint| hint.item).max();
+        hinted.max(self.durable.values[key_index(key)].newest())
     }
 
     pub(super) fn on_store(
@@ -25,104 +25,122 @@ impl Turn<'_, Register> {
         from: NodeId,
         id: RequestId,
         key: Key,
-        item: Item,
-        instead_of: Option<NodeId>,
+        item: VersionedValue,
+        intended_for: Option<NodeId>,
     ) {
-        self.keep_for(key, item, instead_of);
+        self.store_or_hint(key, item, intended_for);
         debug_assert!(
-            self.newest(key).map(|held| held.version) >= Some(item.version)
-                || self.config.broken.no_check,
+            self.newest(key).map(|stored| stored.version) >= Some(item.version)
+                || self.config.disabled.skip_version_check,
             "an acknowledged version must be stored"
         );
         let version = item.version;
-        self.out.send(from, Message::Stored { id, version });
+        self.out.send(from, Message::StoreAck { id, version });
     }
 
     /// Persists a value, unless a newer version is already stored.
-    pub(super) fn keep(&mut self, key: Key, item: Item) {
-        let copies = &mut self.durable.copies[place(key)];
-        if self.config.broken.no_check {
-            copies.overwrite(item);
+    pub(super) fn store_local(&mut self, key: Key, item: VersionedValue) {
+        let siblings = &mut self.durable.values[key_index(key)];
+        if self.config.disabled.skip_version_check {
+            siblings.overwrite(item);
         } else {
-            copies.take(item);
+            siblings.merge(item);
         }
         self.out.persist();
     }
 
-    /// Persists a value locally or, if `instead_of` is set, as a hint for that replica.
-    pub(super) fn keep_for(&mut self, key: Key, item: Item, instead_of: Option<NodeId>) {
-        let Some(instead_of) = instead_of else {
-            return self.keep(key, item);
+    /// Persists a value locally or, if `intended_for` is set, as a hint for that replica.
+    pub(super) fn store_or_hint(
+        &mut self,
+        key: Key,
+        item: VersionedValue,
+        intended_for: Option<NodeId>,
+    ) {
+        let Some(intended_for) = intended_for else {
+            return self.store_local(key, item);
         };
         let mut hints = self.durable.hints.iter_mut();
-        match hints.find(|hint| (hint.instead_of, hint.key) == (instead_of, key)) {
+        match hints.find(|hint| (hint.intended_for, hint.key) == (intended_for, key)) {
             Some(hint) => hint.item = hint.item.max(item),
             None => self.durable.hints.push(Hint {
-                instead_of,
+                intended_for,
                 key,
                 item,
             }),
         }
         self.out.persist();
-        self.hand_over_soon();
+        self.schedule_handoff();
     }
 
-    fn hand_over_soon(&mut self) {
-        let wait = Wait::Between(self.config.part(200), self.config.part(300));
-        self.out.set_timer(Timer::HandOver, wait);
+    fn schedule_handoff(&mut self) {
+        let wait = TimerDuration::Uniform(
+            self.config.timeout_percent(200),
+            self.config.timeout_percent(300),
+        );
+        self.out.set_timer(Timer::Handoff, wait);
     }
 
     /// Sends every hint to its intended replica, and repeats until all are acknowledged.
-    pub(super) fn on_hand_over_due(&mut self) {
+    pub(super) fn send_hints(&mut self) {
         for hint in &self.durable.hints {
             let (key, item) = (hint.key, hint.item);
             self.out
-                .send(hint.instead_of, Message::HandOver { key, item });
+                .send(hint.intended_for, Message::Handoff { key, item });
         }
         if !self.durable.hints.is_empty() {
-            self.hand_over_soon();
+            self.schedule_handoff();
         }
     }
 
-    pub(super) fn on_hand_over(&mut self, from: NodeId, key: Key, item: Item) {
-        self.keep(key, item);
+    pub(super) fn on_handoff(&mut self, from: NodeId, key: Key, item: VersionedValue) {
+        self.store_local(key, item);
         let version = item.version;
-        self.out.send(from, Message::TookOver { key, version });
+        self.out.send(from, Message::HandoffAck { key, version });
     }
 
-    pub(super) fn on_took_over(&mut self, from: NodeId, key: Key, version: Version) {
-        let is_open =
-            |hint: &Hint| (hint.instead_of, hint.key) != (from, key) || hint.item.version > version;
-        self.durable.hints.retain(is_open);
+    pub(super) fn on_handoff_ack(&mut self, from: NodeId, key: Key, version: Version) {
+        let is_undelivered = |hint: &Hint| {
+            (hint.intended_for, hint.key) != (from, key) || hint.item.version > version
+        };
+        self.durable.hints.retain(is_undelivered);
         self.out.persist();
     }
 
     /// Starts an anti-entropy exchange with the next peer in round-robin order.
-    pub(super) fn on_compare_due(&mut self) {
+    pub(super) fn start_anti_entropy(&mut self) {
         let next = |node: u8| (node + 1) % self.config.nodes;
-        let mut with = next(self.volatile.compared_with);
-        if with == self.me.0 {
-            with = next(with);
+        let mut peer = next(self.volatile.last_sync_peer);
+        if peer == self.me.0 {
+            peer = next(peer);
         }
-        self.volatile.compared_with = with;
-        self.compare(NodeId(with), false);
-        let wait = Wait::Between(self.config.part(400), self.config.part(600));
-        self.out.set_timer(Timer::Compare, wait);
+        self.volatile.last_sync_peer = peer;
+        self.send_versions(NodeId(peer), false);
+        let wait = TimerDuration::Uniform(
+            self.config.timeout_percent(400),
+            self.config.timeout_percent(600),
+        );
+        self.out.set_timer(Timer::AntiEntropy, wait);
     }
 
-    fn compare(&mut self, with: NodeId, back: bool) {
+    fn send_versions(&mut self, peer: NodeId, is_reply: bool) {
         let versions = self
             .durable
-            .copies
+            .values
             .each_ref()
-            .map(|copies| copies.version());
+            .map(|siblings| siblings.version());
         let versions = Box::new(versions);
-        self.out.send(with, Message::Compare { versions, back });
+        self.out
+            .send(peer, Message::AntiEntropy { versions, is_reply });
     }
 
     /// For the keys that both nodes replicate, sends the values that are newer here, and requests
     /// those that are newer on the peer.
-    pub(super) fn on_compare(&mut self, from: NodeId, theirs: &[Option<Version>], back: bool) {
+    pub(super) fn on_anti_entropy(
+        &mut self,
+        from: NodeId,
+        remote: &[Option<Version>],
+        is_reply: bool,
+    ) {
         let both = NodeSet::EMPTY.with(self.me).with(from);
         let keys = (0..Key::COUNT).map(Key);
         let shared = keys.filter(|key| {
@@ -131,22 +149,25 @@ impl Turn<'_, Register> {
         });
         let (mut newer, mut is_behind) = (Vec::new(), false);
         for key in shared {
-            let (mine, theirs) = (self.durable.copies[place(key)].newest(), theirs[place(key)]);
-            let version = mine.map(|item| item.version);
-            is_behind |= version < theirs;
-            newer.extend(mine.filter(|_| version > theirs).map(|item| (key, item)));
+            let (local, remote) = (
+                self.durable.values[key_index(key)].newest(),
+                remote[key_index(key)],
+            );
+            let version = local.map(|item| item.version);
+            is_behind |= version < remote;
+            newer.extend(local.filter(|_| version > remote).map(|item| (key, item)));
         }
         if !newer.is_empty() {
-            self.out.send(from, Message::Newer(newer));
+            self.out.send(from, Message::Repair(newer));
         }
-        if is_behind && !back {
-            self.compare(from, true);
+        if is_behind && !is_reply {
+            self.send_versions(from, true);
         }
     }
 
-    pub(super) fn on_newer(&mut self, items: &[(Key, Item)]) {
+    pub(super) fn on_repair(&mut self, items: &[(Key, VersionedValue)]) {
         for &(key, item) in items {
-            self.keep(key, item);
+            self.store_local(key, item);
         }
     }
 }

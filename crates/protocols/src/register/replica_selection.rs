@@ -5,70 +5,76 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 
-use super::{Choice, Operation, Register, Stage, Turn};
+use super::{OpPhase, Operation, Register, ReplicaSelection, StepContext};
 
-impl Turn<'_, Register> {
+impl StepContext<'_, Register> {
     /// Returns the replicas to contact at the start of a phase.
-    pub(super) fn first_asked(&self, op: &Operation) -> NodeSet {
-        let open = self.config.replicas_of(op.key).difference(op.replied);
-        if self.config.choice == Choice::All {
-            return open;
+    pub(super) fn initial_targets(&self, op: &Operation) -> NodeSet {
+        let candidates = self.config.replicas_of(op.key).difference(op.replied);
+        if self.config.selection == ReplicaSelection::All {
+            return candidates;
         }
-        let missing = op.need(self.config).saturating_sub(op.replied.len());
-        let count = missing.saturating_add(self.config.spare);
-        let ranked = self.ranked(op, open).into_iter();
+        let missing = op.quorum(self.config).saturating_sub(op.replied.len());
+        let count = missing.saturating_add(self.config.extra_replicas);
+        let ranked = self.ranked(op, candidates).into_iter();
         ranked.take(count.into()).collect()
     }
 
     /// Returns the best replica that has not been contacted yet.
-    pub(super) fn one_more(&self, op: &Operation) -> Option<NodeId> {
-        let rest = self.config.replicas_of(op.key).difference(op.asked);
-        self.ranked(op, rest).first().copied()
+    pub(super) fn next_target(&self, op: &Operation) -> Option<NodeId> {
+        let candidates = self.config.replicas_of(op.key).difference(op.contacted);
+        self.ranked(op, candidates).first().copied()
     }
 
     /// Sorts nodes by preference, breaking ties pseudo-randomly.
-    fn ranked(&self, op: &Operation, among: NodeSet) -> Vec<NodeId> {
-        let stores = u64::from(matches!(op.stage, Stage::Store(_)));
+    fn ranked(&self, op: &Operation, candidates: NodeSet) -> Vec<NodeId> {
+        let is_store_phase = u64::from(matches!(op.phase, OpPhase::Store(_)));
         let request = u64::from(op.id.client.0) << 40 | u64::from(op.id.number) << 8;
-        let lot =
-            |node: NodeId| stir(self.config.lot ^ (request << 1 | stores << 8 | u64::from(node.0)));
-        let rank = |node: NodeId| match self.config.choice {
-            Choice::All | Choice::Random => 0,
-            Choice::LeastLoaded => {
+        let tie_breaker = |node: NodeId| {
+            mix(self.config.seed ^ (request << 1 | is_store_phase << 8 | u64::from(node.0)))
+        };
+        let rank = |node: NodeId| match self.config.selection {
+            ReplicaSelection::All | ReplicaSelection::Random => 0,
+            ReplicaSelection::LeastLoaded => {
                 let operations = self.volatile.operations.values();
-                operations.filter(|op| op.silent().contains(node)).count()
+                operations
+                    .filter(|op| op.unanswered().contains(node))
+                    .count()
             }
             // The coordinator itself is not in the list and ranks first.
-            Choice::Nearest => self.place_of(node).map_or(0, |place| place + 1),
+            ReplicaSelection::Nearest => self.proximity_rank(node).map_or(0, |index| index + 1),
         };
-        let mut nodes: Vec<NodeId> = among.iter().collect();
-        nodes.sort_by_cached_key(|&node| (rank(node), lot(node)));
+        let mut nodes: Vec<NodeId> = candidates.iter().collect();
+        nodes.sort_by_cached_key(|&node| (rank(node), tie_breaker(node)));
         nodes
     }
 
-    fn place_of(&self, node: NodeId) -> Option<usize> {
-        self.volatile.near.iter().position(|near| *near == node)
+    fn proximity_rank(&self, node: NodeId) -> Option<usize> {
+        self.volatile
+            .proximity_order
+            .iter()
+            .position(|other| *other == node)
     }
 
     /// Moves a node that replied first to the front of the proximity order.
-    pub(super) fn is_near(&mut self, node: NodeId) {
-        if let Some(place) = self.place_of(node) {
-            self.volatile.near[..=place].rotate_right(1);
+    pub(super) fn promote_responder(&mut self, node: NodeId) {
+        if let Some(index) = self.proximity_rank(node) {
+            self.volatile.proximity_order[..=index].rotate_right(1);
         }
     }
 
     /// Moves nodes that timed out to the back of the proximity order.
-    pub(super) fn are_far(&mut self, nodes: NodeSet) {
+    pub(super) fn demote_unresponsive(&mut self, nodes: NodeSet) {
         for node in nodes.iter() {
-            if let Some(place) = self.place_of(node) {
-                self.volatile.near[place..].rotate_left(1);
+            if let Some(index) = self.proximity_rank(node) {
+                self.volatile.proximity_order[index..].rotate_left(1);
             }
         }
     }
 }
 
 /// Mixes the bits of `z`, so that consecutive requests choose different replicas.
-pub(super) fn stir(mut z: u64) -> u64 {
+pub(super) fn mix(mut z: u64) -> u64 {
     z = z.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     z ^= z >> 29;
     z = z.wrapping_mul(0xd6e8_feb8_6659_fd93);

@@ -1,51 +1,57 @@
 //! Parameters, metadata and view model of user-defined protocols.
 
-use quorate_core::ids::{NODES_MAX, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key, RequestId};
+use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_core::say;
-use quorate_python::bytecode::{Program, place};
+use quorate_python::bytecode::{Program, line_column};
 use quorate_python::compiler::compile;
-use quorate_python::introspect::{Asking, Counts};
-use quorate_python::value::{Obj, Packet, Val, show, shown, truth};
-use quorate_python::vm::{Disk, Timer, Wait};
+use quorate_python::introspect::{PendingRpc, ReplyFilter};
+use quorate_python::value::{Obj, Packet, Val, display_string, is_truthy, write_display};
+use quorate_python::vm::{DurableState, Timer, WaitState};
 
-use super::{Message, Own, Source, Volatile};
+use super::{Message, ScriptedProtocol, SharedProgram, Volatile};
 use crate::any::AnyProtocol;
 use crate::extensions::{DecisionLabels, NodeRef, SourceView};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, ASSERTED, Count, Face, LINEARIZABLE, Label, ONE_LEADER, Teach,
+    AGREEMENT, ANSWERED, ASSERTED, Inspect, LINEARIZABLE, MessageReport, NodeReport, ONE_LEADER,
+    VoteCount,
 };
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
 use crate::{Protocol, Slot, param, phase, spec};
 
 /// The default program. Links that omit the program rely on it, so its behavior must not change.
-const USUAL: &str = include_str!("default.py");
+const DEFAULT_PROGRAM: &str = include_str!("default.py");
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    read(form).map(AnyProtocol::from)
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    read_config(reader).map(AnyProtocol::from)
 }
 
 /// Like [`build`], but returns the concrete type.
-pub fn read(form: &mut Form<'_>) -> Result<Own, BadParam> {
-    let nodes = form.nodes(param!(own, nodes), 1..=NODES_MAX, 3)?;
-    let repeat = form.switch(param!(own, repeat), false)?;
-    let once = form.switch(param!(own, once), false)?;
-    let text = form.program(param!(own, program), USUAL)?;
-    let program = compile(&text).map_err(|wrong| {
-        let (line, column) = place(&text, wrong.at.0);
+pub fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
+    let nodes = reader.node_count(param!(own, nodes), 1..=MAX_NODES, 3)?;
+    let retry_writes = reader.switch(param!(own, repeat), false)?;
+    let write_once = reader.switch(param!(own, once), false)?;
+    let source = reader.program(param!(own, program), DEFAULT_PROGRAM)?;
+    let program = compile(&source).map_err(|error| {
+        let (line, column) = line_column(&source, error.offset.0);
         let (line, column) = (line as u32, column as u32);
-        let why = say!("own.wrong", line = line, column = column, why = wrong.why);
-        BadParam::new("program", why)
+        let reason = say!(
+            "own.wrong",
+            line = line,
+            column = column,
+            why = error.message
+        );
+        ParamError::new("program", reason)
     })?;
-    let program = Source::new(program);
-    Ok(Own {
+    let program = SharedProgram::new(program);
+    Ok(ScriptedProtocol {
         nodes,
-        repeat,
-        once,
+        retry_writes,
+        write_once,
         program,
     })
 }
@@ -54,70 +60,77 @@ const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(own, ask), Phase::ANSWER];
 const ASK: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
-fn written(text: &str) -> Say {
+fn verbatim(text: &str) -> LocalizedMsg {
     say!("own.is", what = text)
 }
 
-fn set(bits: u128) -> NodeSet {
+fn node_set(bits: u128) -> NodeSet {
     let is_in = |node: &u8| bits >> node & 1 == 1;
-    (0..NODES_MAX).filter(is_in).map(NodeId).collect()
+    (0..MAX_NODES).filter(is_in).map(NodeId).collect()
 }
 
 /// Counts the replies to a pending call, if the number that the program waits for can be inferred.
-fn count(program: &Program, asking: &Asking<'_>) -> Option<Count<(u32, Counts)>> {
-    let answers = asking.answers;
-    let method = program.name(answers.method);
-    let counted = |answer, who| match asking.counts.has(&answer, false) {
-        true => who,
+fn reply_count(
+    program: &Program,
+    pending_call: &PendingRpc<'_>,
+) -> Option<VoteCount<(u32, ReplyFilter)>> {
+    let replies = pending_call.replies;
+    let method = program.resolve(replies.method);
+    let counted = |reply, nodes| match pending_call.filter.accepts(&reply, false) {
+        true => nodes,
         false => 0,
     };
-    let yes =
-        answers.yes | counted(Val::None, answers.silent) | counted(Val::Bool(false), answers.no);
-    let no = set((answers.silent | answers.no) & !yes);
-    let yes = set(yes);
-    let need = u32::from(yes.len()) + asking.missing?;
-    Some(Count {
-        question: (answers.call, asking.counts),
-        what: say!("own.answers", what = method),
+    let yes = replies.truthy
+        | counted(Val::None, replies.returned_none)
+        | counted(Val::Bool(false), replies.falsy);
+    let no = node_set((replies.returned_none | replies.falsy) & !yes);
+    let yes = node_set(yes);
+    let quorum = u32::from(yes.len()) + pending_call.missing?;
+    Some(VoteCount {
+        subject: (replies.call_id, pending_call.filter),
+        title: say!("own.answers", what = method),
         phase: ASK,
-        age: answers.call.into(),
+        term: replies.call_id.into(),
         request: None,
         yes,
         no,
-        members: set(answers.open).union(yes).union(no),
-        need: u8::try_from(need).ok()?,
-        heavy: None,
+        members: node_set(replies.pending).union(yes).union(no),
+        quorum_size: u8::try_from(quorum).ok()?,
+        weighted_voter: None,
     })
 }
 
-impl Teach for Own {
+impl Inspect for ScriptedProtocol {
     /// A call id, and which replies to that call count as votes.
-    type Question = (u32, Counts);
+    type VoteSubject = (u32, ReplyFilter);
 
-    fn spec(&self) -> Spec {
-        let has = |word| self.program.method_named(word).is_some();
-        let promises = [
+    fn info(&self) -> ProtocolInfo {
+        let has_method = |name| self.program.method_named(name).is_some();
+        let properties = [
             (
-                ["write", "swap", "append"].into_iter().any(has),
+                ["write", "swap", "append"].into_iter().any(has_method),
                 LINEARIZABLE,
             ),
-            (self.program.uses("lead"), ONE_LEADER),
-            (self.once || self.program.uses("decide"), AGREEMENT),
+            (self.program.uses_builtin("lead"), ONE_LEADER),
+            (
+                self.write_once || self.program.uses_builtin("decide"),
+                AGREEMENT,
+            ),
             (true, ASSERTED),
             (true, ANSWERED),
         ];
-        Spec {
+        ProtocolInfo {
             phases: PHASES.to_vec(),
-            promises: promises
+            properties: properties
                 .into_iter()
                 .filter(|(applies, _)| *applies)
                 .map(|(_, property)| property)
                 .collect(),
-            reads: has("read"),
-            swaps: has("swap"),
-            appends: has("append"),
-            led: false,
-            hides: true,
+            supports_read: has_method("read"),
+            supports_swap: has_method("swap"),
+            supports_append: has_method("append"),
+            has_leader: false,
+            has_opaque_storage: true,
             ..spec!(own)
         }
     }
@@ -126,49 +139,59 @@ impl Teach for Own {
         self
     }
 
-    fn node(&self, me: NodeId, durable: &Disk, volatile: &Volatile) -> Face<(u32, Counts)> {
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &DurableState,
+        volatile: &Volatile,
+    ) -> NodeReport<(u32, ReplyFilter)> {
         let memory = &volatile.memory;
         let program = &self.program;
-        let heap = memory.with_disk(durable);
-        let own = memory.own.iter();
-        let own = own.map(|(name, value)| (program.name(*name), shown(&heap, value)));
-        let (role, own): (Vec<_>, Vec<_>) = own.partition(|(name, _)| *name == "role");
+        let heap = memory.combined_heap(durable);
+        let attributes = memory.attributes.iter();
+        let attributes =
+            attributes.map(|(name, value)| (program.resolve(*name), display_string(&heap, value)));
+        let (role, attributes): (Vec<_>, Vec<_>) =
+            attributes.partition(|(name, _)| *name == "role");
         let role = role.first().map(|(_, role)| role.as_str());
-        let asking = memory.asking(program, durable, me.0, self.nodes);
-        let counts: Vec<_> = asking
+        let pending_calls = memory.pending_rpcs(program, durable, me.0, self.nodes);
+        let counts: Vec<_> = pending_calls
             .iter()
-            .filter_map(|call| count(program, call))
+            .filter_map(|call| reply_count(program, call))
             .collect();
-        let field = |name, value: &str| Field {
+        let field = |name, value: &str| InspectorField {
             name,
-            value: written(value),
+            value: verbatim(value),
         };
-        let own = own.into_iter();
-        let mut fields: Vec<_> = own
-            .map(|(name, value)| field(written(&format!("self.{name}")), &value))
+        let attributes = attributes.into_iter();
+        let mut fields: Vec<_> = attributes
+            .map(|(name, value)| field(verbatim(&format!("self.{name}")), &value))
             .collect();
-        if let Some(said) = &memory.said {
-            fields.push(field(written("print"), said));
+        if let Some(printed) = &memory.last_printed {
+            fields.push(field(verbatim("print"), printed));
         }
-        for task in memory.under_way(program, durable) {
-            let names = task.names.iter();
-            let names = names.map(|(name, value)| format!("{name} = {value}"));
-            let at = say!("own.at", what = task.method, line = task.line as u32);
-            fields.push(field(at, &names.collect::<Vec<_>>().join(", ")));
+        for task in memory.coroutine_views(program, durable) {
+            let locals = task.locals.iter();
+            let locals = locals.map(|(name, value)| format!("{name} = {value}"));
+            let location = say!("own.at", what = task.method, line = task.line as u32);
+            fields.push(field(location, &locals.collect::<Vec<_>>().join(", ")));
         }
-        Face {
-            role: role.map_or(say!("own.role"), written),
+        NodeReport {
+            role: role.map_or(say!("own.role"), verbatim),
             tone: match role == Some("leader") || !counts.is_empty() {
-                true => Tone::Accent,
-                false => Tone::Plain,
+                true => SemanticColor::Accent,
+                false => SemanticColor::Neutral,
             },
-            caption: memory.said.as_ref().map(|said| {
+            caption: memory.last_printed.as_ref().map(|printed| {
                 // Show the stored value next to the printed line.
                 let mut keys = (0..Key::COUNT).map(Key);
-                let kept = keys.find_map(|key| Some((key, self.stored(durable, volatile, key)?)));
-                match kept {
-                    Some((key, value)) => written(&format!("{} = {value} · {said}", key.letter())),
-                    None => written(said),
+                let stored =
+                    keys.find_map(|key| Some((key, self.local_value(durable, volatile, key)?)));
+                match stored {
+                    Some((key, value)) => {
+                        verbatim(&format!("{} = {value} · {printed}", key.letter()))
+                    }
+                    None => verbatim(printed),
                 }
             }),
             counts,
@@ -176,52 +199,58 @@ impl Teach for Own {
         }
     }
 
-    fn works_on(&self, volatile: &Volatile, request: RequestId) -> bool {
+    fn is_processing(&self, volatile: &Volatile, request: RequestId) -> bool {
         volatile.requests.iter().any(|(id, _)| *id == request)
     }
 
-    fn message(&self, message: &Message) -> Label {
-        let list = |vals: &[Val], heap: &[Obj]| {
-            let one = |val: &Val| {
+    fn describe_message(&self, message: &Message) -> MessageReport {
+        let format_values = |vals: &[Val], heap: &[Obj]| {
+            let format_value = |val: &Val| {
                 let mut text = String::new();
-                show(heap, val, true, &mut text);
+                write_display(heap, val, true, &mut text);
                 text
             };
-            vals.iter().map(one).collect::<Vec<_>>().join(", ")
+            vals.iter().map(format_value).collect::<Vec<_>>().join(", ")
         };
         let (text, tone) = match message {
-            Message::Call { method, with, .. } => {
-                let name = self.program.name(*method);
-                let with = list(&with.vals, &with.heap);
-                (format!("{name}({with})"), Tone::Accent)
+            Message::Call {
+                method, payload, ..
+            } => {
+                let name = self.program.resolve(*method);
+                let payload = format_values(&payload.vals, &payload.heap);
+                (format!("{name}({payload})"), SemanticColor::Accent)
             }
-            Message::Answer { with, .. } => {
-                let tone = match with.vals.first() {
-                    _ if is_true(with) => Tone::Yes,
-                    Some(Val::None) => Tone::Plain,
-                    _ => Tone::No,
+            Message::Reply { payload, .. } => {
+                let tone = match payload.vals.first() {
+                    _ if is_truthy_packet(payload) => SemanticColor::Yes,
+                    Some(Val::None) => SemanticColor::Neutral,
+                    _ => SemanticColor::No,
                 };
-                (list(&with.vals, &with.heap), tone)
+                (format_values(&payload.vals, &payload.heap), tone)
             }
         };
-        Label {
-            text: written(&text),
+        MessageReport {
+            text: verbatim(&text),
             tone,
             phase: Some(ASK),
             fields: Vec::new(),
         }
     }
 
-    fn answer(&self, message: &Message, (asked, counts): &(u32, Counts)) -> Option<bool> {
+    fn vote_in(
+        &self,
+        message: &Message,
+        (counted_call, counts): &(u32, ReplyFilter),
+    ) -> Option<bool> {
         match message {
-            Message::Answer { call, with } if call == asked => {
-                Some(counts.has(with.vals.first()?, is_true(with)))
+            Message::Reply { call_id, payload } if call_id == counted_call => {
+                Some(counts.accepts(payload.vals.first()?, is_truthy_packet(payload)))
             }
             _ => None,
         }
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
             Timer::Sleep(_) => say!("own.timer.sleep"),
             Timer::Call(_) => say!("own.timer.call"),
@@ -229,45 +258,45 @@ impl Teach for Own {
     }
 }
 
-impl DecisionLabels for Own {
-    fn slot_label(&self, slot: Slot) -> Say {
-        match &*self.program.word(slot) {
+impl DecisionLabels for ScriptedProtocol {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
+        match &*self.program.interned_text(slot) {
             "" => say!("own.about_all"),
-            about => say!("own.about", what = about),
+            subject => say!("own.about", what = subject),
         }
     }
 
-    fn decision_label(&self, decree: Decree) -> Say {
+    fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
         match decree.command {
             Command::Write { value, .. } => {
-                say!("own.is", what = self.program.word(value).as_str())
+                say!("own.is", what = self.program.interned_text(value).as_str())
             }
             other => say!("clash.value", what = other),
         }
     }
 }
 
-impl SourceView for NodeRef<'_, Own> {
+impl SourceView for NodeRef<'_, ScriptedProtocol> {
     fn current_lines(&self) -> Vec<(u32, bool)> {
         let tasks = self
             .volatile
             .memory
-            .under_way(&self.protocol.program, self.durable);
+            .coroutine_views(&self.protocol.program, self.durable);
         tasks
             .iter()
-            .map(|task| (task.line as u32, task.wait == Wait::Answers))
+            .map(|task| (task.line as u32, task.wait == WaitState::Replies))
             .collect()
     }
 
     fn last_source_line(&self) -> Option<u32> {
-        let fault = self.durable.fault.as_ref().map(|fault| fault.at);
-        let offset = fault.or(self.volatile.memory.spoke)?;
-        let (line, _) = self.protocol.program.place(offset.0);
+        let fault = self.durable.error.as_ref().map(|fault| fault.offset);
+        let offset = fault.or(self.volatile.memory.last_output_offset)?;
+        let (line, _) = self.protocol.program.line_column(offset.0);
         Some(line as u32)
     }
 }
 
-fn is_true(answer: &Packet) -> bool {
+fn is_truthy_packet(answer: &Packet) -> bool {
     let first = answer.vals.first();
-    first.is_some_and(|value| truth(&answer.heap, value))
+    first.is_some_and(|value| is_truthy(&answer.heap, value))
 }

@@ -2,7 +2,7 @@
 //! bytecode interpreter.
 //!
 //! Every node runs the same program. Everything reachable from `self.disk` is durable, and all
-//! other state is lost on restart. Client commands invoke the methods `write`, `read`, `swap` and
+//! other state is lost on restart. Client commands invoke the methods `write`, `read_config`, `swap` and
 //! `append`, and method calls between nodes become messages. A method that waits for replies is
 //! suspended as plain data, so the model checker can clone and hash it like any other protocol
 //! state.
@@ -13,32 +13,37 @@ pub mod inspect;
 pub mod source;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_core::say;
-use quorate_python::ast::{At, Name};
-use quorate_python::value::{Obj, Packet, Val, shown, text};
-use quorate_python::vm::{Disk, Effect, Fault, From as RemoteCaller, Machine, Memory, Timer};
+use quorate_python::ast::{SourceOffset, Symbol};
+use quorate_python::value::{Obj, Packet, Val, display_string, str_value};
+use quorate_python::vm::{
+    Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
+};
 
-use crate::{Capabilities, Held, Input, Note, Outbox, Protocol, Slot, State, Turn, Wait};
-pub use inspect::{build, read};
-pub use source::Source;
+use crate::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
+    TimerDuration,
+};
+pub use inspect::{build, read_config};
+pub use source::SharedProgram;
 
 /// A user's program and the cluster that runs it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Own {
+pub struct ScriptedProtocol {
     pub nodes: u8,
     /// Clients retry an unanswered write at another node.
-    pub repeat: bool,
+    pub retry_writes: bool,
     /// Keys are write-once: acknowledging a write counts as deciding its value, which is checked
     /// for agreement.
-    pub once: bool,
-    pub program: Source,
+    pub write_once: bool,
+    pub program: SharedProgram,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    pub memory: Memory,
+    pub memory: VolatileState,
     /// The client requests in progress at this node.
     pub requests: Vec<(RequestId, Command)>,
 }
@@ -47,12 +52,12 @@ pub struct Volatile {
 pub enum Message {
     /// A remote method call.
     Call {
-        call: u32,
-        method: Name,
-        with: Packet,
+        call_id: u32,
+        method: Symbol,
+        payload: Packet,
     },
     /// The return value of a remote call.
-    Answer { call: u32, with: Packet },
+    Reply { call_id: u32, payload: Packet },
 }
 
 /// Returns the name of the method that handles a command.
@@ -60,29 +65,33 @@ fn method_for(command: Command) -> &'static str {
     match command {
         Command::Write { .. } => "write",
         Command::Read { .. } => "read",
-        Command::Swap { .. } => "swap",
+        Command::CompareAndSwap { .. } => "swap",
         Command::Append { .. } => "append",
-        Command::Nothing | Command::Members { .. } => "",
+        Command::Noop | Command::Reconfigure { .. } => "",
     }
 }
 
 /// Returns the method's arguments: the key, the command's operands and a unique request name.
 fn arguments(id: RequestId, command: Command) -> Vec<Val> {
-    let number = |n: u32| Val::Int(n.into());
+    let to_val = |n: u32| Val::Int(n.into());
     let mut arguments = match command {
-        Command::Write { value, .. } => vec![number(value)],
-        Command::Append { digit, .. } => vec![number(digit)],
-        Command::Swap { from, to, .. } => vec![from.map_or(Val::None, number), number(to)],
-        Command::Read { .. } | Command::Nothing | Command::Members { .. } => Vec::new(),
+        Command::Write { value, .. } => vec![to_val(value)],
+        Command::Append { digit, .. } => vec![to_val(digit)],
+        Command::CompareAndSwap { from, to, .. } => {
+            vec![from.map_or(Val::None, to_val), to_val(to)]
+        }
+        Command::Read { .. } | Command::Noop | Command::Reconfigure { .. } => Vec::new(),
     };
-    let key = command.key().map(|key| text(&key.letter().to_string()));
+    let key = command
+        .key()
+        .map(|key| str_value(&key.letter().to_string()));
     arguments.splice(0..0, key);
-    arguments.push(text(&format!("{}{}", id.client.letter(), id.number)));
+    arguments.push(str_value(&format!("{}{}", id.client.letter(), id.number)));
     arguments
 }
 
 /// Converts a method's return value into a client response.
-fn response(command: Command, returned: &Val) -> Response {
+fn to_response(command: Command, returned: &Val) -> Response {
     match (command, returned) {
         (_, Val::Node(node)) => Response::Redirect(NodeId(*node)),
         (_, Val::Busy) => Response::Busy,
@@ -90,17 +99,19 @@ fn response(command: Command, returned: &Val) -> Response {
         (Command::Read { .. }, Val::Int(n)) => Response::Done {
             value: u32::try_from(*n).ok(),
         },
-        (Command::Swap { .. }, Val::Bool(worked)) => Response::Swapped { worked: *worked },
+        (Command::CompareAndSwap { .. }, Val::Bool(succeeded)) => Response::Swapped {
+            succeeded: *succeeded,
+        },
         (Command::Write { .. } | Command::Append { .. }, Val::Bool(true)) => {
             Response::Done { value: None }
         }
         (_, Val::Bool(false)) => Response::Failed,
-        _ => Response::Unsure,
+        _ => Response::Indeterminate,
     }
 }
 
-impl Protocol for Own {
-    type Durable = Disk;
+impl Protocol for ScriptedProtocol {
+    type Durable = DurableState;
     type Volatile = Volatile;
     type Message = Message;
     type Timer = Timer;
@@ -116,57 +127,67 @@ impl Protocol for Own {
         }
     }
 
-    fn blank(&self) -> Disk {
-        Disk::default()
+    fn initial_durable(&self) -> DurableState {
+        DurableState::default()
     }
 
-    fn start(&self, me: NodeId, durable: &mut Disk, _: bool, out: &mut Outbox<Self>) -> Volatile {
+    fn start(
+        &self,
+        me: NodeId,
+        durable: &mut DurableState,
+        _: bool,
+        out: &mut Outbox<Self>,
+    ) -> Volatile {
         let mut volatile = Volatile::default();
         let state = State {
             durable,
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        Turn::new(self, me, state, out).start();
+        StepContext::new(self, me, state, out).start();
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.run(|machine| match message {
-                Message::Call { call, method, with } => {
-                    machine.call(method, with, RemoteCaller::Node(from.0, call));
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.run(|vm| match message {
+                Message::Call {
+                    call_id,
+                    method,
+                    payload,
+                } => {
+                    vm.call(method, payload, RemoteCaller::Node(from.0, call_id));
                 }
-                Message::Answer { call, with } => machine.answer(from.0, call, with),
+                Message::Reply { call_id, payload } => vm.on_reply(from.0, call_id, payload),
             }),
-            Input::Timeout(timer) => turn.run(|machine| machine.ring(timer)),
-            Input::Order(_) => {} // Membership is fixed, and leadership is up to the program.
+            Input::Timeout(timer) => cx.run(|vm| vm.fire_timer(timer)),
+            Input::Admin(_) => {} // Membership is fixed, and leadership is up to the program.
         }
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.nodes)
     }
 
     /// There are no log slots. The program reports its decisions explicitly.
-    fn held(&self, _: &Disk, _: Slot) -> Held {
-        Held::Nothing
+    fn slot_content(&self, _: &DurableState, _: Slot) -> SlotContent {
+        SlotContent::Empty
     }
 
     /// The quorums of an arbitrary program are unknown.
-    fn could_go_on_without(&self, _: NodeSet) -> Option<NodeSet> {
+    fn quorum_disjoint_from(&self, _: NodeSet) -> Option<NodeSet> {
         None
     }
 
-    fn stored(&self, durable: &Disk, _: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, durable: &DurableState, _: &Volatile, key: Key) -> Option<u32> {
         let Some(Obj::Dict(pairs)) = durable.heap.first() else {
             return None;
         };
         let letter = key.letter().to_string();
-        let is_key = |val: &Val| matches!(val, Val::Text(text) if **text == *letter);
-        let number = |val: &Val| match val {
+        let is_key = |val: &Val| matches!(val, Val::Str(text) if **text == *letter);
+        let as_u32 = |val: &Val| match val {
             Val::Int(n) => u32::try_from(*n).ok(),
             _ => None,
         };
@@ -174,97 +195,114 @@ impl Protocol for Own {
             (_, Val::Tuple(parts)) => {
                 // Use the value's position in the tuple if the compiler inferred it. Otherwise take
                 // the last element, since `(version, value)` is the usual layout.
-                let place = self.program.value_at.filter(|(of, _)| *of == parts.len());
-                let value = place.map_or(parts.last(), |(_, at)| parts.get(at));
-                value.and_then(number)
+                let value_position = self
+                    .program
+                    .value_position
+                    .filter(|(arity, _)| *arity == parts.len());
+                let value = value_position.map_or(parts.last(), |(_, index)| parts.get(index));
+                value.and_then(as_u32)
             }
-            (_, value) => number(value),
+            (_, value) => as_u32(value),
         }
     }
 
-    fn unsound(&self, durable: &Disk) -> Option<Say> {
-        let fault = durable.fault.as_ref()?;
-        let (line, _) = self.program.place(fault.at.0);
+    fn invariant_violation(&self, durable: &DurableState) -> Option<LocalizedMsg> {
+        let fault = durable.error.as_ref()?;
+        let (line, _) = self.program.line_column(fault.offset.0);
         let line = line as u32;
-        let why = fault.why.clone();
-        Some(match fault.asserted {
-            true => say!("own.asserted", line = line, why = why),
-            false => say!("own.fault", line = line, why = why),
+        let reason = fault.message.clone();
+        Some(match fault.is_assertion {
+            true => say!("own.asserted", line = line, why = reason),
+            false => say!("own.fault", line = line, why = reason),
         })
     }
 
-    fn may_repeat(&self, command: Command) -> bool {
-        self.repeat || matches!(command, Command::Read { .. })
+    fn is_retryable(&self, command: Command) -> bool {
+        self.retry_writes || matches!(command, Command::Read { .. })
     }
 }
 
-impl Turn<'_, Own> {
+impl StepContext<'_, ScriptedProtocol> {
     fn start(&mut self) {
-        let sound = self.durable.fault.is_none();
+        let was_fault_free = self.durable.error.is_none();
         let program = &self.config.program;
-        let machine = Machine::start(program, self.me.0, self.config.nodes, self.durable);
-        self.finish(machine, sound);
+        let vm = Vm::start(program, self.me.0, self.config.nodes, self.durable);
+        self.finish(vm, was_fault_free);
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
         let program = &self.config.program;
-        let method = program.named(method_for(command));
+        let method = program.symbol(method_for(command));
         let Some((method, code)) = method.and_then(|name| Some((name, program.method(name)?)))
         else {
-            return self.out.answer(id, Response::Failed);
+            return self.out.respond(id, Response::Failed);
         };
-        let mut vals = arguments(id, command);
+        let mut args = arguments(id, command);
         // The request name is an optional parameter.
-        if program.codes[usize::from(code)].takes.len() < vals.len() {
-            vals.pop();
+        if program.functions[usize::from(code)].params.len() < args.len() {
+            args.pop();
         }
-        let with = Packet {
+        let payload = Packet {
             heap: Vec::new(),
-            vals,
+            vals: args,
         };
         self.volatile.requests.push((id, command));
-        self.run(|machine| {
-            machine.call(method, with, RemoteCaller::Client(id.client.0, id.number))
+        self.run(|vm| {
+            vm.call(
+                method,
+                payload,
+                RemoteCaller::Client(id.client.0, id.number),
+            )
         });
     }
 
     /// Runs `work` on the resumed VM and applies the resulting effects.
-    fn run(&mut self, work: impl FnOnce(&mut Machine<'_>)) {
-        let sound = self.durable.fault.is_none();
+    fn run(&mut self, work: impl FnOnce(&mut Vm<'_>)) {
+        let was_fault_free = self.durable.error.is_none();
         let memory = std::mem::take(&mut self.volatile.memory);
         let program = &self.config.program;
         let (me, nodes) = (self.me.0, self.config.nodes);
-        let mut machine = Machine::resume(program, me, nodes, self.durable, memory);
-        work(&mut machine);
-        self.finish(machine, sound);
+        let mut vm = Vm::resume(program, me, nodes, self.durable, memory);
+        work(&mut vm);
+        self.finish(vm, was_fault_free);
     }
 
-    fn finish(&mut self, machine: Machine<'_>, was_sound: bool) {
-        let (memory, effects) = machine.finish(self.durable);
+    fn finish(&mut self, vm: Vm<'_>, was_fault_free: bool) {
+        let (memory, effects) = vm.finish(self.durable);
         self.volatile.memory = memory;
-        if was_sound && self.durable.fault.is_some() {
+        if was_fault_free && self.durable.error.is_some() {
             // This note makes the property monitor inspect the disk and find the fault.
-            self.out.note(Note::Settled { below: 0 });
+            self.out.emit(ProtocolEvent::Compacted { below: 0 });
         }
         for effect in effects {
-            self.carry_out(effect);
+            self.apply_effect(effect);
         }
     }
 
-    fn carry_out(&mut self, effect: Effect) {
+    fn apply_effect(&mut self, effect: VmOutput) {
         match effect {
-            Effect::Call {
+            VmOutput::Call {
                 to,
-                call,
+                call_id,
                 method,
-                with,
-            } => self
-                .out
-                .send(NodeId(to), Message::Call { call, method, with }),
-            Effect::Answer { to, call, with } => {
-                self.out.send(NodeId(to), Message::Answer { call, with });
+                payload,
+            } => self.out.send(
+                NodeId(to),
+                Message::Call {
+                    call_id,
+                    method,
+                    payload,
+                },
+            ),
+            VmOutput::Reply {
+                to,
+                call_id,
+                payload,
+            } => {
+                self.out
+                    .send(NodeId(to), Message::Reply { call_id, payload });
             }
-            Effect::Respond {
+            VmOutput::Respond {
                 client,
                 request,
                 val,
@@ -273,71 +311,77 @@ impl Turn<'_, Own> {
                 let number = request;
                 self.respond(RequestId { client, number }, &val);
             }
-            Effect::Set(timer, least, most) => self.out.set_timer(timer, wait(least, most)),
-            Effect::Cancel(timer) => self.out.cancel_timer(timer),
-            Effect::Persist => self.out.persist(),
-            Effect::Print(_) => {} // The VM keeps the last line for display.
-            Effect::Same(about, value) => self.decide(&about, &value),
-            Effect::Lead(term) => self.out.note(Note::Leads { term }),
+            VmOutput::SetTimer(timer, min_millis, max_millis) => {
+                self.out.set_timer(timer, to_wait(min_millis, max_millis))
+            }
+            VmOutput::CancelTimer(timer) => self.out.cancel_timer(timer),
+            VmOutput::Persist => self.out.persist(),
+            VmOutput::Print(_) => {} // The VM keeps the last line for display.
+            VmOutput::Decide(subject, value) => self.decide(&subject, &value),
+            VmOutput::Lead(term) => self.out.emit(ProtocolEvent::BecameLeader { term }),
         }
     }
 
     fn respond(&mut self, id: RequestId, returned: &Val) {
         let requests = &mut self.volatile.requests;
         // A duplicated request has two entries and is answered twice.
-        let Some(at) = requests.iter().position(|request| request.0 == id) else {
+        let Some(index) = requests.iter().position(|request| request.0 == id) else {
             return;
         };
-        let (_, command) = requests.remove(at);
-        let response = response(command, returned);
-        if let (Command::Read { .. }, Response::Unsure) = (command, response) {
-            self.blame_read(returned);
+        let (_, command) = requests.remove(index);
+        let response = to_response(command, returned);
+        if let (Command::Read { .. }, Response::Indeterminate) = (command, response) {
+            self.report_invalid_read(returned);
         }
         if let (Command::Write { key, value }, Response::Done { .. }) = (command, response) {
-            self.out.note(Note::Wrote { command });
-            if self.config.once {
+            self.out.emit(ProtocolEvent::WriteCommitted { command });
+            if self.config.write_once {
                 self.decide(&key.letter().to_string(), &value.to_string());
             }
         }
-        self.out.answer(id, response);
+        self.out.respond(id, response);
     }
 
     /// Records a fault for a read that returned an unsupported type, such as a list or a string.
     /// The consistency checker could not detect that otherwise.
-    fn blame_read(&mut self, returned: &Val) {
-        if self.durable.fault.is_some() {
+    fn report_invalid_read(&mut self, returned: &Val) {
+        if self.durable.error.is_some() {
             return;
         }
-        self.durable.fault = Some(Fault {
-            at: self.volatile.memory.spoke.unwrap_or(At(0)),
-            why: say!("own.odd_read", what = &*shown(&[], returned)),
-            asserted: false,
+        self.durable.error = Some(RuntimeError {
+            offset: self
+                .volatile
+                .memory
+                .last_output_offset
+                .unwrap_or(SourceOffset(0)),
+            message: say!("own.odd_read", what = &*display_string(&[], returned)),
+            is_assertion: false,
         });
         self.out.persist();
-        self.out.note(Note::Settled { below: 0 });
+        self.out.emit(ProtocolEvent::Compacted { below: 0 });
     }
 
     /// Reports a decision. The agreement property requires all decisions on the same subject to be
     /// equal.
-    fn decide(&mut self, about: &str, value: &str) {
+    fn decide(&mut self, subject: &str, value: &str) {
         let program = &self.config.program;
         let command = Command::Write {
             key: Key(0),
-            value: program.number(value),
+            value: program.intern(value),
         };
-        let decree = Decree {
+        let decree = LogCommand {
             request: None,
             command,
         };
-        let slot = program.number(about);
-        self.out.note(Note::Decided { slot, decree });
+        let slot = program.intern(subject);
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
     }
 }
 
-fn wait(least: i64, most: i64) -> Wait {
+fn to_wait(min_millis: i64, max_millis: i64) -> TimerDuration {
     let millis = |n: i64| Micros::from_millis(n as u64);
-    match least == most {
-        true => Wait::Exactly(millis(least)),
-        false => Wait::Between(millis(least), millis(most)),
+    match min_millis == max_millis {
+        true => TimerDuration::Exactly(millis(min_millis)),
+        false => TimerDuration::Uniform(millis(min_millis), millis(max_millis)),
     }
 }

@@ -10,50 +10,47 @@ use quorate_python::bytecode::Program;
 
 /// A shared handle to a compiled program. Equality and hashing use the source text.
 #[derive(Clone, Debug)]
-pub struct Source(Rc<Known>);
+pub struct SharedProgram(Rc<ProgramData>);
 
 #[derive(Debug)]
-struct Known {
+struct ProgramData {
     program: Program,
     /// The strings behind the ids issued so far, for display.
-    words: RefCell<BTreeMap<u32, String>>,
+    interned: RefCell<BTreeMap<u32, String>>,
 }
 
 /// Integers below this are their own ids. Hashed ids have this bit set.
-const WORDS: u32 = 1 << 24;
+const HASHED_ID_FLAG: u32 = 1 << 24;
 
-impl Source {
-    pub fn new(program: Program) -> Source {
-        let words = RefCell::default();
-        Source(Rc::new(Known { program, words }))
+impl SharedProgram {
+    pub fn new(program: Program) -> SharedProgram {
+        let interned = RefCell::default();
+        SharedProgram(Rc::new(ProgramData { program, interned }))
     }
 
     /// Returns a deterministic id for a decided value or its subject: the value itself for a small
     /// integer, otherwise its FNV-1a hash.
-    pub fn number(&self, word: &str) -> u32 {
-        let plain = word.parse::<u32>().ok().filter(|number| *number < WORDS);
-        plain.unwrap_or_else(|| {
-            let mixed = word.bytes().fold(0x811c_9dc5_u32, |mixed, byte| {
-                (mixed ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+    pub fn intern(&self, text: &str) -> u32 {
+        let small_integer = text.parse::<u32>().ok().filter(|id| *id < HASHED_ID_FLAG);
+        small_integer.unwrap_or_else(|| {
+            let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
+                (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
             });
-            let number = mixed | WORDS;
-            let mut words = self.0.words.borrow_mut();
-            words.entry(number).or_insert_with(|| word.to_owned());
-            number
+            let id = hash | HASHED_ID_FLAG;
+            let mut interned = self.0.interned.borrow_mut();
+            interned.entry(id).or_insert_with(|| text.to_owned());
+            id
         })
     }
 
-    /// Returns the string that an id from [`Source::number`] represents.
-    pub fn word(&self, number: u32) -> String {
-        let words = self.0.words.borrow();
-        words
-            .get(&number)
-            .cloned()
-            .unwrap_or_else(|| number.to_string())
+    /// Returns the string that an id from [`SharedProgram::intern`] represents.
+    pub fn interned_text(&self, id: u32) -> String {
+        let interned = self.0.interned.borrow();
+        interned.get(&id).cloned().unwrap_or_else(|| id.to_string())
     }
 }
 
-impl Deref for Source {
+impl Deref for SharedProgram {
     type Target = Program;
 
     fn deref(&self) -> &Program {
@@ -61,16 +58,16 @@ impl Deref for Source {
     }
 }
 
-impl PartialEq for Source {
-    fn eq(&self, other: &Source) -> bool {
-        Rc::ptr_eq(&self.0, &other.0) || self.text == other.text
+impl PartialEq for SharedProgram {
+    fn eq(&self, other: &SharedProgram) -> bool {
+        Rc::ptr_eq(&self.0, &other.0) || self.source == other.source
     }
 }
 
-impl Eq for Source {}
+impl Eq for SharedProgram {}
 
-impl Hash for Source {
-    fn hash<H: Hasher>(&self, to: &mut H) {
-        self.text.hash(to);
+impl Hash for SharedProgram {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.source.hash(state);
     }
 }

@@ -7,27 +7,27 @@ use crate::Slot;
 
 /// Uniquely identifies a block.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct BlockName(pub u64);
+pub struct BlockId(pub u64);
 
 /// The display data of a block.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct BlockFace {
-    pub name: BlockName,
+pub struct BlockView {
+    pub id: BlockId,
     /// `None` for the first block of the chain.
-    pub before: Option<BlockName>,
+    pub parent: Option<BlockId>,
     pub height: Slot,
     pub miner: NodeId,
     pub payment: Option<(RequestId, Command)>,
     /// The height of the last justified checkpoint, if the chain uses finality voting.
     pub justified: Slot,
     /// The height up to which this block confirms payments.
-    pub done: Slot,
+    pub confirmed: Slot,
 }
 
 /// The block that a node is extending.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Site {
-    pub end: BlockName,
+pub struct ChainTip {
+    pub block: BlockId,
     /// The miner is withholding the block from all other nodes.
     pub is_secret: bool,
 }

@@ -11,20 +11,20 @@ pub mod tally;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use serde::{Deserialize, Serialize};
 
-use crate::common::intersection::Overlap;
+use crate::common::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
 use crate::{PropertyId, PropertyKind, Slot};
-use phases::Progress;
+use phases::PhaseChartState;
 pub use tally::Tally;
 
 /// The meaning of a color. The UI also conveys it through shape, text or pattern.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum Tone {
-    Plain,
+pub enum SemanticColor {
+    Neutral,
     Accent,
     Yes,
     No,
@@ -35,7 +35,7 @@ pub enum Tone {
 
 /// Whether a node is running.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum Condition {
+pub enum NodeStatus {
     Up,
     Paused,
     Down,
@@ -43,71 +43,73 @@ pub enum Condition {
 
 /// A row in the inspector panel.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Field {
-    pub name: Say,
-    pub value: Say,
+pub struct InspectorField {
+    pub name: LocalizedMsg,
+    pub value: LocalizedMsg,
 }
 
 /// The display data of a node.
 #[derive(Clone, PartialEq, Debug)]
-pub struct NodeFace {
-    pub role: Say,
-    pub tone: Tone,
+pub struct NodeViewModel {
+    pub role: LocalizedMsg,
+    pub tone: SemanticColor,
     /// A short text below the node.
-    pub caption: Option<Say>,
+    pub caption: Option<LocalizedMsg>,
     /// The votes that the node is collecting, drawn as arcs around it.
     pub tally: Option<Tally>,
-    pub fields: Vec<Field>,
-    pub log: Option<LogFace>,
+    pub fields: Vec<InspectorField>,
+    pub log: Option<LogViewModel>,
 }
 
 /// The displayed tail of a log.
 #[derive(Clone, PartialEq, Debug)]
-pub struct LogFace {
+pub struct LogViewModel {
     /// The slot of the first element of `entries`.
-    pub first: Slot,
-    pub entries: Vec<LogEntry>,
+    pub first_slot: Slot,
+    pub entries: Vec<LogEntryView>,
     /// The node knows that all slots below this one are committed.
-    pub commit: Slot,
+    pub commit_index: Slot,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct LogEntry {
+pub struct LogEntryView {
     /// The term (or ballot or epoch) in which the entry was written, or 0 for a gap.
-    pub attempt: u32,
+    pub term: u32,
     /// The term formatted for display.
-    pub name: Say,
+    pub term_label: LocalizedMsg,
     pub command: Command,
 }
 
-impl LogFace {
+impl LogViewModel {
     /// Returns the entry in `slot`, or `None` for a gap or a slot outside the displayed range.
-    pub fn get(&self, slot: Slot) -> Option<&LogEntry> {
-        let entry = self.entries.get(slot.checked_sub(self.first)? as usize);
-        entry.filter(|entry| entry.attempt > 0)
+    pub fn get(&self, slot: Slot) -> Option<&LogEntryView> {
+        let entry = self
+            .entries
+            .get(slot.checked_sub(self.first_slot)? as usize);
+        entry.filter(|entry| entry.term > 0)
     }
 
     /// Returns the slot after the last entry.
     pub fn end(&self) -> Slot {
-        self.first + self.entries.len() as Slot
+        self.first_slot + self.entries.len() as Slot
     }
 }
 
 /// The display data of a message.
 #[derive(Clone, PartialEq, Debug)]
-pub struct MessageFace {
-    pub label: Say,
-    pub tone: Tone,
-    pub fields: Vec<Field>,
+pub struct MessageViewModel {
+    pub label: LocalizedMsg,
+    pub tone: SemanticColor,
+    pub fields: Vec<InspectorField>,
     /// The message is periodic, like a heartbeat, and may be hidden or collapsed.
-    pub background: bool,
+    pub is_background: bool,
 }
 
 /// The state of the cluster, as the status line shows it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum VerdictKind {
+pub enum StatusKind {
     Idle,
     Working,
     Committed,
@@ -117,20 +119,20 @@ pub enum VerdictKind {
 
 /// A short explanation of what the cluster is doing and why.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Verdict {
-    pub kind: VerdictKind,
-    pub head: Say,
-    pub body: Say,
+pub struct StatusLine {
+    pub kind: StatusKind,
+    pub headline: LocalizedMsg,
+    pub body: LocalizedMsg,
     /// An optional additional sentence.
-    pub more: Option<Say>,
+    pub detail: Option<LocalizedMsg>,
 }
 
 /// The display data of the cluster as a whole.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Scene {
-    /// The current position in [`Spec::phases`].
-    pub progress: Progress,
-    pub verdict: Verdict,
+pub struct ClusterSummary {
+    /// The current position in [`ProtocolInfo::phases`].
+    pub progress: PhaseChartState,
+    pub status: StatusLine,
     /// The current or most recent vote, for the quorum gauge.
     pub tally: Option<Tally>,
     /// The node that collects those votes. The chart layout draws it as the coordinator.
@@ -160,21 +162,21 @@ impl Phase {
 
 /// A safety rule that can be disabled to demonstrate the resulting failure.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Rule {
+pub struct SafetyRule {
     /// The name used in scenario files.
     pub id: &'static str,
     pub name: TextKey,
     /// Text key of a sentence on what disabling the rule violates and where the rule comes from.
     pub hint: TextKey,
     /// The properties that disabling the rule can violate.
-    pub breaks: &'static [PropertyId],
+    pub violates: &'static [PropertyId],
 }
 
 /// A property that a protocol lists and the monitor reports on. See the constants in
 /// [`crate::inspect`].
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
-pub struct Promise {
+pub struct PropertyInfo {
     pub id: PropertyId,
     /// Whether the protocol guarantees the property with its current parameters. If not, a violation
     /// is shown but does not count as a failure.
@@ -184,10 +186,10 @@ pub struct Promise {
     pub hint: TextKey,
 }
 
-impl Promise {
+impl PropertyInfo {
     /// Returns the same property, guaranteed only if `guaranteed` is true.
-    pub fn made(self, guaranteed: bool) -> Promise {
-        Promise { guaranteed, ..self }
+    pub fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
+        PropertyInfo { guaranteed, ..self }
     }
 
     /// Returns whether this is a safety property that the protocol guarantees.
@@ -198,58 +200,58 @@ impl Promise {
 
 /// The metadata of a configured protocol, for menus, forms and explanatory text.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Spec {
+pub struct ProtocolInfo {
     /// The name used in scenario files.
     pub id: &'static str,
     pub name: TextKey,
     /// Text key of the long description.
     pub essay: TextKey,
     /// Text keys of the simplifications that this implementation makes.
-    pub simplified: &'static [TextKey],
+    pub simplifications: &'static [TextKey],
     pub params: Vec<ParamSpec>,
     /// The rules that can be disabled with the current parameters.
-    pub rules: Vec<Rule>,
+    pub rules: Vec<SafetyRule>,
     /// The phase chart for the current parameters.
     pub phases: Vec<Phase>,
-    pub promises: Vec<Promise>,
-    pub reads: bool,
+    pub properties: Vec<PropertyInfo>,
+    pub supports_read: bool,
     /// Whether clients can compare-and-swap.
-    pub swaps: bool,
-    pub appends: bool,
+    pub supports_swap: bool,
+    pub supports_append: bool,
     /// The quorum intersections that the protocol relies on.
-    pub overlaps: Vec<Overlap>,
+    pub intersections: Vec<QuorumIntersection>,
     /// The time after the last fault within which every request should be answered.
-    pub answer_within: Micros,
+    pub response_deadline: Micros,
     /// Whether decisions require a leader.
-    pub led: bool,
+    pub has_leader: bool,
     /// Text key of the protocol's word for its leader.
-    pub leader: TextKey,
+    pub leader_name: TextKey,
     /// The number of nodes that must store a decision for it to be durable.
-    pub keeps: u8,
+    pub commit_quorum_size: u8,
     /// A decision may be stored in a form that cannot be inspected, as in a user's program.
-    pub hides: bool,
+    pub has_opaque_storage: bool,
 }
 
-impl Spec {
+impl ProtocolInfo {
     /// Returns whether a leader may acknowledge a write that other nodes never receive.
-    pub fn leads_alone(&self) -> bool {
-        self.led && self.may_lose_commits()
+    pub fn leader_can_commit_alone(&self) -> bool {
+        self.has_leader && self.may_lose_commits()
     }
 
     /// Returns whether the current parameters give up the survival of committed values.
     pub(crate) fn may_lose_commits(&self) -> bool {
-        let mut promises = self.promises.iter();
-        promises.any(|promise| promise.id == PropertyId::Survival && !promise.guaranteed)
+        let mut properties = self.properties.iter();
+        properties.any(|property| property.id == PropertyId::Survival && !property.guaranteed)
     }
 
     /// Returns the protocol's word for its leader.
-    pub fn leader(&self) -> Say {
-        self.leader.into()
+    pub fn leader_name(&self) -> LocalizedMsg {
+        self.leader_name.into()
     }
 
     /// Removes hidden parameters from `params`. Otherwise, their values could make a change invalid
     /// for a reason that the user cannot see.
-    pub fn forget_hidden(&self, params: &mut Params) {
+    pub fn remove_hidden_params(&self, params: &mut Params) {
         for hidden in self.params.iter().filter(|param| param.hidden) {
             params.remove(hidden.id);
         }

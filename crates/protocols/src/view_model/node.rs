@@ -1,173 +1,198 @@
-//! Builds the view models of nodes and messages from a protocol's [`Teach`] reports. See
+//! Builds the view models of nodes and messages from a protocol's [`Inspect`] reports. See
 //! [`super::summary`] for the cluster as a whole.
 
-use quorate_core::ids::{NodeId, Peer};
-use quorate_core::localized::Say;
-use quorate_core::op::{Command, Key, Order, Response};
+use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{AdminCommand, Command, Key, Response};
 use quorate_core::say;
 
-use super::input::{Carried, Cluster};
+use super::input::{ClusterSnapshot, Payload};
 use super::tally::Tally;
-use super::{Condition, Field, LogEntry, LogFace, MessageFace, NodeFace, Tone};
-use crate::inspect::{Count, ShownLog, Teach, number};
-use crate::{Body, Slot};
+use super::{
+    InspectorField, LogEntryView, LogViewModel, MessageViewModel, NodeStatus, NodeViewModel,
+    SemanticColor,
+};
+use crate::inspect::{Inspect, LogView, VoteCount, number_field};
+use crate::{MessageBody, Slot};
 
 /// The maximum number of vote counts that the inspector lists per node.
-const COUNTS_MAX: usize = 3;
+const MAX_LISTED_COUNTS: usize = 3;
 /// The maximum number of log entries that the inspector lists.
-const ENTRIES_MAX: usize = 4;
+const MAX_LISTED_ENTRIES: usize = 4;
 /// The number of log slots that fit in the widest layout.
-const SLOTS_MAX: usize = 32;
+const MAX_VISIBLE_SLOTS: usize = 32;
 
 /// Builds the view model of a node.
-pub fn node<P: Teach>(protocol: &P, node: NodeId, cluster: &Cluster<'_, P>) -> NodeFace {
-    let view = &cluster.nodes[node.index()];
-    let stored = || {
+pub fn node_view<P: Inspect>(
+    protocol: &P,
+    node: NodeId,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> NodeViewModel {
+    let state = &cluster.nodes[node.index()];
+    let stored_values = || {
         let keys = (0..Key::COUNT).map(Key);
         keys.filter_map(|key| {
-            let value = protocol.stored(view.durable, view.volatile, key)?;
+            let value = protocol.local_value(state.durable, state.volatile, key)?;
             Some(say!("plain.command", what = Command::Write { key, value }))
         })
     };
-    if view.condition == Condition::Down {
-        return NodeFace {
+    if state.status == NodeStatus::Down {
+        return NodeViewModel {
             role: say!("role.down"),
-            tone: Tone::Dead,
-            caption: stored().next(),
+            tone: SemanticColor::Dead,
+            caption: stored_values().next(),
             tally: None,
             fields: Vec::new(),
             log: protocol
-                .log(view.durable, view.volatile)
+                .log_view(state.durable, state.volatile)
                 .as_ref()
-                .map(log_face),
+                .map(log_view_model),
         };
     }
-    let face = protocol.node(node, view.durable, view.volatile);
-    let log = protocol.log(view.durable, view.volatile);
-    let open = log.as_ref().and_then(open_entry);
-    let mut fields = face.fields;
+    let report = protocol.describe_node(node, state.durable, state.volatile);
+    let log = protocol.log_view(state.durable, state.volatile);
+    let uncommitted = log.as_ref().and_then(uncommitted_caption);
+    let mut fields = report.fields;
     fields.extend(log.iter().flat_map(log_fields));
-    let counts = face.counts.iter().take(COUNTS_MAX);
+    let counts = report.counts.iter().take(MAX_LISTED_COUNTS);
     let tallies: Vec<Tally> = counts
-        .map(|count| tally(protocol, node, count, cluster))
+        .map(|count| build_tally(protocol, node, count, cluster))
         .collect();
     for tally in &tallies {
         let value = say!(
             "field.collecting.value",
             yes = tally.yes,
-            have = tally.have(),
-            need = tally.need
+            have = tally.yes_weight(),
+            need = tally.quorum_size
         );
-        fields.push(Field {
+        fields.push(InspectorField {
             name: say!("field.counts", what = tally.title.clone()),
             value,
         });
     }
-    fields.extend(stored().map(|value| Field {
+    fields.extend(stored_values().map(|value| InspectorField {
         name: say!("field.stored"),
         value,
     }));
-    NodeFace {
-        role: face.role,
-        tone: match face.tone {
-            Tone::Plain if open.is_some() => Tone::Yes,
+    NodeViewModel {
+        role: report.role,
+        tone: match report.tone {
+            SemanticColor::Neutral if uncommitted.is_some() => SemanticColor::Yes,
             tone => tone,
         },
-        caption: face.caption.or(open).or_else(|| stored().next()),
+        caption: report
+            .caption
+            .or(uncommitted)
+            .or_else(|| stored_values().next()),
         tally: tallies.into_iter().next(),
         fields,
-        log: log.as_ref().map(log_face),
+        log: log.as_ref().map(log_view_model),
     }
 }
 
 /// Returns the admin commands to offer for a node.
-pub fn orders<P: Teach>(protocol: &P, node: NodeId, cluster: &Cluster<'_, P>) -> Vec<Order> {
-    let view = &cluster.nodes[node.index()];
-    match view.condition {
-        Condition::Up => protocol.orders(node, view.durable, view.volatile, cluster.up()),
-        Condition::Paused | Condition::Down => Vec::new(),
+pub fn admin_commands<P: Inspect>(
+    protocol: &P,
+    node: NodeId,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> Vec<AdminCommand> {
+    let state = &cluster.nodes[node.index()];
+    match state.status {
+        NodeStatus::Up => {
+            protocol.admin_commands(node, state.durable, state.volatile, cluster.up())
+        }
+        NodeStatus::Paused | NodeStatus::Down => Vec::new(),
     }
 }
 
-/// Builds the view model of a message. For a response, `asked` is the original command, if known.
-pub fn message<P: Teach>(protocol: &P, body: &Body<P>, asked: Option<Command>) -> MessageFace {
-    let (label, tone, background, fields) = match body {
-        Body::Between(message) => {
-            let label = protocol.message(message);
+/// Builds the view model of a message. For a response, `request_command` is the original command, if known.
+pub fn message_view<P: Inspect>(
+    protocol: &P,
+    body: &MessageBody<P>,
+    request_command: Option<Command>,
+) -> MessageViewModel {
+    let (label, tone, is_background, fields) = match body {
+        MessageBody::Protocol(message) => {
+            let label = protocol.describe_message(message);
             (label.text, label.tone, label.phase.is_none(), label.fields)
         }
-        Body::Request { id, command } => {
+        MessageBody::Request { id, command } => {
             let label = say!("message.request", what = *command);
-            let number = number(say!("field.request"), id.number);
-            (label, Tone::Client, false, vec![number])
+            let request_field = number_field(say!("field.request"), id.number);
+            (label, SemanticColor::Client, false, vec![request_field])
         }
-        Body::Response { id, response } => {
-            let (label, tone) = told(*response, asked);
-            let number = number(say!("field.request"), id.number);
-            (label, tone, false, vec![number])
+        MessageBody::Response { id, response } => {
+            let (label, tone) = response_label(*response, request_command);
+            let request_field = number_field(say!("field.request"), id.number);
+            (label, tone, false, vec![request_field])
         }
     };
-    MessageFace {
+    MessageViewModel {
         label,
         tone,
         fields,
-        background,
+        is_background,
     }
 }
 
-fn told(response: Response, asked: Option<Command>) -> (Say, Tone) {
+fn response_label(
+    response: Response,
+    request_command: Option<Command>,
+) -> (LocalizedMsg, SemanticColor) {
     match response {
-        Response::Done { value: None } if matches!(asked, Some(Command::Read { .. })) => {
-            (say!("history.nothing_there"), Tone::Yes)
+        Response::Done { value: None } if matches!(request_command, Some(Command::Read { .. })) => {
+            (say!("history.nothing_there"), SemanticColor::Yes)
         }
-        Response::Done { value: None } => (say!("message.done"), Tone::Yes),
-        Response::Done { value: Some(value) } => (say!("message.value", value = value), Tone::Yes),
-        Response::Redirect(node) => (say!("message.redirect", who = node), Tone::Wait),
-        Response::Busy => (say!("message.busy"), Tone::Wait),
-        Response::Swapped { worked: true } => (say!("message.swapped"), Tone::Yes),
-        Response::Swapped { worked: false } => (say!("message.not_swapped"), Tone::No),
-        Response::Failed => (say!("message.failed"), Tone::No),
-        Response::Unsure => (say!("message.unsure"), Tone::No),
+        Response::Done { value: None } => (say!("message.done"), SemanticColor::Yes),
+        Response::Done { value: Some(value) } => {
+            (say!("message.value", value = value), SemanticColor::Yes)
+        }
+        Response::Redirect(node) => (say!("message.redirect", who = node), SemanticColor::Wait),
+        Response::Busy => (say!("message.busy"), SemanticColor::Wait),
+        Response::Swapped { succeeded: true } => (say!("message.swapped"), SemanticColor::Yes),
+        Response::Swapped { succeeded: false } => (say!("message.not_swapped"), SemanticColor::No),
+        Response::Failed => (say!("message.failed"), SemanticColor::No),
+        Response::Indeterminate => (say!("message.unsure"), SemanticColor::No),
     }
 }
 
-fn log_face(log: &ShownLog) -> LogFace {
-    let skip = log.entries.len().saturating_sub(SLOTS_MAX);
-    let entry = |(attempt, command): &(u32, Command)| LogEntry {
-        attempt: *attempt,
-        name: (log.attempt)(*attempt),
+fn log_view_model(log: &LogView) -> LogViewModel {
+    let skip = log.entries.len().saturating_sub(MAX_VISIBLE_SLOTS);
+    let entry = |(term, command): &(u32, Command)| LogEntryView {
+        term: *term,
+        term_label: (log.term_label)(*term),
         command: *command,
     };
-    LogFace {
-        first: log.first + skip as Slot,
+    LogViewModel {
+        first_slot: log.first_slot + skip as Slot,
         entries: log.entries.iter().skip(skip).map(entry).collect(),
-        commit: log.commit,
+        commit_index: log.commit_index,
     }
 }
 
 /// Returns a caption for the last log entry, unless it is committed or a no-op.
-fn open_entry(log: &ShownLog) -> Option<Say> {
-    let end = log.first + log.entries.len() as Slot;
-    let (_, command) = log.entries.last().filter(|_| end > log.commit)?;
-    (*command != Command::Nothing).then(|| say!("caption.open", what = *command))
+fn uncommitted_caption(log: &LogView) -> Option<LocalizedMsg> {
+    let end = log.first_slot + log.entries.len() as Slot;
+    let (_, command) = log.entries.last().filter(|_| end > log.commit_index)?;
+    (*command != Command::Noop).then(|| say!("caption.open", what = *command))
 }
 
 /// Returns the inspector rows for the log's length and its last entries.
-fn log_fields(log: &ShownLog) -> Vec<Field> {
-    let entries = (log.first..).zip(&log.entries);
-    let end = log.first + log.entries.len() as Slot;
-    let value = say!("field.log.value", end = end, commit = log.commit);
-    let mut fields = vec![Field {
+fn log_fields(log: &LogView) -> Vec<InspectorField> {
+    let entries = (log.first_slot..).zip(&log.entries);
+    let end = log.first_slot + log.entries.len() as Slot;
+    let value = say!("field.log.value", end = end, commit = log.commit_index);
+    let mut fields = vec![InspectorField {
         name: say!("field.log"),
         value,
     }];
-    let last = entries.skip(log.entries.len().saturating_sub(ENTRIES_MAX));
-    let last = last.filter(|(_, (number, _))| *number > 0);
-    fields.extend(last.map(|(slot, (number, command))| Field {
+    let tail = entries.skip(log.entries.len().saturating_sub(MAX_LISTED_ENTRIES));
+    let tail = tail.filter(|(_, (term, _))| *term > 0);
+    fields.extend(tail.map(|(slot, (term, command))| InspectorField {
         name: say!(
             "field.log.entry",
             slot = slot + 1,
-            attempt = (log.attempt)(*number)
+            attempt = (log.term_label)(*term)
         ),
         value: say!("plain.command", what = *command),
     }));
@@ -176,47 +201,47 @@ fn log_fields(log: &ShownLog) -> Vec<Field> {
 
 /// Extends a vote count with the nodes that can still vote yes: those that are connected to `node`,
 /// and those whose vote is already in flight.
-pub(crate) fn tally<P: Teach>(
+pub(crate) fn build_tally<P: Inspect>(
     protocol: &P,
     node: NodeId,
-    count: &Count<P::Question>,
-    cluster: &Cluster<'_, P>,
+    count: &VoteCount<P::VoteSubject>,
+    cluster: &ClusterSnapshot<'_, P>,
 ) -> Tally {
-    let coming = cluster.flights_to(Peer::Node(node)).iter();
-    let coming = coming.filter_map(|flight| match flight.carries {
-        Carried::Between(message) => {
-            let yes = protocol.answer(message, &count.question) == Some(true);
-            flight.from.node().filter(|_| yes)
+    let incoming = cluster.in_flight_to(Endpoint::Node(node)).iter();
+    let incoming = incoming.filter_map(|flight| match flight.payload {
+        Payload::Protocol(message) => {
+            let is_yes = protocol.vote_in(message, &count.subject) == Some(true);
+            flight.from.node().filter(|_| is_yes)
         }
         _ => None,
     });
-    let possible = cluster.in_touch_with(node).union(coming.collect());
+    let possible = cluster.connected_to(node).union(incoming.collect());
     let possible = match protocol.capabilities().confirmation_depth {
         Some(_) => count.members,
         None => possible,
     };
     let possible = possible.difference(count.yes.union(count.no));
     // With explicit quorums, show the reachable one that lacks the fewest votes.
-    let nearest = protocol
-        .groups(&count.question)
+    let closest_quorum = protocol
+        .explicit_quorums(&count.subject)
         .into_iter()
         .min_by_key(|group| {
             let missing = group.difference(count.yes);
-            let cannot = !missing.difference(possible).is_empty();
-            (cannot, missing.len())
+            let is_unreachable = !missing.difference(possible).is_empty();
+            (is_unreachable, missing.len())
         });
-    let (members, need) = match nearest {
+    let (members, quorum_size) = match closest_quorum {
         Some(group) => (group, group.len()),
-        None => (count.members, count.need),
+        None => (count.members, count.quorum_size),
     };
     Tally {
-        title: count.what.clone(),
+        title: count.title.clone(),
         members,
         yes: count.yes.intersection(members),
         no: count.no.intersection(members),
         possible: possible.intersection(members),
-        need,
-        heavy: count.heavy,
-        blocks: protocol.capabilities().confirmation_depth.is_some(),
+        quorum_size,
+        weighted_voter: count.weighted_voter,
+        counts_blocks: protocol.capabilities().confirmation_depth.is_some(),
     }
 }

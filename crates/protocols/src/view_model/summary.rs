@@ -1,94 +1,100 @@
 //! Builds the cluster summary: the most relevant vote, the position in the phase chart, and the
 //! status line.
 
-use quorate_core::ids::{NodeId, NodeSet, Peer};
-use quorate_core::localized::Say;
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use super::input::{Carried, Cluster, Last};
-use super::node::tally;
-use super::phases::Progress;
-use super::tally::{Tally, blocks};
-use super::{Phase, Scene, Spec, Tone, Verdict, VerdictKind};
+use super::input::{ClusterSnapshot, LastDecision, Payload};
+use super::node::build_tally;
+use super::phases::PhaseChartState;
+use super::tally::{Tally, block_seats};
+use super::{ClusterSummary, Phase, ProtocolInfo, SemanticColor, StatusKind, StatusLine};
 use crate::Slot;
-use crate::inspect::{Count, Face, Teach};
+use crate::inspect::{Inspect, NodeReport, VoteCount};
 
 /// Summarizes what the cluster is doing.
-pub fn scene<P: Teach>(protocol: &P, cluster: &Cluster<'_, P>) -> Scene {
+pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> ClusterSummary {
     if cluster.up().is_empty() {
-        return all_down();
+        return all_down_summary();
     }
-    let spec = protocol.spec();
-    let faces = cluster.up().iter().map(|node| {
-        let view = &cluster.nodes[node.index()];
-        (node, protocol.node(node, view.durable, view.volatile))
+    let info = protocol.info();
+    let reports = cluster.up().iter().map(|node| {
+        let state = &cluster.nodes[node.index()];
+        (
+            node,
+            protocol.describe_node(node, state.durable, state.volatile),
+        )
     });
-    let faces: Vec<(NodeId, Face<P::Question>)> = faces.collect();
+    let reports: Vec<(NodeId, NodeReport<P::VoteSubject>)> = reports.collect();
     // In a leaderless protocol, the accent color marks a coordinator rather than a leader.
-    let leaders = faces
+    let leaders = reports
         .iter()
-        .filter(|(_, face)| spec.led && face.tone == Tone::Accent);
+        .filter(|(_, report)| info.has_leader && report.tone == SemanticColor::Accent);
     let leaders: NodeSet = leaders.map(|(node, _)| *node).collect();
     let leader = leaders
         .iter()
-        .max_by_key(|node| cluster.in_touch_with(*node).len());
-    let Some((node, count, tally)) = foremost(protocol, &faces, leader, cluster) else {
-        let at_rest = at_rest(protocol, &spec, leader, cluster);
-        return with_requests(protocol, &spec.phases, at_rest, cluster);
+        .max_by_key(|node| cluster.connected_to(*node).len());
+    let Some((node, count, tally)) = most_relevant_count(protocol, &reports, leader, cluster)
+    else {
+        let idle = idle_summary(protocol, &info, leader, cluster);
+        return with_pending_requests(protocol, &info.phases, idle, cluster);
     };
     // When every node counts votes, nodes can be in different phases at the same time.
-    let flights = cluster.flights.iter();
-    let answers = flights.filter_map(|flight| match flight.carries {
-        Carried::Between(message) => {
-            protocol.answer(message, &count.question)?;
-            protocol.message(message).phase
+    let in_flight = cluster.in_flight.iter();
+    let phases = in_flight.filter_map(|flight| match flight.payload {
+        Payload::Protocol(message) => {
+            protocol.vote_in(message, &count.subject)?;
+            protocol.describe_message(message).phase
         }
-        Carried::Request | Carried::Response(_) => None,
+        Payload::Request | Payload::Response(_) => None,
     });
-    let answers: Vec<usize> = answers.collect();
-    let first = answers.iter().copied().min().unwrap_or(count.phase);
-    let last = answers.into_iter().fold(count.phase, usize::max);
-    let head = match spec.led && !leaders.contains(node) {
+    let phases: Vec<usize> = phases.collect();
+    let first_phase = phases.iter().copied().min().unwrap_or(count.phase);
+    let last_phase = phases.into_iter().fold(count.phase, usize::max);
+    let headline = match info.has_leader && !leaders.contains(node) {
         true => say!("verdict.electing"),
-        false => say!("present.phase", name = spec.phases[last].name),
+        false => say!("present.phase", name = info.phases[last_phase].name),
     };
-    let all = Tally {
+    let best_case = Tally {
         possible: tally.members,
         ..tally.clone()
     };
-    let in_vain = protocol.in_vain(&count.question).filter(|_| !all.can());
+    let rejection = protocol
+        .rejection_reason(&count.subject)
+        .filter(|_| !best_case.is_reachable());
     // Until the next request, a recent decision takes precedence over a vote that cannot succeed.
-    if cluster.is_news && !tally.can() {
-        let mut decided = at_rest(protocol, &spec, leader, cluster);
-        if decided.verdict.kind == VerdictKind::Committed {
-            decided.verdict.more = Some(counted(&tally));
+    if cluster.is_decision_fresh && !tally.is_reachable() {
+        let mut decided = idle_summary(protocol, &info, leader, cluster);
+        if decided.status.kind == StatusKind::Committed {
+            decided.status.detail = Some(tally_label(&tally));
             return decided;
         }
     }
-    Scene {
-        progress: Progress::among(first..=last),
-        verdict: match in_vain {
-            Some(why) => Verdict {
-                kind: VerdictKind::Blocked,
-                head: say!("verdict.blocked"),
-                body: why,
-                more: None,
+    ClusterSummary {
+        progress: PhaseChartState::from_active(first_phase..=last_phase),
+        status: match rejection {
+            Some(reason) => StatusLine {
+                kind: StatusKind::Blocked,
+                headline: say!("verdict.blocked"),
+                body: reason,
+                detail: None,
             },
-            None => counting(head, &tally, cluster.in_touch_with(node)),
+            None => vote_status(headline, &tally, cluster.connected_to(node)),
         },
         tally: Some(tally),
         coordinator: Some(node),
     }
 }
 
-fn all_down() -> Scene {
-    Scene {
-        progress: Progress::NONE,
-        verdict: Verdict {
-            kind: VerdictKind::Blocked,
-            head: say!("verdict.blocked"),
+fn all_down_summary() -> ClusterSummary {
+    ClusterSummary {
+        progress: PhaseChartState::NONE,
+        status: StatusLine {
+            kind: StatusKind::Blocked,
+            headline: say!("verdict.blocked"),
             body: say!("verdict.all_down"),
-            more: None,
+            detail: None,
         },
         tally: None,
         coordinator: None,
@@ -97,137 +103,165 @@ fn all_down() -> Scene {
 
 /// Selects the vote count to display. In order of priority, it prefers a count that can still
 /// succeed, has the latest term, belongs to a leader or coordinator, and has the most votes.
-fn foremost<'a, P: Teach>(
+fn most_relevant_count<'a, P: Inspect>(
     protocol: &P,
-    faces: &'a [(NodeId, Face<P::Question>)],
+    reports: &'a [(NodeId, NodeReport<P::VoteSubject>)],
     leader: Option<NodeId>,
-    cluster: &Cluster<'_, P>,
-) -> Option<(NodeId, &'a Count<P::Question>, Tally)> {
-    let decided = cluster.last.and_then(|last| last.decree.request);
-    let counts = faces.iter().flat_map(|(node, face)| {
-        let asks = face.tone == Tone::Accent;
-        let counts = face.counts.iter();
-        counts.map(move |count| (asks, *node, count, tally(protocol, *node, count, cluster)))
+    cluster: &ClusterSnapshot<'_, P>,
+) -> Option<(NodeId, &'a VoteCount<P::VoteSubject>, Tally)> {
+    let decided = cluster
+        .last_decision
+        .and_then(|decision| decision.decree.request);
+    let counts = reports.iter().flat_map(|(node, report)| {
+        let is_coordinator = report.tone == SemanticColor::Accent;
+        let counts = report.counts.iter();
+        counts.map(move |count| {
+            (
+                is_coordinator,
+                *node,
+                count,
+                build_tally(protocol, *node, count, cluster),
+            )
+        })
     });
-    let led = leader.and_then(|leader| protocol.term(cluster.nodes[leader.index()].durable));
-    let able = cluster.in_touch_with_enough(|group| protocol.can_serve(group));
-    let matters = counts.filter(|(asks, node, count, tally)| {
+    let leader_term =
+        leader.and_then(|leader| protocol.term(cluster.nodes[leader.index()].durable));
+    let quorum_connected = cluster.quorum_connected_nodes(|group| protocol.can_serve(group));
+    let relevant = counts.filter(|(is_coordinator, node, count, tally)| {
         // Ignore a hopeless candidate while the other nodes have a leader or could elect one, and
         // ignore elections for a term that already has a leader.
-        let is_late = !asks && count.request.is_none() && led.is_some_and(|term| count.age <= term);
-        let concerns_all = match leader {
-            Some(leader) if is_late => leader == *node,
-            _ if tally.can() => true,
+        let is_stale_election = !is_coordinator
+            && count.request.is_none()
+            && leader_term.is_some_and(|term| count.term <= term);
+        let affects_cluster = match leader {
+            Some(leader) if is_stale_election => leader == *node,
+            _ if tally.is_reachable() => true,
             Some(leader) => leader == *node,
-            None => count.request.is_some() || able.is_empty(),
+            None => count.request.is_some() || quorum_connected.is_empty(),
         };
-        let open = |id| cluster.is_awaited(id) && (*asks || decided != Some(id));
-        concerns_all && count.request.is_none_or(open)
+        let is_open = |id| cluster.is_pending(id) && (*is_coordinator || decided != Some(id));
+        affects_cluster && count.request.is_none_or(is_open)
     });
-    let foremost = matters.max_by_key(|(asks, node, count, tally)| {
-        let first = std::cmp::Reverse(*node);
-        (tally.can(), count.age, *asks, tally.have(), first)
+    let best = relevant.max_by_key(|(is_coordinator, node, count, tally)| {
+        let lowest_id = std::cmp::Reverse(*node);
+        (
+            tally.is_reachable(),
+            count.term,
+            *is_coordinator,
+            tally.yes_weight(),
+            lowest_id,
+        )
     });
-    foremost.map(|(_, node, count, tally)| (node, count, tally))
+    best.map(|(_, node, count, tally)| (node, count, tally))
 }
 
-/// Returns the status of a vote in progress, whose collector is connected to `in_touch`.
-fn counting(head: Say, tally: &Tally, in_touch: NodeSet) -> Verdict {
+/// Returns the status of a vote in progress, whose collector is connected to `connected`.
+fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> StatusLine {
     // A node that rejected this attempt may accept the next one.
-    let next_time = Tally {
+    let next_attempt = Tally {
         yes: NodeSet::EMPTY,
         no: NodeSet::EMPTY,
-        possible: in_touch.intersection(tally.members),
+        possible: connected.intersection(tally.members),
         ..tally.clone()
     };
-    let (kind, head) = if tally.can() {
-        (VerdictKind::Working, head)
-    } else if next_time.can() {
-        (VerdictKind::Working, say!("present.refused"))
+    let (kind, headline) = if tally.is_reachable() {
+        (StatusKind::Working, headline)
+    } else if next_attempt.is_reachable() {
+        (StatusKind::Working, say!("present.refused"))
     } else {
-        (VerdictKind::Blocked, say!("verdict.blocked"))
+        (StatusKind::Blocked, say!("verdict.blocked"))
     };
-    Verdict {
+    StatusLine {
         kind,
-        head,
-        body: counted(tally),
-        more: None,
+        headline,
+        body: tally_label(tally),
+        detail: None,
     }
 }
 
 /// Formats a tally, such as "Votes for x = 7: 2 of the 3 needed."
-fn counted(tally: &Tally) -> Say {
-    let (what, have) = (tally.title.clone(), tally.have());
-    say!("present.count", what = what, have = have, need = tally.need)
+fn tally_label(tally: &Tally) -> LocalizedMsg {
+    let (title, count) = (tally.title.clone(), tally.yes_weight());
+    say!(
+        "present.count",
+        what = title,
+        have = count,
+        need = tally.quorum_size
+    )
 }
 
 /// Summarizes a cluster in which no relevant vote is in progress: it lacks a leader, shows its last
 /// decision, or is waiting for its first request.
-fn at_rest<P: Teach>(
+fn idle_summary<P: Inspect>(
     protocol: &P,
-    spec: &Spec,
+    info: &ProtocolInfo,
     leader: Option<NodeId>,
-    cluster: &Cluster<'_, P>,
-) -> Scene {
-    let verdict = |kind, head, body| Verdict {
+    cluster: &ClusterSnapshot<'_, P>,
+) -> ClusterSummary {
+    let verdict = |kind, headline, body| StatusLine {
         kind,
-        head,
+        headline,
         body,
-        more: None,
+        detail: None,
     };
-    let told = Progress::told(protocol, &spec.phases, cluster);
-    let (progress, verdict, tally) = match &cluster.last {
-        _ if spec.led && leader.is_none() => {
-            let (head, body) = (say!("present.no_leader"), say!("present.no_leader.body"));
-            let verdict = verdict(VerdictKind::Working, head, body);
-            (Progress::NONE, verdict, None)
+    let message_progress = PhaseChartState::from_messages(protocol, &info.phases, cluster);
+    let (progress, verdict, tally) = match &cluster.last_decision {
+        _ if info.has_leader && leader.is_none() => {
+            let (headline, body) = (say!("present.no_leader"), say!("present.no_leader.body"));
+            let verdict = verdict(StatusKind::Working, headline, body);
+            (PhaseChartState::NONE, verdict, None)
         }
-        Some(last) => {
-            let what = last.decree.command;
-            let led = leader.map(|leader| cluster.nodes[leader.index()].durable);
-            let (members, need) = led
-                .and_then(|durable| protocol.kept_by(durable))
+        Some(decision) => {
+            let command = decision.decree.command;
+            let leader_state = leader.map(|leader| cluster.nodes[leader.index()].durable);
+            let (members, required) = leader_state
+                .and_then(|durable| protocol.commit_quorum(durable))
                 .unwrap_or_else(|| {
-                    let keeps = |node: &NodeId| {
-                        what.key().is_none_or(|key| protocol.is_replica(*node, key))
+                    let is_replica = |node: &NodeId| {
+                        command
+                            .key()
+                            .is_none_or(|key| protocol.is_replica(*node, key))
                     };
-                    let all = NodeSet::all(protocol.size());
-                    (all.iter().filter(keeps).collect(), spec.keeps)
+                    let nodes = NodeSet::all(protocol.size());
+                    (
+                        nodes.iter().filter(is_replica).collect(),
+                        info.commit_quorum_size,
+                    )
                 });
-            let late = late(protocol, last, need, cluster);
-            let not_promised = spec.may_lose_commits();
+            let late = late_voters(protocol, decision, required, cluster);
+            let may_lose_commits = info.may_lose_commits();
             let tally = Tally {
-                title: say!("tally.kept", what = what),
+                title: say!("tally.kept", what = command),
                 members,
-                yes: last.holders.difference(late).intersection(members),
+                yes: decision.holders.difference(late).intersection(members),
                 no: NodeSet::EMPTY,
                 possible: late.intersection(members),
-                need,
-                heavy: None,
-                blocks: false,
+                quorum_size: required,
+                weighted_voter: None,
+                counts_blocks: false,
             };
-            let body = match last.holders {
-                NodeSet::EMPTY if spec.hides => say!("present.told", what = what),
-                NodeSet::EMPTY => say!("present.nowhere", what = what),
+            let body = match decision.holders {
+                NodeSet::EMPTY if info.has_opaque_storage => say!("present.told", what = command),
+                NodeSet::EMPTY => say!("present.nowhere", what = command),
                 // The configuration allows committed values to be lost, so warn while this one is
                 // at risk.
-                holders if not_promised && protocol.could_go_on_without(holders).is_some() => {
-                    say!("present.at_risk", what = what, holders = holders)
+                holders if may_lose_commits && protocol.quorum_disjoint_from(holders).is_some() => {
+                    say!("present.at_risk", what = command, holders = holders)
                 }
                 holders => {
                     let holders = holders.difference(late);
-                    say!("present.committed", what = what, holders = holders)
+                    say!("present.committed", what = command, holders = holders)
                 }
             };
             // In a leader-based protocol, a decision that no node stores is lost.
-            let is_lost = spec.led && last.holders.is_empty();
+            let is_lost = info.has_leader && decision.holders.is_empty();
             let verdict = match is_lost {
-                true => verdict(VerdictKind::Blocked, say!("verdict.lost"), body),
-                false => verdict(VerdictKind::Committed, say!("verdict.committed"), body),
+                true => verdict(StatusKind::Blocked, say!("verdict.lost"), body),
+                false => verdict(StatusKind::Committed, say!("verdict.committed"), body),
             };
-            let progress = match cluster.waiting.is_empty() {
-                true => told.done(),
-                false => told,
+            let progress = match cluster.pending_requests.is_empty() {
+                true => message_progress.complete_inactive(),
+                false => message_progress,
             };
             (progress, verdict, Some(tally))
         }
@@ -236,20 +270,25 @@ fn at_rest<P: Teach>(
                 Some(leader) => say!("present.ready.led", who = leader),
                 None => say!("present.ready"),
             };
-            let verdict = verdict(VerdictKind::Idle, say!("verdict.idle"), body);
-            (told, verdict, None)
+            let verdict = verdict(StatusKind::Idle, say!("verdict.idle"), body);
+            (message_progress, verdict, None)
         }
     };
-    let (verdict, tally) = match (protocol.capabilities().confirmation_depth, &cluster.last) {
-        (Some(need), Some(last)) => match in_a_chain(protocol, last, need, cluster) {
-            Some((verdict, tally)) => (verdict, Some(tally)),
-            None => (verdict, None),
-        },
+    let (status, tally) = match (
+        protocol.capabilities().confirmation_depth,
+        &cluster.last_decision,
+    ) {
+        (Some(required), Some(decision)) => {
+            match chain_status(protocol, decision, required, cluster) {
+                Some((verdict, tally)) => (verdict, Some(tally)),
+                None => (verdict, None),
+            }
+        }
         _ => (verdict, tally),
     };
-    Scene {
+    ClusterSummary {
         progress,
-        verdict,
+        status,
         tally,
         coordinator: leader,
     }
@@ -257,128 +296,138 @@ fn at_rest<P: Teach>(
 
 /// Returns the status and confirmation count of a blockchain decision. The decision is never final,
 /// but becomes less likely to be reverted with each block.
-fn in_a_chain<P: Teach>(
+fn chain_status<P: Inspect>(
     protocol: &P,
-    last: &Last,
-    need: u8,
-    cluster: &Cluster<'_, P>,
-) -> Option<(Verdict, Tally)> {
-    let what = last.decree.command;
-    let view = &cluster.nodes[last.holders.iter().next()?.index()];
-    let log = protocol.log(view.durable, view.volatile)?;
-    let end = log.first + log.entries.len() as Slot;
-    let have = end.saturating_sub(last.slot?);
-    let (yes, members) = blocks(have, need);
+    decision: &LastDecision,
+    required: u8,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> Option<(StatusLine, Tally)> {
+    let command = decision.decree.command;
+    let state = &cluster.nodes[decision.holders.iter().next()?.index()];
+    let log = protocol.log_view(state.durable, state.volatile)?;
+    let end = log.first_slot + log.entries.len() as Slot;
+    let count = end.saturating_sub(decision.slot?);
+    let (yes, members) = block_seats(count, required);
     let tally = Tally {
-        title: say!("tally.blocks", what = what),
+        title: say!("tally.blocks", what = command),
         members,
         yes,
         no: NodeSet::EMPTY,
         possible: members.difference(yes),
-        need,
-        heavy: None,
-        blocks: true,
+        quorum_size: required,
+        weighted_voter: None,
+        counts_blocks: true,
     };
-    let verdict = Verdict {
-        kind: VerdictKind::Committed,
-        head: say!("verdict.for_now"),
-        body: say!("present.in_a_chain", what = what, have = have),
-        more: None,
+    let verdict = StatusLine {
+        kind: StatusKind::Committed,
+        headline: say!("verdict.for_now"),
+        body: say!("present.in_a_chain", what = command, have = count),
+        detail: None,
     };
     Some((verdict, tally))
 }
 
 /// Returns the nodes whose vote for the last decision is still in flight to the node that responded
 /// to the client. This lets the gauge show votes as they arrive, even if all are already durable.
-fn late<P: Teach>(protocol: &P, last: &Last, keeps: u8, cluster: &Cluster<'_, P>) -> NodeSet {
-    let Some(question) = protocol.question_of(last) else {
+fn late_voters<P: Inspect>(
+    protocol: &P,
+    decision: &LastDecision,
+    quorum_size: u8,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> NodeSet {
+    let Some(subject) = protocol.decision_subject(decision) else {
         return NodeSet::EMPTY;
     };
-    let flights = || cluster.flights.iter();
-    let answers = flights().filter(|flight| matches!(flight.carries, Carried::Response(_)));
-    let answering: Vec<Peer> = answers.map(|flight| flight.from).collect();
-    let late = flights().filter(|flight| match flight.carries {
-        Carried::Between(message) if answering.contains(&flight.to) => {
-            protocol.answer(message, &question) == Some(true)
+    let in_flight = || cluster.in_flight.iter();
+    let responses = in_flight().filter(|flight| matches!(flight.payload, Payload::Response(_)));
+    let responders: Vec<Endpoint> = responses.map(|flight| flight.from).collect();
+    let late = in_flight().filter(|flight| match flight.payload {
+        Payload::Protocol(message) if responders.contains(&flight.to) => {
+            protocol.vote_in(message, &subject) == Some(true)
         }
         _ => false,
     });
     let late: NodeSet = late.filter_map(|flight| flight.from.node()).collect();
     // Retransmission duplicates votes. If too few would remain, some of these must have been
     // counted already, so treat none as late.
-    match last.holders.difference(late).len() >= keeps {
-        true => late.intersection(last.holders),
+    match decision.holders.difference(late).len() >= quorum_size {
+        true => late.intersection(decision.holders),
         false => NodeSet::EMPTY,
     }
 }
 
 /// Adjusts an idle summary to show pending requests for which no vote has started. If there are
 /// none, marks the phase chart as completed after a commit.
-fn with_requests<P: Teach>(
+fn with_pending_requests<P: Inspect>(
     protocol: &P,
     phases: &[Phase],
-    mut scene: Scene,
-    cluster: &Cluster<'_, P>,
-) -> Scene {
-    let rests = matches!(
-        scene.verdict.kind,
-        VerdictKind::Committed | VerdictKind::Idle
+    mut summary: ClusterSummary,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> ClusterSummary {
+    let is_idle = matches!(
+        summary.status.kind,
+        StatusKind::Committed | StatusKind::Idle
     );
     // A decided request is pending only until the node that received it learns the decision.
-    let decided = cluster.last.and_then(|last| last.decree.request);
-    let waiting = cluster.waiting.iter();
-    let mut waiting = waiting.filter(|(id, _)| Some(*id) != decided);
+    let decided = cluster
+        .last_decision
+        .and_then(|decision| decision.decree.request);
+    let pending = cluster.pending_requests.iter();
+    let mut pending = pending.filter(|(id, _)| Some(*id) != decided);
     // A request may be in flight between nodes, because they can forward it.
-    let passed_on = cluster.flights.iter().any(|flight| match flight.carries {
-        Carried::Between(message) => {
-            let phase = protocol.message(message).phase;
+    let is_forwarded = cluster.in_flight.iter().any(|flight| match flight.payload {
+        Payload::Protocol(message) => {
+            let phase = protocol.describe_message(message).phase;
             phase.is_some_and(|phase| phases[phase] == Phase::REQUEST)
         }
-        Carried::Request | Carried::Response(_) => false,
+        Payload::Request | Payload::Response(_) => false,
     });
-    match waiting.clone().next() {
-        Some((id, oldest)) if rests && !cluster.answers() && !cluster.is_news => {
-            let comes = waiting.find(|(id, _)| passed_on || cluster.is_asking(id.client));
-            let what = comes.map_or(oldest, |(_, what)| what);
-            let (head, body) = match comes {
+    match pending.clone().next() {
+        Some((id, oldest))
+            if is_idle && !cluster.has_response_in_flight() && !cluster.is_decision_fresh =>
+        {
+            let in_transit =
+                pending.find(|(id, _)| is_forwarded || cluster.has_request_in_flight(id.client));
+            let command = in_transit.map_or(oldest, |(_, command)| command);
+            let (headline, body) = match in_transit {
                 Some(_) => (
                     say!("verdict.asked"),
-                    say!("verdict.asked.body", what = *what),
+                    say!("verdict.asked.body", what = *command),
                 ),
                 None => {
-                    let works = |node: &NodeId| {
-                        protocol.works_on(cluster.nodes[node.index()].volatile, *id)
+                    let is_processing = |node: &NodeId| {
+                        protocol.is_processing(cluster.nodes[node.index()].volatile, *id)
                     };
-                    let body = match cluster.up().iter().find(works) {
-                        Some(who) => say!("verdict.waiting.for", who = who, what = *what),
-                        None => say!("verdict.waiting.body", what = *what),
+                    let body = match cluster.up().iter().find(is_processing) {
+                        Some(node) => say!("verdict.waiting.for", who = node, what = *command),
+                        None => say!("verdict.waiting.body", what = *command),
                     };
                     (say!("verdict.waiting"), body)
                 }
             };
             // No node stores the new value yet, so show the previous gauge with empty seats.
-            scene.tally = scene.tally.map(|before| Tally {
-                title: say!("tally.kept", what = *what),
+            summary.tally = summary.tally.map(|previous| Tally {
+                title: say!("tally.kept", what = *command),
                 yes: NodeSet::EMPTY,
-                possible: match before.blocks {
-                    true => before.members,
-                    false => cluster.up().intersection(before.members),
+                possible: match previous.counts_blocks {
+                    true => previous.members,
+                    false => cluster.up().intersection(previous.members),
                 },
-                ..before
+                ..previous
             });
-            scene.verdict = Verdict {
-                kind: VerdictKind::Working,
-                head,
+            summary.status = StatusLine {
+                kind: StatusKind::Working,
+                headline,
                 body,
-                more: scene.verdict.more.take(),
+                detail: summary.status.detail.take(),
             };
         }
-        None if scene.verdict.kind == VerdictKind::Committed
-            && scene.progress == Progress::NONE =>
+        None if summary.status.kind == StatusKind::Committed
+            && summary.progress == PhaseChartState::NONE =>
         {
-            scene.progress = Progress::END;
+            summary.progress = PhaseChartState::END;
         }
         _ => {}
     }
-    scene
+    summary
 }

@@ -1,73 +1,85 @@
 //! Parameters, phase charts and introspection shared by the three voting modes.
 
-use quorate_core::ids::{NODES_MAX, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::Decree;
+use quorate_core::ids::{MAX_NODES, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::LogCommand;
 use quorate_core::{key, say};
 
 use super::ballotless::BallotlessVote;
-use super::coordinator::PrimaryVote;
-use super::{Broken, Config, Mode};
+use super::coordinator::CoordinatorVote;
+use super::{Config, DisabledRules, Mode};
 use crate::any::AnyProtocol;
-use crate::common::intersection::Overlap;
+use crate::common::intersection::QuorumIntersection;
 use crate::common::quorum::{Threshold, majority};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Count, Face, SURVIVAL, answer_within,
+    AGREEMENT, ANSWERED, COMMITS, CONVERGES, NodeReport, SURVIVAL, VoteCount, response_deadline,
 };
-use crate::param_reader::Form;
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::param_reader::ParamReader;
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, param, phase, rule, spec, words};
 
 /// The properties at risk when quorums need not intersect or votes are lost.
-const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
+const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
 /// Constructs the selected voting mode from the parameters of a scenario.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let modes = words!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::Peer,
         leaderless = Mode::Leaderless);
-    let mode = form.choice(param!(vote, mode), modes)?;
-    let nodes = form.nodes(param!(vote, nodes), 1..=NODES_MAX, 5)?;
-    let threshold = threshold(form, nodes)?;
-    let patience = form.millis(param!(vote, patience_ms), 20..=10_000, 250)?;
-    let led = mode == Mode::Coordinator;
-    let broken = Broken {
-        count_replies_only: form.broken(rule!(vote, count_replies_only), ALL, true),
-        believe_leaders: form.broken(rule!(vote, believe_leaders), &[PropertyId::Agreement], led),
-        forget_on_restart: form.broken(rule!(vote, forget_on_restart), ALL, true),
+    let mode = reader.choice(param!(vote, mode), modes)?;
+    let nodes = reader.node_count(param!(vote, nodes), 1..=MAX_NODES, 5)?;
+    let threshold = read_threshold(reader, nodes)?;
+    let timeout = reader.duration(param!(vote, patience_ms), 20..=10_000, 250)?;
+    let has_leader = mode == Mode::Coordinator;
+    let disabled = DisabledRules {
+        count_replies_only: reader.rule_disabled(
+            rule!(vote, count_replies_only),
+            SAFETY_PROPERTIES,
+            true,
+        ),
+        trust_leader_claims: reader.rule_disabled(
+            rule!(vote, believe_leaders),
+            &[PropertyId::Agreement],
+            has_leader,
+        ),
+        forget_on_restart: reader.rule_disabled(
+            rule!(vote, forget_on_restart),
+            SAFETY_PROPERTIES,
+            true,
+        ),
     };
     let config = Config {
         mode,
         nodes,
         threshold,
-        broken,
-        patience,
+        disabled,
+        timeout,
     };
     Ok(match mode {
-        Mode::Coordinator => PrimaryVote(config).into(),
+        Mode::Coordinator => CoordinatorVote(config).into(),
         Mode::Peer | Mode::Leaderless => BallotlessVote(config).into(),
     })
 }
 
 /// Reads the threshold rule and, where it has one, its numeric argument.
-fn threshold(form: &mut Form<'_>, nodes: u8) -> Result<Threshold, BadParam> {
+fn read_threshold(reader: &mut ParamReader<'_>, nodes: u8) -> Result<Threshold, ParamError> {
     let rules = words!(vote, threshold: majority = Threshold::Majority,
         ceil_half_plus_one = Threshold::CeilHalfPlusOne, all = Threshold::All, one = Threshold::One,
         t_plus_one = Threshold::TPlusOne(0), two_t_plus_one = Threshold::TwoTPlusOne(0),
         number = Threshold::Exactly(0));
-    let rule = form.choice(param!(vote, threshold), rules)?;
-    let half = (nodes - 1) / 2;
-    let most = match rule {
-        Threshold::TwoTPlusOne(_) => half,
+    let rule = reader.choice(param!(vote, threshold), rules)?;
+    let max_minority = (nodes - 1) / 2;
+    let max_t = match rule {
+        Threshold::TwoTPlusOne(_) => max_minority,
         _ => nodes - 1,
     };
-    let t = form.nodes(param!(vote, t), 0..=most, half)?;
+    let t = reader.node_count(param!(vote, t), 0..=max_t, max_minority)?;
     if !matches!(rule, Threshold::TPlusOne(_) | Threshold::TwoTPlusOne(_)) {
-        form.hide_last();
+        reader.hide_last();
     }
-    let votes = form.nodes(param!(vote, votes), 1..=nodes, majority(nodes))?;
+    let votes = reader.node_count(param!(vote, votes), 1..=nodes, majority(nodes))?;
     if !matches!(rule, Threshold::Exactly(_)) {
-        form.hide_last();
+        reader.hide_last();
     }
     Ok(match rule {
         Threshold::TPlusOne(_) => Threshold::TPlusOne(t),
@@ -99,20 +111,20 @@ const PEER_PHASES: [Phase; 6] = [
 pub(super) const JOIN: usize = 0;
 pub(super) const SEND: usize = 1;
 pub(super) const CONFIRM: usize = 3;
-pub(super) const BUILD: usize = 4;
+pub(super) const BUILD_QUORUM: usize = 4;
 pub(super) const EXECUTE: usize = 5;
 
-pub(super) fn spec(config: &Config) -> Spec {
-    let led = config.mode == Mode::Coordinator;
+pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
+    let has_leader = config.mode == Mode::Coordinator;
     // If only replies are counted, the coordinator's own vote can suffice.
-    let keeps = config.need_when_late(1);
+    let commit_quorum_size = config.quorum_size_after_timeout(1);
     let essay = match config.mode {
         Mode::Coordinator => key!("vote.essay.coordinator"),
         Mode::Peer => key!("vote.essay.peer"),
         Mode::Leaderless => key!("vote.essay.leaderless"),
     };
-    Spec {
-        simplified: match led {
+    ProtocolInfo {
+        simplifications: match has_leader {
             true => &[
                 key!("vote.simplified.primary_coordinates"),
                 key!("vote.simplified.members"),
@@ -132,54 +144,57 @@ pub(super) fn spec(config: &Config) -> Spec {
             Mode::Coordinator | Mode::Leaderless => PHASES.to_vec(),
             Mode::Peer => PEER_PHASES.to_vec(),
         },
-        promises: vec![AGREEMENT, SURVIVAL, CONVERGES, ANSWERED, COMMITS],
-        reads: false,
-        led,
-        overlaps: vec![Overlap::of_votes(keeps, config.nodes)],
-        answer_within: answer_within(config.patience),
-        keeps,
-        leader: key!("role.coordinator"),
+        properties: vec![AGREEMENT, SURVIVAL, CONVERGES, ANSWERED, COMMITS],
+        supports_read: false,
+        has_leader,
+        intersections: vec![QuorumIntersection::for_votes(
+            commit_quorum_size,
+            config.nodes,
+        )],
+        response_deadline: response_deadline(config.timeout),
+        commit_quorum_size,
+        leader_name: key!("role.coordinator"),
         ..spec!(vote, essay)
     }
 }
 
-/// Describes a voter. `open` is its latest vote, if that slot is not known to be decided.
-pub(super) fn voter<Q>(role: Say, open: Option<Decree>) -> Face<Q> {
-    Face {
+/// Describes a voter. `undecided` is its latest vote, if that slot is not known to be decided.
+pub(super) fn voter_report<Q>(role: LocalizedMsg, undecided: Option<LogCommand>) -> NodeReport<Q> {
+    NodeReport {
         role,
-        tone: match open {
-            Some(_) => Tone::Yes,
-            None => Tone::Plain,
+        tone: match undecided {
+            Some(_) => SemanticColor::Yes,
+            None => SemanticColor::Neutral,
         },
-        caption: open.map(|decree| say!("caption.voted", what = decree.command)),
+        caption: undecided.map(|decree| say!("caption.voted", what = decree.command)),
         counts: Vec::new(),
         fields: Vec::new(),
     }
 }
 
 /// Builds the vote count for `decree` among all nodes.
-pub(super) fn votes<Q>(
+pub(super) fn vote_count<Q>(
     config: &Config,
-    question: Q,
-    decree: Decree,
+    subject: Q,
+    decree: LogCommand,
     phase: usize,
     (yes, no): (NodeSet, NodeSet),
-) -> Count<Q> {
+) -> VoteCount<Q> {
     let replies = yes.union(no).len();
-    let what = match config.broken.count_replies_only {
+    let title = match config.disabled.count_replies_only {
         true => say!("tally.replies", what = decree.command),
         false => say!("tally.votes", what = decree.command),
     };
-    Count {
-        question,
-        what,
+    VoteCount {
+        subject,
+        title,
         phase,
-        age: 0,
+        term: 0,
         request: decree.request,
         yes,
         no,
         members: NodeSet::all(config.nodes),
-        need: config.need_when_late(replies),
-        heavy: None,
+        quorum_size: config.quorum_size_after_timeout(replies),
+        weighted_voter: None,
     }
 }

@@ -16,7 +16,7 @@
 //!
 //! The [`Threshold`] is configurable and defaults to a majority. Safety requires that any two
 //! quorums intersect, that a node persists its vote before sending it, and that it votes for at
-//! most one value per slot (and term). [`Broken`] disables individual safety rules.
+//! most one value per slot (and term). [`DisabledRules`] disables individual safety rules.
 //!
 //! # Assumptions
 //!
@@ -33,7 +33,7 @@ pub mod inspect;
 
 use quorate_core::ids::Micros;
 
-use crate::Wait;
+use crate::TimerDuration;
 use crate::common::quorum::Threshold;
 pub use inspect::build;
 
@@ -47,13 +47,13 @@ pub enum Mode {
 
 /// Safety rules that are disabled to reproduce mistakes, mostly from the source articles.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// After a timeout, a majority of the replies received suffices, as in `majority_response` in
     /// the article on leaderless clusters.
     pub count_replies_only: bool,
     /// A node follows any self-proclaimed primary instead of holding an election, as in
     /// `elect_leader` in "Quorums in Clusters".
-    pub believe_leaders: bool,
+    pub trust_leader_claims: bool,
     /// A node loses its durable state, including its votes, on restart.
     pub forget_on_restart: bool,
 }
@@ -64,41 +64,44 @@ pub struct Config {
     pub mode: Mode,
     pub nodes: u8,
     pub threshold: Threshold,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
     /// The retransmission timeout. All other timeouts are multiples of it.
-    pub patience: Micros,
+    pub timeout: Micros,
 }
 
 /// The maximum election timeout, as a percentage of the base timeout.
-const SILENCE_MAX: u64 = 800;
+const MAX_ELECTION_PERCENT: u64 = 800;
 
 impl Config {
     /// Returns the number of votes that commit a value.
-    pub fn need(&self) -> u8 {
-        self.threshold.need(self.nodes)
+    pub fn quorum_size(&self) -> u8 {
+        self.threshold.quorum_size(self.nodes)
     }
 
-    /// Returns the number of votes that suffice after a timeout. It differs from [`Config::need`]
+    /// Returns the number of votes that suffice after a timeout. It differs from [`Config::quorum_size`]
     /// only if `count_replies_only` is set.
-    fn need_when_late(&self, replies: u8) -> u8 {
-        if self.broken.count_replies_only {
+    fn quorum_size_after_timeout(&self, replies: u8) -> u8 {
+        if self.disabled.count_replies_only {
             replies / 2 + 1
         } else {
-            self.need()
+            self.quorum_size()
         }
     }
 
     /// Returns a timer duration of `percent` percent of the base timeout.
-    fn after(&self, percent: u64) -> Wait {
-        Wait::Exactly(self.part(percent))
+    fn fixed_timeout(&self, percent: u64) -> TimerDuration {
+        TimerDuration::Exactly(self.scaled_timeout(percent))
     }
 
     /// Returns a random timer duration between two percentages of the base timeout.
-    fn between(&self, from: u64, to: u64) -> Wait {
-        Wait::Between(self.part(from), self.part(to))
+    fn random_timeout(&self, min_percent: u64, max_percent: u64) -> TimerDuration {
+        TimerDuration::Uniform(
+            self.scaled_timeout(min_percent),
+            self.scaled_timeout(max_percent),
+        )
     }
 
-    fn part(&self, percent: u64) -> Micros {
-        Micros((self.patience.0 * percent / 100).max(1))
+    fn scaled_timeout(&self, percent: u64) -> Micros {
+        Micros((self.timeout.0 * percent / 100).max(1))
     }
 }

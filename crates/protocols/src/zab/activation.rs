@@ -1,182 +1,187 @@
 //! Leader activation in Zab: election, discovery and synchronization.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Decree;
+use quorate_core::op::LogCommand;
 
-use super::{PING, Role, SILENCE, Timer, Turn, What, Zab, Zxid};
+use super::{LIVENESS_TIMEOUT, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab, Zxid};
 use crate::common::log::Log;
-use crate::{Note, Slot};
+use crate::{ProtocolEvent, Slot};
 
-impl Turn<'_, Zab> {
-    pub(super) fn has(&self) -> Zxid {
+impl StepContext<'_, Zab> {
+    pub(super) fn last_zxid(&self) -> Zxid {
         (self.durable.log.last_term(), self.durable.log.end())
     }
 
     /// Enters the looking state and announces this server's last zxid. Observers only wait for a
     /// leader's ping.
-    pub(super) fn look(&mut self) {
+    pub(super) fn start_election(&mut self) {
         self.volatile.role = Role::Looking {
-            best: (self.has(), self.me),
+            best: (self.last_zxid(), self.me),
             joined: NodeSet::EMPTY.with(self.me),
-            latest: self.durable.epoch,
+            max_epoch: self.durable.accepted_epoch,
         };
-        self.volatile.asked.clear();
-        self.volatile.reads.clear();
+        self.volatile.pending_requests.clear();
+        self.volatile.pending_reads.clear();
         self.out.cancel_timer(Timer::Ping);
-        self.out.set_timer(Timer::Silence, SILENCE);
-        if self.votes() {
-            self.tell_voters(What::Looking(self.has()));
+        self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
+        if self.is_voter() {
+            self.send_to_voters(MessageBody::Notification(self.last_zxid()));
         }
     }
 
-    pub(super) fn votes(&self) -> bool {
+    pub(super) fn is_voter(&self) -> bool {
         self.config.voters().contains(self.me)
     }
 
-    fn tell_voters(&mut self, what: What) {
+    fn send_to_voters(&mut self, body: MessageBody) {
         for node in self.config.voters().without(self.me).iter() {
-            self.tell(node, what.clone());
+            self.send(node, body.clone());
         }
     }
 
-    pub(super) fn on_silence(&mut self) {
+    pub(super) fn on_liveness_timeout(&mut self) {
         match &mut self.volatile.role {
-            Role::Leader { heard, .. } if self.config.is_majority(heard.with(self.me)) => {
-                *heard = NodeSet::EMPTY;
-                self.out.set_timer(Timer::Silence, SILENCE);
+            Role::Leader {
+                recently_active, ..
+            } if self.config.is_majority(recently_active.with(self.me)) => {
+                *recently_active = NodeSet::EMPTY;
+                self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
             }
-            _ => self.look(),
+            _ => self.start_election(),
         }
     }
 
-    pub(super) fn on_looking(&mut self, from: NodeId, has: Zxid) {
-        let mine = self.has();
+    pub(super) fn on_notification(&mut self, from: NodeId, has: Zxid) {
+        let own_zxid = self.last_zxid();
         let Role::Looking { best, .. } = &mut self.volatile.role else {
             return; // The sender will learn of the leader from its next ping.
         };
-        let better = match self.config.broken.ignore_zxid {
+        let better = match self.config.disabled.ignore_zxid {
             true => from > best.1,
             false => (has, from) > *best,
         };
         if better {
             *best = (has, from);
-            self.tell(from, What::Join);
+            self.send(from, MessageBody::CurrentEpoch);
         } else if best.1 == self.me {
-            self.tell(from, What::Looking(mine)); // The sender may have missed the first notification.
+            self.send(from, MessageBody::Notification(own_zxid)); // The sender may have missed the first notification.
         }
     }
 
-    pub(super) fn on_join(&mut self, from: NodeId, epoch: u32) {
+    pub(super) fn on_current_epoch(&mut self, from: NodeId, epoch: u32) {
         let Role::Looking {
             best,
             joined,
-            latest,
+            max_epoch,
         } = &mut self.volatile.role
         else {
             return;
         };
         joined.insert(from);
-        *latest = epoch.max(*latest);
+        *max_epoch = epoch.max(*max_epoch);
         if best.1 == self.me && self.config.is_majority(*joined) {
-            let epoch = *latest + 1;
-            self.accept(epoch);
+            let epoch = *max_epoch + 1;
+            self.accept_epoch(epoch);
             let accepted = NodeSet::EMPTY.with(self.me);
-            self.volatile.role = Role::Chosen { accepted };
-            self.out.set_timer(Timer::Silence, SILENCE);
-            self.tell_voters(What::NewEpoch);
+            self.volatile.role = Role::Prospective { accepted };
+            self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
+            self.send_to_voters(MessageBody::NewEpoch);
         }
     }
 
-    fn accept(&mut self, epoch: u32) {
-        assert!(epoch > self.durable.epoch, "epochs only grow");
-        self.durable.epoch = epoch;
+    fn accept_epoch(&mut self, epoch: u32) {
+        assert!(epoch > self.durable.accepted_epoch, "epochs only grow");
+        self.durable.accepted_epoch = epoch;
         self.out.persist();
     }
 
-    fn follow(&mut self, leader: NodeId) {
+    fn become_follower(&mut self, leader: NodeId) {
         self.volatile.role = Role::Follower(leader);
-        self.out.set_timer(Timer::Silence, SILENCE);
+        self.out.set_timer(Timer::Liveness, LIVENESS_TIMEOUT);
     }
 
     /// Accepts a proposed epoch. A server accepts each epoch only once, so no two leaders share
     /// one.
     pub(super) fn on_new_epoch(&mut self, from: NodeId, epoch: u32) {
-        let looks = matches!(self.volatile.role, Role::Looking { .. });
-        if looks && epoch > self.durable.epoch {
-            self.accept(epoch);
-            self.follow(from);
-            self.tell(from, What::Accepted(self.has()));
+        let is_looking = matches!(self.volatile.role, Role::Looking { .. });
+        if is_looking && epoch > self.durable.accepted_epoch {
+            self.accept_epoch(epoch);
+            self.become_follower(from);
+            self.send(from, MessageBody::AckEpoch(self.last_zxid()));
         }
     }
 
-    pub(super) fn on_accepted(&mut self, from: NodeId, has: Zxid) {
-        let other_has_more = has > self.has() && !self.config.broken.ignore_zxid;
+    pub(super) fn on_ack_epoch(&mut self, from: NodeId, has: Zxid) {
+        let follower_is_ahead = has > self.last_zxid() && !self.config.disabled.ignore_zxid;
         match &mut self.volatile.role {
-            Role::Chosen { .. } if other_has_more => self.look(), // Yield to the more recent history.
-            Role::Chosen { accepted } => {
+            Role::Prospective { .. } if follower_is_ahead => self.start_election(), // Yield to the more recent history.
+            Role::Prospective { accepted } => {
                 accepted.insert(from);
                 if self.config.is_majority(*accepted) {
                     let accepted = *accepted;
-                    self.lead(accepted);
+                    self.become_leader(accepted);
                 }
             }
             // The follower joined late or has missed proposals.
-            Role::Leader { .. } => self.synchronise(from),
+            Role::Leader { .. } => self.synchronize(from),
             Role::Looking { .. } | Role::Follower(_) => {}
         }
     }
 
-    fn synchronise(&mut self, follower: NodeId) {
+    fn synchronize(&mut self, follower: NodeId) {
         let history = Box::new(self.durable.log.clone());
-        self.tell(follower, What::NewLeader(history));
+        self.send(follower, MessageBody::NewLeader(history));
     }
 
-    fn lead(&mut self, followers: NodeSet) {
+    fn become_leader(&mut self, followers: NodeSet) {
         self.volatile.role = Role::Leader {
             acks: vec![0; self.config.nodes.into()],
-            heard: followers,
+            recently_active: followers,
         };
-        let term = self.durable.epoch;
-        self.out.note(Note::Leads { term });
-        let (slot, entry) = (self.durable.log.end(), self.write(Decree::GAP));
+        let term = self.durable.accepted_epoch;
+        self.out.emit(ProtocolEvent::BecameLeader { term });
+        let (slot, entry) = (
+            self.durable.log.end(),
+            self.append_proposal(LogCommand::NOOP),
+        );
         for follower in followers.without(self.me).iter() {
-            match self.config.broken.skip_sync {
-                true => self.tell(follower, What::Propose(slot, entry.clone())),
-                false => self.synchronise(follower),
+            match self.config.disabled.skip_sync {
+                true => self.send(follower, MessageBody::Propose(slot, entry.clone())),
+                false => self.synchronize(follower),
             }
         }
-        self.out.set_timer(Timer::Ping, PING);
+        self.out.set_timer(Timer::Ping, PING_INTERVAL);
     }
 
     /// Adopts the leader's history and acknowledges it. A delayed, shorter history does not replace
     /// a longer one.
     pub(super) fn on_new_leader(&mut self, from: NodeId, history: Log) {
-        if (history.last_term(), history.end()) > self.has() {
+        if (history.last_term(), history.end()) > self.last_zxid() {
             self.durable.log.replace(history, self.out);
             let (log, commit) = (&self.durable.log, self.volatile.commit);
-            if commit < log.base().end || commit > log.end() {
-                self.volatile.commit = log.base().end;
-                self.volatile.store = log.base().store.clone();
+            if commit < log.snapshot().end || commit > log.end() {
+                self.volatile.commit = log.snapshot().end;
+                self.volatile.store = log.snapshot().state_machine.clone();
             }
         }
-        self.acknowledge(from, What::AckLeader);
+        self.acknowledge(from, MessageBody::AckLeader);
     }
 
     /// Follows the sender of a ping, and requests its history if the local one is behind.
     pub(super) fn on_ping(&mut self, from: NodeId, epoch: u32, end: Slot, commit: Slot) {
-        let leads = matches!(self.volatile.role, Role::Leader { .. });
-        if epoch < self.durable.epoch || leads {
+        let is_leader = matches!(self.volatile.role, Role::Leader { .. });
+        if epoch < self.durable.accepted_epoch || is_leader {
             return;
         }
-        if epoch > self.durable.epoch {
-            self.accept(epoch);
+        if epoch > self.durable.accepted_epoch {
+            self.accept_epoch(epoch);
         }
-        self.follow(from);
-        if self.has() >= (epoch, end) {
+        self.become_follower(from);
+        if self.last_zxid() >= (epoch, end) {
             self.on_commit(commit);
-            self.acknowledge(from, What::Ack);
+            self.acknowledge(from, MessageBody::Ack);
         } else {
-            self.tell(from, What::Accepted(self.has()));
+            self.send(from, MessageBody::AckEpoch(self.last_zxid()));
         }
     }
 }

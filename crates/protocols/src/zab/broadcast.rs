@@ -1,31 +1,35 @@
 //! Zab's broadcast phase: proposals, acknowledgments, commits and reads.
 
 use quorate_core::ids::NodeId;
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
-use super::{Message, OPEN_MAX, PING, Role, Timer, Turn, What, Zab};
-use crate::common::log::{COMMITTED_MAX, Entry};
+use super::{MAX_UNCOMMITTED, Message, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab};
+use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry};
 use crate::common::quorum::majority;
-use crate::{Note, Slot};
+use crate::{ProtocolEvent, Slot};
 
-impl Turn<'_, Zab> {
+impl StepContext<'_, Zab> {
     /// On an active leader, proposes a client request unless it is a duplicate.
     pub(super) fn propose(&mut self, id: RequestId, command: Command) {
         let (log, store) = (&self.durable.log, &self.volatile.store);
-        let leads = matches!(self.volatile.role, Role::Leader { .. }) && self.is_active();
-        let known = store.answered(id).is_some() || store.is_past(id) || log.slot_of(id).is_some();
-        if !leads || known || log.end() - self.volatile.commit >= OPEN_MAX {
+        let is_active_leader =
+            matches!(self.volatile.role, Role::Leader { .. }) && self.is_active();
+        let is_duplicate = store.cached_response(id).is_some()
+            || store.is_superseded(id)
+            || log.slot_of(id).is_some();
+        if !is_active_leader || is_duplicate || log.end() - self.volatile.commit >= MAX_UNCOMMITTED
+        {
             return;
         }
         let (slot, request) = (log.end(), Some(id));
-        let entry = self.write(Decree { request, command });
-        self.tell_all(What::Propose(slot, entry));
+        let entry = self.append_proposal(LogCommand { request, command });
+        self.broadcast(MessageBody::Propose(slot, entry));
     }
 
     /// Appends a proposal in the leader's epoch and counts the leader's own acknowledgment.
-    pub(super) fn write(&mut self, decree: Decree) -> Entry {
+    pub(super) fn append_proposal(&mut self, decree: LogCommand) -> Entry {
         let entry = Entry {
-            term: self.durable.epoch,
+            term: self.durable.accepted_epoch,
             decree,
             extra: (),
         };
@@ -41,54 +45,58 @@ impl Turn<'_, Zab> {
         let (slot, decree) = (self.durable.log.end(), entry.decree);
         self.durable.log.push(entry);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 
     /// Appends a proposal if it directly follows the local history. A gap is repaired after the
     /// next ping.
     pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, entry: Entry) {
         let log = &self.durable.log;
-        let has_history = entry.term == log.last_term() || self.config.broken.skip_sync;
+        let has_history = entry.term == log.last_term() || self.config.disabled.skip_sync;
         if slot == log.end() && has_history {
             self.append(entry);
-            self.acknowledge(from, What::Ack);
+            self.acknowledge(from, MessageBody::Ack);
         }
     }
 
-    pub(super) fn acknowledge(&mut self, leader: NodeId, ack: fn(Slot) -> What) {
-        let (epoch, end) = self.has();
-        if self.votes() {
-            let what = ack(end);
-            self.out.send(leader, Message { epoch, what });
+    pub(super) fn acknowledge(&mut self, leader: NodeId, ack: fn(Slot) -> MessageBody) {
+        let (epoch, end) = self.last_zxid();
+        if self.is_voter() {
+            let body = ack(end);
+            self.out.send(leader, Message { epoch, body });
         }
     }
 
     pub(super) fn on_ack(&mut self, from: NodeId, end: Slot) {
-        let Role::Leader { acks, heard } = &mut self.volatile.role else {
+        let Role::Leader {
+            acks,
+            recently_active,
+        } = &mut self.volatile.role
+        else {
             return;
         };
-        heard.insert(from);
+        recently_active.insert(from);
         acks[from.index()] = end.max(acks[from.index()]);
         let voters = self.config.voters().len();
-        let mut ends = acks[..voters.into()].to_vec();
-        ends.sort_by(|one, other| other.cmp(one));
-        let to = ends[usize::from(majority(voters)) - 1];
-        if to > self.volatile.commit {
-            self.commit_up_to(to);
-            self.tell_all(What::Commit(to));
+        let mut acked = acks[..voters.into()].to_vec();
+        acked.sort_by(|a, b| b.cmp(a));
+        let up_to = acked[usize::from(majority(voters)) - 1];
+        if up_to > self.volatile.commit {
+            self.commit_up_to(up_to);
+            self.broadcast(MessageBody::Commit(up_to));
         }
     }
 
-    pub(super) fn on_commit(&mut self, to: Slot) {
+    pub(super) fn on_commit(&mut self, up_to: Slot) {
         let log = &self.durable.log;
-        if log.last_term() == self.durable.epoch {
-            self.commit_up_to(to.min(log.end()));
+        if log.last_term() == self.durable.accepted_epoch {
+            self.commit_up_to(up_to.min(log.end()));
         }
     }
 
-    /// Applies the slots below `to` in order and answers the clients waiting at this server.
-    pub(super) fn commit_up_to(&mut self, to: Slot) {
-        while self.volatile.commit < to {
+    /// Applies the slots below `up_to` in order and answers the clients waiting at this server.
+    pub(super) fn commit_up_to(&mut self, up_to: Slot) {
+        while self.volatile.commit < up_to {
             let slot = self.volatile.commit;
             let decree = self
                 .durable
@@ -96,23 +104,28 @@ impl Turn<'_, Zab> {
                 .get(slot)
                 .expect("committed slots are in the log")
                 .decree;
-            self.out.note(Note::Decided { slot, decree });
+            self.out.emit(ProtocolEvent::Decided { slot, decree });
             let response = self.volatile.store.apply(decree);
             self.volatile.commit += 1;
-            let asked = &mut self.volatile.asked;
-            let waits = asked.iter().position(|id| decree.request == Some(*id));
-            if let (Some(at), Some(response)) = (waits, response) {
-                self.out.answer(asked.remove(at), response);
+            let pending = &mut self.volatile.pending_requests;
+            let position = pending.iter().position(|id| decree.request == Some(*id));
+            if let (Some(index), Some(response)) = (position, response) {
+                self.out.respond(pending.remove(index), response);
             }
         }
         let commit = self.volatile.commit;
-        self.durable.log.keep_short(commit, COMMITTED_MAX, self.out);
+        self.durable
+            .log
+            .maybe_compact(commit, DEFAULT_COMPACTION_THRESHOLD, self.out);
         self.answer_reads();
     }
 
-    pub(super) fn on_ping_due(&mut self) {
-        self.tell_all(What::Ping(self.durable.log.end(), self.volatile.commit));
-        self.out.set_timer(Timer::Ping, PING);
+    pub(super) fn send_ping(&mut self) {
+        self.broadcast(MessageBody::Ping(
+            self.durable.log.end(),
+            self.volatile.commit,
+        ));
+        self.out.set_timer(Timer::Ping, PING_INTERVAL);
     }
 
     /// Tells a follower to catch up to the last proposal before it serves a read.
@@ -121,27 +134,30 @@ impl Turn<'_, Zab> {
     /// not confirm with a quorum. Synced reads are therefore not linearizable.
     pub(super) fn on_sync(&mut self, from: NodeId, id: RequestId, key: Key) {
         if matches!(self.volatile.role, Role::Leader { .. }) {
-            self.tell(from, What::Synced(id, key, self.durable.log.end()));
+            self.send(
+                from,
+                MessageBody::SyncReply(id, key, self.durable.log.end()),
+            );
         }
     }
 
-    /// Queues a read until every slot below `to` is committed locally.
-    pub(super) fn on_synced(&mut self, id: RequestId, key: Key, to: Slot) {
+    /// Queues a read until every slot below `up_to` is committed locally.
+    pub(super) fn queue_read(&mut self, id: RequestId, key: Key, up_to: Slot) {
         self.volatile
-            .reads
-            .retain(|(waits, ..)| waits.client != id.client);
-        self.volatile.reads.push((id, key, to));
+            .pending_reads
+            .retain(|(pending, ..)| pending.client != id.client);
+        self.volatile.pending_reads.push((id, key, up_to));
         self.answer_reads();
     }
 
     fn answer_reads(&mut self) {
         let (commit, store) = (self.volatile.commit, &self.volatile.store);
-        self.volatile.reads.retain(|&(id, key, to)| {
-            if to <= commit {
+        self.volatile.pending_reads.retain(|&(id, key, up_to)| {
+            if up_to <= commit {
                 let value = store.value(key);
-                self.out.answer(id, Response::Done { value });
+                self.out.respond(id, Response::Done { value });
             }
-            to > commit
+            up_to > commit
         });
     }
 }

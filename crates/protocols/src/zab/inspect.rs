@@ -1,49 +1,52 @@
 //! Parameters, metadata and view model of Zab.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, say};
 
-use super::{Broken, Durable, Message, Reads, Role, Timer, Volatile, What, Zab, Zxid};
+use super::{
+    DisabledRules, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid,
+};
 use crate::any::AnyProtocol;
-use crate::common::intersection::Overlap;
-use crate::common::log::copied_by;
+use crate::common::intersection::QuorumIntersection;
+use crate::common::log::replicas_of;
 use crate::common::quorum::majority;
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Count, Face, LINEARIZABLE, Label, ONE_LEADER,
-    SURVIVAL, ShownLog, Teach, number, who,
+    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, ONE_LEADER, SURVIVAL, VoteCount, node_field, number_field,
 };
-use crate::param_reader::{Form, SESSIONS};
-use crate::params::BadParam;
-use crate::view_model::{Phase, Spec, Tone};
+use crate::param_reader::{ParamReader, SESSIONS};
+use crate::params::ParamError;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(form: &mut Form<'_>) -> Result<AnyProtocol, BadParam> {
-    let nodes = form.nodes(param!(zab, nodes), 2..=15, 3)?;
-    let observers = form.nodes(param!(zab, observers), 0..=nodes - 2, 0)?;
-    let words = words!(zab, reads: local = Reads::Local, sync = Reads::Sync, log = Reads::Log);
-    let reads = form.choice(param!(zab, reads), words)?;
-    let sessions = form.switch(SESSIONS, true)?;
-    let breaks: &[PropertyId] = match reads {
-        Reads::Log if sessions => &[
+pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+    let nodes = reader.node_count(param!(zab, nodes), 2..=15, 3)?;
+    let observers = reader.node_count(param!(zab, observers), 0..=nodes - 2, 0)?;
+    let choices =
+        words!(zab, reads: local = ReadMode::Local, sync = ReadMode::Sync, log = ReadMode::Log);
+    let read_mode = reader.choice(param!(zab, reads), choices)?;
+    let sessions = reader.switch(SESSIONS, true)?;
+    let affected: &[PropertyId] = match read_mode {
+        ReadMode::Log if sessions => &[
             PropertyId::Agreement,
             PropertyId::Survival,
             PropertyId::Linearizable,
         ],
         _ => &[PropertyId::Agreement, PropertyId::Survival],
     };
-    let broken = Broken {
-        skip_sync: form.broken(rule!(zab, skip_sync), breaks, true),
-        ignore_zxid: form.broken(rule!(zab, ignore_zxid), breaks, true),
+    let disabled = DisabledRules {
+        skip_sync: reader.rule_disabled(rule!(zab, skip_sync), affected, true),
+        ignore_zxid: reader.rule_disabled(rule!(zab, ignore_zxid), affected, true),
     };
     let config = Zab {
         nodes,
         observers,
-        reads,
+        read_mode,
         sessions,
-        broken,
+        disabled,
     };
     Ok(config.into())
 }
@@ -64,23 +67,23 @@ const BROADCAST: usize = 4;
 
 /// The replies being counted.
 #[derive(Clone, Copy, Debug)]
-pub enum Question {
+pub enum VoteSubject {
     /// Offers to follow this server.
     Followers,
     /// Acknowledgments of this server's new epoch.
     Epoch,
     /// Acknowledgments of this slot.
-    Copies(Slot),
+    Acks(Slot),
 }
 
-impl Teach for Zab {
-    type Question = Question;
+impl Inspect for Zab {
+    type VoteSubject = VoteSubject;
 
-    fn spec(&self) -> Spec {
+    fn info(&self) -> ProtocolInfo {
         let voters = self.voters().len();
         let quorum = majority(voters);
-        Spec {
-            simplified: &[
+        ProtocolInfo {
+            simplifications: &[
                 key!("zab.simplified.election"),
                 key!("zab.simplified.counter"),
                 key!("zab.simplified.history"),
@@ -89,70 +92,76 @@ impl Teach for Zab {
                 key!("settings.honest"),
             ],
             phases: PHASES.to_vec(),
-            promises: vec![
+            properties: vec![
                 ONE_LEADER,
                 AGREEMENT,
                 SURVIVAL,
-                LINEARIZABLE.made(self.reads == Reads::Log && self.sessions),
+                LINEARIZABLE.guaranteed_if(self.read_mode == ReadMode::Log && self.sessions),
                 CONVERGES,
                 ANSWERED,
                 COMMITS,
             ],
-            swaps: true,
-            appends: true,
-            overlaps: vec![Overlap::of_leader(quorum, quorum, voters)],
+            supports_swap: true,
+            supports_append: true,
+            intersections: vec![QuorumIntersection::for_leader(quorum, quorum, voters)],
             ..spec!(zab)
         }
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<VoteSubject> {
         let voters = self.voters();
-        let count = |question, what, phase, yes: NodeSet| Count {
-            question,
-            what,
+        let count = |subject, label, phase, yes: NodeSet| VoteCount {
+            subject,
+            title: label,
             phase,
-            age: durable.epoch.into(),
+            term: durable.accepted_epoch.into(),
             request: None,
             yes: yes.intersection(voters),
             no: NodeSet::EMPTY,
             members: voters,
-            need: majority(voters.len()),
-            heavy: None,
+            quorum_size: majority(voters.len()),
+            weighted_voter: None,
         };
         let (role, tone, counts) = match &volatile.role {
             Role::Looking { best, joined, .. } => {
-                let what = say!("zab.counts.followers", who = me);
-                let hopes = voters.contains(me) && best.1 == me;
-                let counts = hopes.then(|| count(Question::Followers, what, ELECT, *joined));
-                (say!("zab.role.looking"), Tone::Wait, counts)
+                let label = say!("zab.counts.followers", who = me);
+                let is_candidate = voters.contains(me) && best.1 == me;
+                let counts =
+                    is_candidate.then(|| count(VoteSubject::Followers, label, ELECT, *joined));
+                (say!("zab.role.looking"), SemanticColor::Wait, counts)
             }
-            Role::Chosen { accepted } => {
-                let what = say!("zab.counts.epoch", epoch = durable.epoch);
-                let counts = count(Question::Epoch, what, DISCOVER, *accepted);
-                (say!("zab.role.chosen"), Tone::Wait, Some(counts))
+            Role::Prospective { accepted } => {
+                let label = say!("zab.counts.epoch", epoch = durable.accepted_epoch);
+                let counts = count(VoteSubject::Epoch, label, DISCOVER, *accepted);
+                (say!("zab.role.chosen"), SemanticColor::Wait, Some(counts))
             }
             Role::Leader { acks, .. } => {
                 let slot = volatile.commit;
                 let counts = durable.log.get(slot).map(|entry| {
-                    let yes = copied_by(me, slot, acks.iter().copied());
+                    let yes = replicas_of(me, slot, acks.iter().copied());
                     let command = entry.decree.command;
-                    if entry.term < durable.epoch || command == Command::Nothing {
-                        let what = say!("zab.counts.history", who = me);
-                        return count(Question::Copies(slot), what, SYNC, yes);
+                    if entry.term < durable.accepted_epoch || command == Command::Noop {
+                        let label = say!("zab.counts.history", who = me);
+                        return count(VoteSubject::Acks(slot), label, SYNC, yes);
                     }
-                    let what = say!("log.counts.copies", what = command, slot = slot + 1);
-                    let copies = count(Question::Copies(slot), what, BROADCAST, yes);
-                    Count {
+                    let label = say!("log.counts.copies", what = command, slot = slot + 1);
+                    let ack_count = count(VoteSubject::Acks(slot), label, BROADCAST, yes);
+                    VoteCount {
                         request: entry.decree.request,
-                        ..copies
+                        ..ack_count
                     }
                 });
-                (say!("raft.role.leader"), Tone::Accent, counts)
+                (say!("raft.role.leader"), SemanticColor::Accent, counts)
             }
             Role::Follower(_) if voters.contains(me) => {
-                (say!("raft.role.follower"), Tone::Plain, None)
+                (say!("raft.role.follower"), SemanticColor::Neutral, None)
             }
-            Role::Follower(_) => (say!("zab.role.observer"), Tone::Plain, None),
+            Role::Follower(_) => (say!("zab.role.observer"), SemanticColor::Neutral, None),
         };
         let store = &volatile.store;
         let stored = (0..Key::COUNT).map(Key).find_map(|key| {
@@ -164,11 +173,14 @@ impl Teach for Zab {
             Some(command) => Some(say!("zab.caption.observer", what = command)),
             None => Some(say!("zab.role.observer")),
         };
-        let mut fields = vec![number(say!("zab.field.epoch"), durable.epoch)];
+        let mut fields = vec![number_field(
+            say!("zab.field.epoch"),
+            durable.accepted_epoch,
+        )];
         if let Role::Follower(leader) = volatile.role {
-            fields.push(who(say!("field.primary"), leader));
+            fields.push(node_field(say!("field.primary"), leader));
         }
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
@@ -177,49 +189,59 @@ impl Teach for Zab {
         }
     }
 
-    fn kept_by(&self, _: &Durable) -> Option<(NodeSet, u8)> {
+    fn commit_quorum(&self, _: &Durable) -> Option<(NodeSet, u8)> {
         let voters = self.voters();
         Some((voters, majority(voters.len())))
     }
 
     fn term(&self, durable: &Durable) -> Option<u64> {
-        Some(durable.epoch.into())
+        Some(durable.accepted_epoch.into())
     }
 
-    fn log(&self, durable: &Durable, volatile: &Volatile) -> Option<ShownLog> {
+    fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         let epoch = |epoch| say!("log.epoch", epoch = epoch);
-        Some(durable.log.shown(volatile.commit, epoch))
+        Some(durable.log.to_view(volatile.commit, epoch))
     }
 
-    fn message(&self, Message { epoch, what }: &Message) -> Label {
-        let text = match what {
-            What::Looking(has) => say!("zab.message.looking", zxid = zxid(*has)),
-            What::Join => say!("zab.message.join", epoch = *epoch),
-            What::NewEpoch => say!("zab.message.new_epoch", epoch = *epoch),
-            What::Accepted(has) => say!("zab.message.accepted", zxid = zxid(*has)),
-            What::NewLeader(log) => say!("zab.message.history", end = log.end()),
-            What::Propose(_, entry) => say!("message.propose", what = entry.decree.command),
-            What::AckLeader(end) | What::Ack(end) => say!("zab.message.ack", end = *end),
-            What::Commit(to) => say!("zab.message.commit", end = *to),
-            What::Ping(..) => say!("zab.message.ping", epoch = *epoch),
-            What::Forward(_, command) => say!("message.request", what = *command),
-            What::Sync(..) => say!("zab.message.sync"),
-            What::Synced(.., to) => say!("zab.message.synced", end = *to),
+    fn describe_message(&self, Message { epoch, body: label }: &Message) -> MessageReport {
+        let text = match label {
+            MessageBody::Notification(last_zxid) => {
+                say!("zab.message.looking", zxid = zxid_label(*last_zxid))
+            }
+            MessageBody::CurrentEpoch => say!("zab.message.join", epoch = *epoch),
+            MessageBody::NewEpoch => say!("zab.message.new_epoch", epoch = *epoch),
+            MessageBody::AckEpoch(last_zxid) => {
+                say!("zab.message.accepted", zxid = zxid_label(*last_zxid))
+            }
+            MessageBody::NewLeader(log) => say!("zab.message.history", end = log.end()),
+            MessageBody::Propose(_, entry) => say!("message.propose", what = entry.decree.command),
+            MessageBody::AckLeader(end) | MessageBody::Ack(end) => {
+                say!("zab.message.ack", end = *end)
+            }
+            MessageBody::Commit(up_to) => say!("zab.message.commit", end = *up_to),
+            MessageBody::Ping(..) => say!("zab.message.ping", epoch = *epoch),
+            MessageBody::Forward(_, command) => say!("message.request", what = *command),
+            MessageBody::Sync(..) => say!("zab.message.sync"),
+            MessageBody::SyncReply(.., up_to) => say!("zab.message.synced", end = *up_to),
         };
-        let (tone, phase) = match what {
-            What::Looking(_) => (Tone::Wait, Some(ELECT)),
-            What::Join => (Tone::Yes, Some(ELECT)),
-            What::NewEpoch => (Tone::Wait, Some(DISCOVER)),
-            What::Accepted(_) => (Tone::Yes, Some(DISCOVER)),
-            What::NewLeader(_) => (Tone::Accent, Some(SYNC)),
-            What::AckLeader(_) => (Tone::Yes, Some(SYNC)),
-            What::Propose(..) | What::Commit(_) => (Tone::Accent, Some(BROADCAST)),
-            What::Ack(_) => (Tone::Yes, Some(BROADCAST)),
-            What::Ping(..) => (Tone::Plain, None),
-            What::Forward(..) | What::Sync(..) | What::Synced(..) => (Tone::Client, Some(REQUEST)),
+        let (tone, phase) = match label {
+            MessageBody::Notification(_) => (SemanticColor::Wait, Some(ELECT)),
+            MessageBody::CurrentEpoch => (SemanticColor::Yes, Some(ELECT)),
+            MessageBody::NewEpoch => (SemanticColor::Wait, Some(DISCOVER)),
+            MessageBody::AckEpoch(_) => (SemanticColor::Yes, Some(DISCOVER)),
+            MessageBody::NewLeader(_) => (SemanticColor::Accent, Some(SYNC)),
+            MessageBody::AckLeader(_) => (SemanticColor::Yes, Some(SYNC)),
+            MessageBody::Propose(..) | MessageBody::Commit(_) => {
+                (SemanticColor::Accent, Some(BROADCAST))
+            }
+            MessageBody::Ack(_) => (SemanticColor::Yes, Some(BROADCAST)),
+            MessageBody::Ping(..) => (SemanticColor::Neutral, None),
+            MessageBody::Forward(..) | MessageBody::Sync(..) | MessageBody::SyncReply(..) => {
+                (SemanticColor::Client, Some(REQUEST))
+            }
         };
         let fields = Vec::new();
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -227,23 +249,26 @@ impl Teach for Zab {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
-        let yes = match (&message.what, question) {
-            (What::Join, Question::Followers) | (What::Accepted(_), Question::Epoch) => true,
-            (What::AckLeader(end) | What::Ack(end), Question::Copies(slot)) => end > slot,
+    fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
+        let yes = match (&message.body, subject) {
+            (MessageBody::CurrentEpoch, VoteSubject::Followers)
+            | (MessageBody::AckEpoch(_), VoteSubject::Epoch) => true,
+            (MessageBody::AckLeader(end) | MessageBody::Ack(end), VoteSubject::Acks(slot)) => {
+                end > slot
+            }
             _ => false,
         };
         yes.then_some(true)
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Silence => say!("zab.timer.silence"),
+            Timer::Liveness => say!("zab.timer.silence"),
             Timer::Ping => say!("timer.heartbeat"),
         }
     }
 }
 
-fn zxid((epoch, end): Zxid) -> Say {
+fn zxid_label((epoch, end): Zxid) -> LocalizedMsg {
     say!("zab.zxid", epoch = epoch, end = end)
 }

@@ -32,8 +32,8 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 
 use crate::common::log::{Entry, Log};
 use crate::common::quorum::majority;
-use crate::common::state_machine::Store;
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn, Wait};
+use crate::common::state_machine::KvStateMachine;
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
 pub use inspect::build;
 
 /// The configuration of a ZooKeeper ensemble.
@@ -43,15 +43,15 @@ pub struct Zab {
     pub nodes: u8,
     /// The number of non-voting observers, which have the highest node ids.
     pub observers: u8,
-    pub reads: Reads,
+    pub read_mode: ReadMode,
     /// Deduplicates retried requests.
     pub sessions: bool,
-    pub broken: Broken,
+    pub disabled: DisabledRules,
 }
 
 /// How a server handles reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Reads {
+pub enum ReadMode {
     /// From its local state.
     Local,
     /// After catching up to the leader's last proposal, like ZooKeeper's `sync`.
@@ -62,7 +62,7 @@ pub enum Reads {
 
 /// Safety rules that can be disabled to demonstrate why they are needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Broken {
+pub struct DisabledRules {
     /// Skips synchronization: followers append a new leader's proposals to whatever history they
     /// have.
     pub skip_sync: bool,
@@ -78,7 +78,7 @@ type Zxid = (u32, Slot);
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
     /// The latest epoch accepted. The server follows only that epoch's leader.
-    pub epoch: u32,
+    pub accepted_epoch: u32,
     /// The history. Every epoch starts with a no-op.
     pub log: Log,
 }
@@ -90,11 +90,11 @@ pub struct Volatile {
     /// All slots below this one are committed.
     pub commit: Slot,
     /// The state machine, with all committed proposals applied.
-    pub store: Store,
+    pub store: KvStateMachine,
     /// Client requests that this server answers once they commit.
-    asked: Vec<RequestId>,
+    pending_requests: Vec<RequestId>,
     /// Reads that wait until every slot below the given one is committed.
-    reads: Vec<(RequestId, Key, Slot)>,
+    pending_reads: Vec<(RequestId, Key, Slot)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -106,15 +106,15 @@ pub enum Role {
         /// The servers that have offered to follow this one.
         joined: NodeSet,
         /// The highest accepted epoch among those servers.
-        latest: u32,
+        max_epoch: u32,
     },
     /// Elected, and waiting for a quorum to accept the new epoch.
-    Chosen { accepted: NodeSet },
+    Prospective { accepted: NodeSet },
     Leader {
         /// The length of the history that each server has acknowledged.
         acks: Vec<Slot>,
         /// The servers heard from since the last quorum check.
-        heard: NodeSet,
+        recently_active: NodeSet,
     },
     /// Following the given leader, as a voter or an observer.
     Follower(NodeId),
@@ -125,19 +125,19 @@ pub struct Message {
     /// The sender's accepted epoch. In acknowledgments of a history or proposal, the epoch of its
     /// last zxid.
     pub epoch: u32,
-    pub what: What,
+    pub body: MessageBody,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum What {
+pub enum MessageBody {
     /// An election notification with the sender's last zxid.
-    Looking(Zxid),
+    Notification(Zxid),
     /// CEPOCH: offers to follow the recipient and reports the sender's accepted epoch.
-    Join,
+    CurrentEpoch,
     /// NEWEPOCH: proposes a new epoch.
     NewEpoch,
     /// ACK-E: accepts the new epoch and reports the sender's last zxid.
-    Accepted(Zxid),
+    AckEpoch(Zxid),
     /// NEWLEADER: the leader's entire history.
     NewLeader(Box<Log>),
     /// ACK-LD: acknowledges the leader's history below this slot.
@@ -154,23 +154,23 @@ pub enum What {
     /// Asks the leader how far the sender must catch up before serving a read.
     Sync(RequestId, Key),
     /// The read may be served once every slot below this one is committed.
-    Synced(RequestId, Key, Slot),
+    SyncReply(RequestId, Key, Slot),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// A follower has not heard from its leader, an election has stalled, or the leader checks its
     /// quorum.
-    Silence,
+    Liveness,
     /// The leader sends its next heartbeat.
     Ping,
 }
 
-const PING: Wait = Wait::Exactly(Micros::from_millis(150));
-const SILENCE: Wait = Wait::Exactly(Micros::from_millis(800));
+const PING_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(150));
+const LIVENESS_TIMEOUT: TimerDuration = TimerDuration::Exactly(Micros::from_millis(800));
 
 /// The leader drops requests while this many proposals are uncommitted.
-const OPEN_MAX: Slot = 192;
+const MAX_UNCOMMITTED: Slot = 192;
 
 impl Zab {
     pub fn voters(&self) -> NodeSet {
@@ -192,9 +192,12 @@ impl Protocol for Zab {
         self.nodes
     }
 
-    fn blank(&self) -> Durable {
-        let (epoch, log) = (0, Log::with(self.sessions, ()));
-        Durable { epoch, log }
+    fn initial_durable(&self) -> Durable {
+        let (accepted_epoch, log) = (0, Log::new(self.sessions, ()));
+        Durable {
+            accepted_epoch,
+            log,
+        }
     }
 
     fn start(
@@ -206,46 +209,46 @@ impl Protocol for Zab {
     ) -> Volatile {
         let mut volatile = Volatile {
             role: Role::Follower(me),
-            commit: durable.log.base().end,
-            store: durable.log.base().store.clone(),
-            asked: Vec::new(),
-            reads: Vec::new(),
+            commit: durable.log.snapshot().end,
+            store: durable.log.snapshot().state_machine.clone(),
+            pending_requests: Vec::new(),
+            pending_reads: Vec::new(),
         };
         let state = State {
             durable,
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        Turn::new(self, me, state, out).look();
+        StepContext::new(self, me, state, out).start_election();
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Silence) => turn.on_silence(),
-            Input::Timeout(Timer::Ping) => turn.on_ping_due(),
-            Input::Order(_) => {}
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Liveness) => cx.on_liveness_timeout(),
+            Input::Timeout(Timer::Ping) => cx.send_ping(),
+            Input::Admin(_) => {}
         }
     }
 
     /// Spreads the clients over the servers.
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.nodes)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn stored(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
         volatile.store.value(key)
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = self.voters().difference(keepers);
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = self.voters().difference(holders);
         self.is_majority(rest).then_some(rest)
     }
 
@@ -254,41 +257,41 @@ impl Protocol for Zab {
     }
 }
 
-impl Turn<'_, Zab> {
-    fn tell(&mut self, to: NodeId, what: What) {
-        let epoch = self.durable.epoch;
-        self.out.send(to, Message { epoch, what });
+impl StepContext<'_, Zab> {
+    fn send(&mut self, to: NodeId, body: MessageBody) {
+        let epoch = self.durable.accepted_epoch;
+        self.out.send(to, Message { epoch, body });
     }
 
-    fn tell_all(&mut self, what: What) {
-        let epoch = self.durable.epoch;
-        let message = Message { epoch, what };
+    fn broadcast(&mut self, body: MessageBody) {
+        let epoch = self.durable.accepted_epoch;
+        let message = Message { epoch, body };
         self.out.broadcast(self.me, self.config.nodes, &message);
     }
 
-    fn on_message(&mut self, from: NodeId, Message { epoch, what }: Message) {
-        let leads = matches!(
+    fn on_message(&mut self, from: NodeId, Message { epoch, body }: Message) {
+        let is_leading = matches!(
             self.volatile.role,
-            Role::Chosen { .. } | Role::Leader { .. }
+            Role::Prospective { .. } | Role::Leader { .. }
         );
-        if leads && epoch > self.durable.epoch {
+        if is_leading && epoch > self.durable.accepted_epoch {
             // The sender has accepted a later leader's epoch.
-            self.look();
+            self.start_election();
         }
-        match what {
-            What::Looking(has) => self.on_looking(from, has),
-            What::Join => self.on_join(from, epoch),
-            What::NewEpoch => self.on_new_epoch(from, epoch),
-            What::Ping(end, commit) => self.on_ping(from, epoch, end, commit),
-            _ if epoch != self.durable.epoch => {}
-            What::Accepted(has) => self.on_accepted(from, has),
-            What::NewLeader(log) => self.on_new_leader(from, *log),
-            What::Propose(slot, entry) => self.on_propose(from, slot, entry),
-            What::AckLeader(end) | What::Ack(end) => self.on_ack(from, end),
-            What::Commit(to) => self.on_commit(to),
-            What::Forward(id, command) => self.propose(id, command),
-            What::Sync(id, key) => self.on_sync(from, id, key),
-            What::Synced(id, key, to) => self.on_synced(id, key, to),
+        match body {
+            MessageBody::Notification(last_zxid) => self.on_notification(from, last_zxid),
+            MessageBody::CurrentEpoch => self.on_current_epoch(from, epoch),
+            MessageBody::NewEpoch => self.on_new_epoch(from, epoch),
+            MessageBody::Ping(end, commit) => self.on_ping(from, epoch, end, commit),
+            _ if epoch != self.durable.accepted_epoch => {}
+            MessageBody::AckEpoch(last_zxid) => self.on_ack_epoch(from, last_zxid),
+            MessageBody::NewLeader(log) => self.on_new_leader(from, *log),
+            MessageBody::Propose(slot, entry) => self.on_propose(from, slot, entry),
+            MessageBody::AckLeader(end) | MessageBody::Ack(end) => self.on_ack(from, end),
+            MessageBody::Commit(to) => self.on_commit(to),
+            MessageBody::Forward(id, command) => self.propose(id, command),
+            MessageBody::Sync(id, key) => self.on_sync(from, id, key),
+            MessageBody::SyncReply(id, key, to) => self.queue_read(id, key, to),
         }
     }
 
@@ -296,34 +299,35 @@ impl Turn<'_, Zab> {
     /// of the current epoch.
     fn is_active(&self) -> bool {
         let epoch = self.durable.log.term_before(self.volatile.commit);
-        epoch == Some(self.durable.epoch) && !matches!(self.volatile.role, Role::Looking { .. })
+        epoch == Some(self.durable.accepted_epoch)
+            && !matches!(self.volatile.role, Role::Looking { .. })
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
         if !self.is_active() {
-            return self.out.answer(id, Response::Busy);
+            return self.out.respond(id, Response::Busy);
         }
-        if let Some(response) = self.volatile.store.answered(id) {
-            return self.out.answer(id, response);
+        if let Some(response) = self.volatile.store.cached_response(id) {
+            return self.out.respond(id, response);
         }
         let leader = match self.volatile.role {
             Role::Follower(leader) => Some(leader),
             _ => None,
         };
-        match (command, self.config.reads) {
-            (Command::Read { key }, Reads::Local) => self.on_synced(id, key, 0),
-            (Command::Read { key }, Reads::Sync) => match leader {
-                Some(leader) => self.tell(leader, What::Sync(id, key)),
-                None => self.on_synced(id, key, self.durable.log.end()),
+        match (command, self.config.read_mode) {
+            (Command::Read { key }, ReadMode::Local) => self.queue_read(id, key, 0),
+            (Command::Read { key }, ReadMode::Sync) => match leader {
+                Some(leader) => self.send(leader, MessageBody::Sync(id, key)),
+                None => self.queue_read(id, key, self.durable.log.end()),
             },
             _ => {
                 // A client has at most one request outstanding.
                 self.volatile
-                    .asked
-                    .retain(|asked| asked.client != id.client);
-                self.volatile.asked.push(id);
+                    .pending_requests
+                    .retain(|pending| pending.client != id.client);
+                self.volatile.pending_requests.push(id);
                 match leader {
-                    Some(leader) => self.tell(leader, What::Forward(id, command)),
+                    Some(leader) => self.send(leader, MessageBody::Forward(id, command)),
                     None => self.propose(id, command),
                 }
             }

@@ -4,29 +4,29 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
 /// A node and the outputs of its most recent step.
-pub struct Node<P: Protocol> {
+pub struct TestNode<P: Protocol> {
     pub protocol: P,
     pub me: NodeId,
     pub durable: P::Durable,
     pub volatile: P::Volatile,
-    pub said: Vec<Output<P>>,
+    pub outputs: Vec<Output<P>>,
 }
 
-impl<P: Protocol> Node<P> {
-    pub fn new(me: u8, protocol: P) -> Node<P> {
+impl<P: Protocol> TestNode<P> {
+    pub fn new(me: u8, protocol: P) -> TestNode<P> {
         let mut out = Outbox::default();
-        let mut durable = protocol.blank();
+        let mut durable = protocol.initial_durable();
         let volatile = protocol.start(NodeId(me), &mut durable, false, &mut out);
-        Node {
+        TestNode {
             protocol,
             me: NodeId(me),
             durable,
             volatile,
-            said: out.outputs,
+            outputs: out.outputs,
         }
     }
 
-    pub fn input(&mut self, input: Input<P>) -> &mut Node<P> {
+    pub fn step(&mut self, input: Input<P>) -> &mut TestNode<P> {
         let mut out = Outbox::default();
         let state = State {
             durable: &mut self.durable,
@@ -34,20 +34,21 @@ impl<P: Protocol> Node<P> {
             clock: Micros::ZERO,
         };
         self.protocol.step(self.me, state, input, &mut out);
-        self.said = out.outputs;
+        self.outputs = out.outputs;
         self
     }
 
-    pub fn hear(&mut self, from: u8, message: P::Message) -> &mut Node<P> {
-        self.input(Input::Message {
+    pub fn receive(&mut self, from: u8, message: P::Message) -> &mut TestNode<P> {
+        self.step(Input::Message {
             from: NodeId(from),
             message,
         })
     }
 
     /// Returns whether the most recent step sent `message`.
-    pub fn says(&self, message: &P::Message) -> bool {
-        let mut said = self.said.iter();
-        said.any(|o| matches!(o, Output::Send { message: m, .. } if m == message))
+    pub fn has_sent(&self, message: &P::Message) -> bool {
+        let mut outputs = self.outputs.iter();
+        outputs
+            .any(|output| matches!(output, Output::Send { message: sent, .. } if sent == message))
     }
 }

@@ -3,26 +3,26 @@
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocols::common::quorum::Threshold;
-use quorate_protocols::vote::coordinator::{Message, PrimaryVote, Timer, Volatile};
-use quorate_protocols::vote::{Broken, Config, Mode};
-use quorate_protocols::{Input, Note, Output};
+use quorate_protocols::vote::coordinator::{CoordinatorVote, Message, Timer, Volatile};
+use quorate_protocols::vote::{Config, DisabledRules, Mode};
+use quorate_protocols::{Input, Output, ProtocolEvent};
 
-use crate::single_node::Node;
+use crate::single_node::TestNode;
 
 /// Creates one node of a five-node cluster.
-fn node(me: u8) -> Node<PrimaryVote> {
+fn node(me: u8) -> TestNode<CoordinatorVote> {
     let config = Config {
         mode: Mode::Coordinator,
         nodes: 5,
         threshold: Threshold::Majority,
-        broken: Broken::default(),
-        patience: Micros::from_millis(250),
+        disabled: DisabledRules::default(),
+        timeout: Micros::from_millis(250),
     };
-    Node::new(me, PrimaryVote(config))
+    TestNode::new(me, CoordinatorVote(config))
 }
 
-impl Node<PrimaryVote> {
-    fn request(&mut self, number: u32) -> &mut Node<PrimaryVote> {
+impl TestNode<CoordinatorVote> {
+    fn request(&mut self, number: u32) -> &mut TestNode<CoordinatorVote> {
         let id = RequestId {
             client: ClientId(0),
             number,
@@ -31,29 +31,29 @@ impl Node<PrimaryVote> {
             key: Key(0),
             value: number * 10,
         };
-        self.input(Input::Request { id, command })
+        self.step(Input::Request { id, command })
     }
 
     fn has_decided(&self) -> bool {
-        self.said
+        self.outputs
             .iter()
-            .any(|output| matches!(output, Output::Note(Note::Decided { .. })))
+            .any(|output| matches!(output, Output::Event(ProtocolEvent::Decided { .. })))
     }
 
     /// Returns whether the most recent step persisted its state before sending its first message.
-    fn wrote_before_it_spoke(&self) -> bool {
-        let wrote = self
-            .said
+    fn persisted_before_sending(&self) -> bool {
+        let persisted_at = self
+            .outputs
             .iter()
-            .position(|o| matches!(o, Output::Persisted));
-        let spoke = self
-            .said
+            .position(|output| matches!(output, Output::Persisted));
+        let sent_at = self
+            .outputs
             .iter()
-            .position(|o| matches!(o, Output::Send { .. }));
-        matches!((wrote, spoke), (Some(wrote), Some(spoke)) if wrote < spoke)
+            .position(|output| matches!(output, Output::Send { .. }));
+        matches!((persisted_at, sent_at), (Some(persisted_at), Some(sent_at)) if persisted_at < sent_at)
     }
 
-    fn leads(&self) -> bool {
+    fn is_primary(&self) -> bool {
         matches!(self.volatile, Volatile::Primary { .. })
     }
 }
@@ -67,114 +67,143 @@ fn support(term: u32) -> Message {
 }
 
 #[test]
-fn three_votes_of_five_commit_and_each_counts_once() {
+fn three_distinct_votes_of_five_commit() {
     let mut primary = node(0);
-    assert!(primary.request(1).wrote_before_it_spoke());
-    let yes = Message::Yes { term: 1, slot: 0 };
-    assert!(!primary.hear(1, yes.clone()).has_decided());
+    assert!(primary.request(1).persisted_before_sending());
+    let vote = Message::Vote { term: 1, slot: 0 };
+    assert!(!primary.receive(1, vote.clone()).has_decided());
     assert!(
-        !primary.hear(1, yes.clone()).has_decided(),
+        !primary.receive(1, vote.clone()).has_decided(),
         "a duplicate vote does not count"
     );
-    assert!(primary.hear(2, yes).has_decided());
+    assert!(primary.receive(2, vote).has_decided());
 }
 
 #[test]
-fn a_vote_of_an_earlier_term_does_not_count() {
+fn vote_from_earlier_term_is_ignored() {
     let mut node = node(0);
     node.request(1);
     // Node 1 starts term 2. Node 0 then wins term 3 and proposes the same slot again.
-    node.hear(1, Message::Elect { term: 2, from: 0 });
-    assert!(!node.leads());
-    node.input(Input::Timeout(Timer::Election));
-    node.hear(1, support(3));
-    assert!(node.hear(2, support(3)).leads());
+    node.receive(
+        1,
+        Message::RequestSupport {
+            term: 2,
+            from_slot: 0,
+        },
+    );
+    assert!(!node.is_primary());
+    node.step(Input::Timeout(Timer::Election));
+    node.receive(1, support(3));
+    assert!(node.receive(2, support(3)).is_primary());
     // Delayed votes from term 1 belong to the earlier proposal.
-    node.hear(3, Message::Yes { term: 1, slot: 0 });
+    node.receive(3, Message::Vote { term: 1, slot: 0 });
     assert!(
         !node
-            .hear(4, Message::Yes { term: 1, slot: 0 })
+            .receive(4, Message::Vote { term: 1, slot: 0 })
             .has_decided()
     );
-    node.hear(3, Message::Yes { term: 3, slot: 0 });
+    node.receive(3, Message::Vote { term: 3, slot: 0 });
     assert!(
-        node.hear(4, Message::Yes { term: 3, slot: 0 })
+        node.receive(4, Message::Vote { term: 3, slot: 0 })
             .has_decided()
     );
 }
 
 #[test]
-fn one_candidate_a_term_is_supported() {
+fn node_supports_one_candidate_per_term() {
     let mut voter = node(4);
-    let elect = Message::Elect { term: 2, from: 0 };
-    assert!(voter.hear(1, elect.clone()).wrote_before_it_spoke());
-    assert!(voter.says(&support(2)));
+    let request = Message::RequestSupport {
+        term: 2,
+        from_slot: 0,
+    };
+    assert!(voter.receive(1, request.clone()).persisted_before_sending());
+    assert!(voter.has_sent(&support(2)));
     assert!(
         voter
-            .hear(2, elect.clone())
-            .says(&Message::Refuse { term: 2 })
+            .receive(2, request.clone())
+            .has_sent(&Message::Reject { term: 2 })
     );
     assert!(
-        voter.hear(1, elect).says(&support(2)),
+        voter.receive(1, request).has_sent(&support(2)),
         "a repeated request is granted again"
     );
     assert!(
         voter
-            .hear(2, Message::Elect { term: 1, from: 0 })
-            .says(&Message::Refuse { term: 2 })
+            .receive(
+                2,
+                Message::RequestSupport {
+                    term: 1,
+                    from_slot: 0
+                }
+            )
+            .has_sent(&Message::Reject { term: 2 })
     );
 }
 
 #[test]
-fn a_primary_of_a_past_term_is_told_so_and_gets_no_vote() {
+fn stale_primary_is_rejected_and_steps_down() {
     let mut voter = node(4);
-    voter.hear(1, Message::Elect { term: 2, from: 0 });
-    let decree = quorate_core::op::Decree::GAP;
-    let ask = Message::Ask {
+    voter.receive(
+        1,
+        Message::RequestSupport {
+            term: 2,
+            from_slot: 0,
+        },
+    );
+    let decree = quorate_core::op::LogCommand::NOOP;
+    let proposal = Message::Propose {
         term: 1,
         slot: 0,
         decree,
     };
-    assert!(voter.hear(0, ask).says(&Message::Refuse { term: 2 }));
+    assert!(
+        voter
+            .receive(0, proposal)
+            .has_sent(&Message::Reject { term: 2 })
+    );
     assert!(voter.durable.log.get(0).is_none());
     let mut primary = node(0);
-    assert!(!primary.hear(4, Message::Refuse { term: 2 }).leads());
+    assert!(!primary.receive(4, Message::Reject { term: 2 }).is_primary());
 }
 
 #[test]
-fn a_new_primary_proposes_the_latest_vote_it_was_told_of() {
-    let mut old = node(0);
-    old.request(1);
-    let early = *old.durable.log.get(0).expect("the primary has voted");
-    let mut late = early;
-    late.ballot = 2;
-    late.decree.command = Command::Write {
+fn new_primary_proposes_value_with_latest_term() {
+    let mut old_primary = node(0);
+    old_primary.request(1);
+    let older = *old_primary
+        .durable
+        .log
+        .get(0)
+        .expect("the primary has voted");
+    let mut newer = older;
+    newer.ballot = 2;
+    newer.decree.command = Command::Write {
         key: Key(0),
         value: 99,
     };
     let mut node = node(1);
-    node.durable.term = 2;
-    node.input(Input::Timeout(Timer::Election));
-    node.hear(
+    node.durable.current_term = 2;
+    node.step(Input::Timeout(Timer::Election));
+    node.receive(
         2,
         Message::Support {
             term: 3,
             snapshot: None,
-            entries: vec![(0, early)],
+            entries: vec![(0, older)],
         },
     );
-    node.hear(
+    node.receive(
         3,
         Message::Support {
             term: 3,
             snapshot: None,
-            entries: vec![(0, late)],
+            entries: vec![(0, newer)],
         },
     );
-    assert!(node.leads());
-    assert!(node.says(&Message::Ask {
+    assert!(node.is_primary());
+    assert!(node.has_sent(&Message::Propose {
         term: 3,
         slot: 0,
-        decree: late.decree
+        decree: newer.decree
     }));
 }

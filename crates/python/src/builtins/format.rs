@@ -2,92 +2,92 @@
 
 use quorate_core::say;
 
-use crate::value::{Val, int, number};
-use crate::vm::{Checked, Machine};
+use crate::value::{Val, as_float, as_int};
+use crate::vm::{RuntimeResult, Vm};
 
 /// The maximum field width.
-const WIDTH_MAX: usize = 200;
+const MAX_WIDTH: usize = 200;
 
 /// Formats `val` according to a specifier. The compiler uses the specifier `r` for `!r`.
-pub fn formatted(m: &mut Machine<'_>, val: &Val, how: &Val) -> Checked<Val> {
-    let Val::Text(how) = how else {
+pub fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeResult<Val> {
+    let Val::Str(spec) = spec else {
         unreachable!("a format specifier is a string constant");
     };
-    match pieces(val, how) {
+    match parse_spec(val, spec) {
         Some(format) => {
-            let text = match (format.digits, number(val)) {
-                (Some(digits), Some(number)) => format!("{number:.digits$}"),
-                (Some(_), None) => return Err(say!("script.no_float", what = m.kind(val))),
-                (None, _) => m.written(val, &**how == "r")?,
+            let text = match (format.precision, as_float(val)) {
+                (Some(precision), Some(number)) => format!("{number:.precision$}"),
+                (Some(_), None) => return Err(say!("script.no_float", what = vm.type_name(val))),
+                (None, _) => vm.stringify(val, &**spec == "r")?,
             };
-            m.new_text(&format.pad(&text))
+            vm.new_str(&format.pad(&text))
         }
-        None => Err(say!("script.format", how = &**how)),
+        None => Err(say!("script.format", how = &**spec)),
     }
 }
 
-struct Format {
+struct FormatSpec {
     fill: char,
-    side: char,
+    align: char,
     width: usize,
     /// The number of digits after the decimal point.
-    digits: Option<usize>,
+    precision: Option<usize>,
 }
 
 /// Parses `[[fill]align][0][width][.precision][f|d|s]`. Returns `None` if the specifier is not
 /// supported.
-fn pieces(val: &Val, how: &str) -> Option<Format> {
-    let usual_side = if number(val).is_some() { '>' } else { '<' };
-    let mut format = Format {
+fn parse_spec(val: &Val, spec: &str) -> Option<FormatSpec> {
+    let default_align = if as_float(val).is_some() { '>' } else { '<' };
+    let mut format = FormatSpec {
         fill: ' ',
-        side: usual_side,
+        align: default_align,
         width: 0,
-        digits: None,
+        precision: None,
     };
-    if how == "r" {
+    if spec == "r" {
         return Some(format);
     }
-    let mut rest = how;
-    let mut letters = how.chars();
-    let (first, second) = (letters.next(), letters.next());
-    let is_side = |letter: Option<char>| letter.filter(|it| "<>^".contains(*it));
-    if let (Some(fill), Some(side)) = (first, is_side(second)) {
-        (format.fill, format.side) = (fill, side);
-        rest = letters.as_str();
-    } else if let Some(side) = is_side(first) {
-        format.side = side;
-        rest = &how[1..];
+    let mut rest = spec;
+    let mut chars = spec.chars();
+    let (first, second) = (chars.next(), chars.next());
+    let as_align = |ch: Option<char>| ch.filter(|value| "<>^".contains(*value));
+    if let (Some(fill), Some(align)) = (first, as_align(second)) {
+        (format.fill, format.align) = (fill, align);
+        rest = chars.as_str();
+    } else if let Some(align) = as_align(first) {
+        format.align = align;
+        rest = &spec[1..];
     } else if first == Some('0') {
         format.fill = '0';
-        rest = &how[1..];
+        rest = &spec[1..];
     }
-    let (width, digits) = match rest.strip_suffix('f') {
+    let (width, precision) = match rest.strip_suffix('f') {
         Some(rest) => rest.split_once('.').unwrap_or((rest, "6")),
-        None if int(val).is_some() => (rest.strip_suffix('d').unwrap_or(rest), ""),
+        None if as_int(val).is_some() => (rest.strip_suffix('d').unwrap_or(rest), ""),
         None => (rest.strip_suffix('s').unwrap_or(rest), ""),
     };
     if !width.is_empty() {
-        format.width = width.parse().ok().filter(|it| *it <= WIDTH_MAX)?;
+        format.width = width.parse().ok().filter(|value| *value <= MAX_WIDTH)?;
     }
-    if !digits.is_empty() {
-        format.digits = Some(digits.parse().ok().filter(|it| *it <= 20)?);
+    if !precision.is_empty() {
+        format.precision = Some(precision.parse().ok().filter(|value| *value <= 20)?);
     }
     Some(format)
 }
 
-impl Format {
+impl FormatSpec {
     fn pad(&self, text: &str) -> String {
-        let missing = self.width.saturating_sub(text.chars().count());
-        let left = match self.side {
+        let padding = self.width.saturating_sub(text.chars().count());
+        let left = match self.align {
             '<' => 0,
-            '>' => missing,
-            _ => missing / 2,
+            '>' => padding,
+            _ => padding / 2,
         };
         let fill = |count: usize| self.fill.to_string().repeat(count);
         // Zero padding goes between the sign and the digits.
         match text.strip_prefix('-') {
             Some(rest) if self.fill == '0' => format!("-{}{rest}", fill(left)),
-            _ => format!("{}{text}{}", fill(left), fill(missing - left)),
+            _ => format!("{}{text}{}", fill(left), fill(padding - left)),
         }
     }
 }

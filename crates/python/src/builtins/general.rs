@@ -3,132 +3,141 @@
 
 use quorate_core::say;
 
-use super::{Given, operators};
-use crate::ast::Operator;
-use crate::value::{Val, length, text, truth};
-use crate::vm::{Checked, Machine};
+use super::{CallArgs, operators};
+use crate::ast::BinaryOp;
+use crate::value::{Val, is_truthy, length, str_value};
+use crate::vm::{RuntimeResult, Vm};
 
-pub fn print(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let between = match given.named("sep") {
-        Some(between) => m.written(between, false)?,
+pub fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let separator = match args.keyword("sep") {
+        Some(separator) => vm.stringify(separator, false)?,
         None => " ".to_owned(),
     };
-    let parts = given.args.iter().map(|part| m.written(part, false));
-    let parts: Vec<String> = parts.collect::<Checked<_>>()?;
-    m.print(parts.join(&between));
+    let parts = args.positional.iter().map(|part| vm.stringify(part, false));
+    let parts: Vec<String> = parts.collect::<RuntimeResult<_>>()?;
+    vm.print(parts.join(&separator));
     Ok(Val::None)
 }
 
-pub fn len(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let of = given.first();
-    match length(&m.heap, of) {
+pub fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let value = args.first();
+    match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
-        None => Err(say!("script.not_several", what = m.kind(of))),
+        None => Err(say!("script.not_several", what = vm.type_name(value))),
     }
 }
 
-pub fn range(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let numbers = given.args.iter().map(|it| m.whole(it));
-    let numbers: Vec<i64> = numbers.collect::<Checked<_>>()?;
+pub fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let numbers = args.positional.iter().map(|item| vm.expect_int(item));
+    let numbers: Vec<i64> = numbers.collect::<RuntimeResult<_>>()?;
     match numbers[..] {
-        [from, to, step] if step != 0 => Ok(Val::Range(from, to, step)),
+        [start, stop, step] if step != 0 => Ok(Val::Range(start, stop, step)),
         [_, _, _] => Err(say!("script.no_step")),
-        [from, to] => Ok(Val::Range(from, to, 1)),
+        [start, stop] => Ok(Val::Range(start, stop, 1)),
         _ => Ok(Val::Range(0, numbers[0], 1)),
     }
 }
 
-pub fn sum(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let mut sum = given.args.get(1).cloned().unwrap_or(Val::Int(0));
-    for val in m.items(given.first())? {
-        sum = operators::calculate(m, Operator::Add, &sum, &val)?;
+pub fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let mut sum = args.positional.get(1).cloned().unwrap_or(Val::Int(0));
+    for val in vm.items(args.first())? {
+        sum = operators::binary_op(vm, BinaryOp::Add, &sum, &val)?;
     }
     Ok(sum)
 }
 
-pub fn any(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    Ok(Val::Bool(all.iter().any(|it| truth(&m.heap, it))))
+pub fn any(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let values = vm.items(args.first())?;
+    Ok(Val::Bool(
+        values.iter().any(|item| is_truthy(&vm.heap, item)),
+    ))
 }
 
-pub fn all(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    Ok(Val::Bool(all.iter().all(|it| truth(&m.heap, it))))
+pub fn all(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let values = vm.items(args.first())?;
+    Ok(Val::Bool(
+        values.iter().all(|item| is_truthy(&vm.heap, item)),
+    ))
 }
 
-pub fn bool(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let of = given.args.first();
-    Ok(Val::Bool(of.is_some_and(|it| truth(&m.heap, it))))
+pub fn bool(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let value = args.positional.first();
+    Ok(Val::Bool(
+        value.is_some_and(|item| is_truthy(&vm.heap, item)),
+    ))
 }
 
-pub fn str(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    match given.args.first() {
-        Some(of) => m.new_text(&m.written(of, false)?),
-        None => Ok(text("")),
+pub fn str(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    match args.positional.first() {
+        Some(value) => vm.new_str(&vm.stringify(value, false)?),
+        None => Ok(str_value("")),
     }
 }
 
-pub fn repr(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    m.new_text(&m.written(given.first(), true)?)
+pub fn repr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.new_str(&vm.stringify(args.first(), true)?)
 }
 
 /// Returns the items of the first argument, or an empty list if there are no arguments.
-pub fn items(m: &Machine<'_>, given: &Given) -> Checked<Vec<Val>> {
-    given.args.first().map_or(Ok(Vec::new()), |of| m.items(of))
+pub fn first_arg_items(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
+    args.positional
+        .first()
+        .map_or(Ok(Vec::new()), |value| vm.items(value))
 }
 
-pub fn list(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = items(m, given)?;
-    m.new_list(all)
+pub fn list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let values = first_arg_items(vm, args)?;
+    vm.new_list(values)
 }
 
-pub fn tuple(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    m.new_tuple(items(m, given)?)
+pub fn tuple(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.new_tuple(first_arg_items(vm, args)?)
 }
 
-pub fn enumerate(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let start = given.args.get(1).or(given.named("start"));
-    let start = start.map_or(Ok(0), |start| m.whole(start))?;
+pub fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let start = args.positional.get(1).or(args.keyword("start"));
+    let start = start.map_or(Ok(0), |start| vm.expect_int(start))?;
     let mut pairs = Vec::new();
-    for (place, val) in m.items(given.first())?.into_iter().enumerate() {
-        let number = Val::Int(start.saturating_add(place as i64));
-        pairs.push(m.new_tuple(vec![number, val])?);
+    for (index, val) in vm.items(args.first())?.into_iter().enumerate() {
+        let number = Val::Int(start.saturating_add(index as i64));
+        pairs.push(vm.new_tuple(vec![number, val])?);
     }
-    m.new_list(pairs)
+    vm.new_list(pairs)
 }
 
-pub fn zip(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let lists = given.args.iter().map(|it| m.items(it));
-    let lists: Vec<Vec<Val>> = lists.collect::<Checked<_>>()?;
+pub fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let lists = args.positional.iter().map(|item| vm.items(item));
+    let lists: Vec<Vec<Val>> = lists.collect::<RuntimeResult<_>>()?;
     let length = lists.iter().map(Vec::len).min().unwrap_or(0);
-    let rows = (0..length).map(|at| m.new_tuple(lists.iter().map(|it| it[at].clone()).collect()));
-    let rows = rows.collect::<Checked<_>>()?;
-    m.new_list(rows)
+    let rows = (0..length)
+        .map(|index| vm.new_tuple(lists.iter().map(|item| item[index].clone()).collect()));
+    let rows = rows.collect::<RuntimeResult<_>>()?;
+    vm.new_list(rows)
 }
 
-pub fn reversed(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let mut all = m.items(given.first())?;
-    all.reverse();
-    m.new_list(all)
+pub fn reversed(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let mut values = vm.items(args.first())?;
+    values.reverse();
+    vm.new_list(values)
 }
 
-pub fn map(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.second())?.into_iter();
-    let made = all.map(|it| m.call_now(given.first(), vec![it]));
-    let made = made.collect::<Checked<_>>()?;
-    m.new_list(made)
+pub fn map(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let values = vm.items(args.second())?.into_iter();
+    let results = values.map(|item| vm.call_sync(args.first(), vec![item]));
+    let results = results.collect::<RuntimeResult<_>>()?;
+    vm.new_list(results)
 }
 
-pub fn filter(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
+pub fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut kept = Vec::new();
-    for it in m.items(given.second())? {
-        let keep = match given.first() {
-            Val::None => it.clone(),
-            function => m.call_now(function, vec![it.clone()])?,
+    for item in vm.items(args.second())? {
+        let keep = match args.first() {
+            Val::None => item.clone(),
+            function => vm.call_sync(function, vec![item.clone()])?,
         };
-        if truth(&m.heap, &keep) {
-            kept.push(it);
+        if is_truthy(&vm.heap, &keep) {
+            kept.push(item);
         }
     }
-    m.new_list(kept)
+    vm.new_list(kept)
 }

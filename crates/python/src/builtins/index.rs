@@ -2,32 +2,34 @@
 
 use quorate_core::say;
 
-use super::sets::check_key;
-use crate::value::{Obj, Val, text};
-use crate::vm::{Checked, Machine};
+use super::sets::check_hashable;
+use crate::value::{Obj, Val, str_value};
+use crate::vm::{RuntimeResult, Vm};
 
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
-pub fn place(m: &Machine<'_>, at: &Val, length: usize) -> Checked<usize> {
-    let number = m.whole(at)?;
-    let place = match number < 0 {
+pub fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResult<usize> {
+    let number = vm.expect_int(subscript)?;
+    let position = match number < 0 {
         true => number + length as i64,
         false => number,
     };
-    match usize::try_from(place) {
-        Ok(place) if place < length => Ok(place),
+    match usize::try_from(position) {
+        Ok(position) if position < length => Ok(position),
         _ => Err(say!("script.no_place", length = length as u32, at = number)),
     }
 }
 
 /// Returns the position of `key` among a dict's entries.
-pub fn find(m: &Machine<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize> {
-    pairs.iter().position(|(known, _)| m.same(known, key))
+pub fn find(vm: &Vm<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize> {
+    pairs
+        .iter()
+        .position(|(existing, _)| vm.values_equal(existing, key))
 }
 
 /// Returns the entries of a dict, or an empty slice for any other value.
-pub fn pairs<'a>(m: &'a Machine<'_>, of: &Val) -> &'a [(Val, Val)] {
-    match of {
-        Val::Ref(at) => match &m.heap[*at as usize] {
+pub fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
+    match container {
+        Val::Ref(address) => match &vm.heap[*address as usize] {
             Obj::Dict(pairs) => pairs,
             _ => &[],
         },
@@ -36,97 +38,97 @@ pub fn pairs<'a>(m: &'a Machine<'_>, of: &Val) -> &'a [(Val, Val)] {
 }
 
 /// Returns the equivalent of Python's `KeyError`.
-pub fn no_key<T>(m: &Machine<'_>, key: &Val) -> Checked<T> {
-    let key = m.written(key, true)?;
+pub fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
+    let key = vm.stringify(key, true)?;
     Err(say!("script.no_key", key = key))
 }
 
-pub fn get(m: &mut Machine<'_>, of: &Val, at: &Val) -> Checked<Val> {
-    match of {
-        Val::Tuple(all) => Ok(all[place(m, at, all.len())?].clone()),
-        Val::Text(all) => {
-            let at = place(m, at, all.chars().count())?;
-            let letter: String = all.chars().skip(at).take(1).collect();
-            Ok(text(&letter))
+pub fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
+    match container {
+        Val::Tuple(items) => Ok(items[resolve_index(vm, subscript, items.len())?].clone()),
+        Val::Str(items) => {
+            let subscript = resolve_index(vm, subscript, items.chars().count())?;
+            let ch: String = items.chars().skip(subscript).take(1).collect();
+            Ok(str_value(&ch))
         }
         Val::Range(..) => {
-            let all = m.items(of)?;
-            Ok(all[place(m, at, all.len())?].clone())
+            let items = vm.items(container)?;
+            Ok(items[resolve_index(vm, subscript, items.len())?].clone())
         }
-        Val::Ref(it) => match &m.heap[*it as usize] {
-            Obj::Dict(pairs) => match find(m, pairs, at) {
-                Some(place) => Ok(pairs[place].1.clone()),
-                None => no_key(m, at),
+        Val::Ref(address) => match &vm.heap[*address as usize] {
+            Obj::Dict(pairs) => match find(vm, pairs, subscript) {
+                Some(position) => Ok(pairs[position].1.clone()),
+                None => key_error(vm, subscript),
             },
-            Obj::Set(_) => Err(say!("script.no_places", what = m.kind(of))),
+            Obj::Set(_) => Err(say!("script.no_places", what = vm.type_name(container))),
             obj => {
-                let all = obj.items().unwrap_or_default();
-                Ok(all[place(m, at, all.len())?].clone())
+                let items = obj.items().unwrap_or_default();
+                Ok(items[resolve_index(vm, subscript, items.len())?].clone())
             }
         },
-        _ => Err(say!("script.no_places", what = m.kind(of))),
+        _ => Err(say!("script.no_places", what = vm.type_name(container))),
     }
 }
 
-pub fn set(m: &mut Machine<'_>, of: &Val, at: Val, val: Val) -> Checked<()> {
-    let Val::Ref(it) = of else {
-        return Err(say!("script.fixed", what = m.kind(of)));
+pub fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
+    let Val::Ref(address) = container else {
+        return Err(say!("script.fixed", what = vm.type_name(container)));
     };
-    match &m.heap[*it as usize] {
-        Obj::List(all) => {
-            let place = place(m, &at, all.len())?;
-            if let Obj::List(all) = m.change(*it) {
-                all[place] = val;
+    match &vm.heap[*address as usize] {
+        Obj::List(items) => {
+            let position = resolve_index(vm, &subscript, items.len())?;
+            if let Obj::List(items) = vm.object_mut(*address) {
+                items[position] = val;
             }
         }
         Obj::Dict(pairs) => {
-            let place = find(m, pairs, &at);
+            let position = find(vm, pairs, &subscript);
             let length = pairs.len();
-            if place.is_none() {
-                check_key(m, &at)?;
-                m.check_size(length + 1)?;
+            if position.is_none() {
+                check_hashable(vm, &subscript)?;
+                vm.check_size(length + 1)?;
             }
-            if let Obj::Dict(pairs) = m.change(*it) {
-                match place {
-                    Some(place) => pairs[place].1 = val,
-                    None => pairs.push((at, val)),
+            if let Obj::Dict(pairs) = vm.object_mut(*address) {
+                match position {
+                    Some(position) => pairs[position].1 = val,
+                    None => pairs.push((subscript, val)),
                 }
             }
         }
-        _ => return Err(say!("script.fixed", what = m.kind(of))),
+        _ => return Err(say!("script.fixed", what = vm.type_name(container))),
     }
     Ok(())
 }
 
-pub fn delete(m: &mut Machine<'_>, of: &Val, at: &Val) -> Checked<()> {
-    let Val::Ref(it) = of else {
-        return Err(say!("script.fixed", what = m.kind(of)));
+pub fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
+    let Val::Ref(address) = container else {
+        return Err(say!("script.fixed", what = vm.type_name(container)));
     };
-    let place = match &m.heap[*it as usize] {
-        Obj::List(all) => place(m, at, all.len())?,
-        Obj::Dict(pairs) => match find(m, pairs, at) {
-            Some(place) => place,
-            None => return no_key(m, at),
+    let position = match &vm.heap[*address as usize] {
+        Obj::List(items) => resolve_index(vm, subscript, items.len())?,
+        Obj::Dict(pairs) => match find(vm, pairs, subscript) {
+            Some(position) => position,
+            None => return key_error(vm, subscript),
         },
-        _ => return Err(say!("script.fixed", what = m.kind(of))),
+        _ => return Err(say!("script.fixed", what = vm.type_name(container))),
     };
-    match m.change(*it) {
-        Obj::List(all) => drop(all.remove(place)),
-        Obj::Dict(pairs) => drop(pairs.remove(place)),
+    match vm.object_mut(*address) {
+        Obj::List(items) => drop(items.remove(position)),
+        Obj::Dict(pairs) => drop(pairs.remove(position)),
         _ => {}
     }
     Ok(())
 }
 
-/// Evaluates `container[start:stop:step]`. Each of the three `parts` may be `None`.
-pub fn slice(m: &mut Machine<'_>, of: &Val, parts: &[Val]) -> Checked<Val> {
-    let all = m.items(of)?;
-    let length = all.len() as i64;
-    let part = |at: usize| match &parts[at] {
+/// Evaluates `container[start:stop:step]`. Each container the three `parts` may be `None`.
+pub fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<Val> {
+    let items = vm.items(container)?;
+    let length = items.len() as i64;
+    let part = |index: usize| match &parts[index] {
         Val::None => Ok(None),
-        part => m.whole(part).map(Some),
+        part => vm.expect_int(part).map(Some),
     };
-    let (from, to, step) = (part(0)?, part(1)?, part(2)?.unwrap_or(1));
+    let (start, stop, step) = (part(0)?, part(1)?, part(2)?.unwrap_or(1));
     if step == 0 {
         return Err(say!("script.no_step"));
     }
@@ -138,21 +140,21 @@ pub fn slice(m: &mut Machine<'_>, of: &Val, parts: &[Val]) -> Checked<Val> {
     };
     let (first, last) = if step > 0 { (low, high) } else { (high, low) };
     let bound = |part: i64| {
-        let place = if part < 0 { part + length } else { part };
-        place.clamp(low, high)
+        let position = if part < 0 { part + length } else { part };
+        position.clamp(low, high)
     };
-    let (mut at, end) = (from.map_or(first, bound), to.map_or(last, bound));
-    let mut taken = Vec::new();
-    while if step > 0 { at < end } else { at > end } {
-        taken.push(all[at as usize].clone());
-        at = at.saturating_add(step);
+    let (mut index, end) = (start.map_or(first, bound), stop.map_or(last, bound));
+    let mut selected = Vec::new();
+    while if step > 0 { index < end } else { index > end } {
+        selected.push(items[index as usize].clone());
+        index = index.saturating_add(step);
     }
-    match of {
-        Val::Text(_) => {
-            let letters = taken.iter().map(|it| m.written(it, false));
-            m.new_text(&letters.collect::<Checked<String>>()?)
+    match container {
+        Val::Str(_) => {
+            let chars = selected.iter().map(|item| vm.stringify(item, false));
+            vm.new_str(&chars.collect::<RuntimeResult<String>>()?)
         }
-        Val::Tuple(_) => m.new_tuple(taken),
-        _ => m.new_list(taken),
+        Val::Tuple(_) => vm.new_tuple(selected),
+        _ => vm.new_list(selected),
     }
 }

@@ -2,123 +2,132 @@
 
 use quorate_core::say;
 
-use super::index::place;
+use super::index::resolve_index;
 use super::sorting::sort;
-use super::{Builtin, Given, row};
+use super::{Builtin, CallArgs, builtin};
 use crate::value::{Obj, Val};
-use crate::vm::{Checked, Machine};
+use crate::vm::{RuntimeResult, Vm};
 
 pub const METHODS: &[Builtin] = &[
-    row("append", 1, 1, &[], append),
-    row("extend", 1, 1, &[], extend),
-    row("insert", 2, 2, &[], insert),
-    row("pop", 0, 1, &[], pop),
-    row("remove", 1, 1, &[], remove),
-    row("index", 1, 1, &[], index),
-    row("count", 1, 1, &[], count),
-    row("sort", 0, 0, &["key", "reverse"], sort_list),
-    row("reverse", 0, 0, &[], reverse),
-    row("clear", 0, 0, &[], clear),
-    row("copy", 0, 0, &[], copy),
+    builtin("append", 1, 1, &[], append),
+    builtin("extend", 1, 1, &[], extend),
+    builtin("insert", 2, 2, &[], insert),
+    builtin("pop", 0, 1, &[], pop),
+    builtin("remove", 1, 1, &[], remove),
+    builtin("index", 1, 1, &[], index),
+    builtin("count", 1, 1, &[], count),
+    builtin("sort", 0, 0, &["key", "reverse"], sort_list),
+    builtin("reverse", 0, 0, &[], reverse),
+    builtin("clear", 0, 0, &[], clear),
+    builtin("copy", 0, 0, &[], copy),
 ];
 
 /// Methods of tuples, ranges and RPC replies.
-pub const FIXED: &[Builtin] = &[
-    row("index", 1, 1, &[], index),
-    row("count", 1, 1, &[], count),
-    row("copy", 0, 0, &[], copy),
+pub const IMMUTABLE_METHODS: &[Builtin] = &[
+    builtin("index", 1, 1, &[], index),
+    builtin("count", 1, 1, &[], count),
+    builtin("copy", 0, 0, &[], copy),
 ];
 
 /// Returns the items of a list or set for modification.
-pub fn list<'a>(m: &'a mut Machine<'_>, of: &Val) -> &'a mut Vec<Val> {
-    let Val::Ref(at) = of else {
+pub fn items_mut<'a>(vm: &'a mut Vm<'_>, receiver: &Val) -> &'a mut Vec<Val> {
+    let Val::Ref(address) = receiver else {
         unreachable!("the receiver is a list or set");
     };
-    match m.change(*at) {
-        Obj::List(all) | Obj::Set(all) => all,
+    match vm.object_mut(*address) {
+        Obj::List(items) | Obj::Set(items) => items,
         _ => unreachable!("the receiver is a list or set"),
     }
 }
 
-fn append(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let length = list(m, given.first()).len();
-    m.check_size(length + 1)?;
-    list(m, given.first()).push(given.second().clone());
+fn append(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let length = items_mut(vm, args.first()).len();
+    vm.check_size(length + 1)?;
+    items_mut(vm, args.first()).push(args.second().clone());
     Ok(Val::None)
 }
 
-pub fn extend(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let more = m.items(given.second())?;
-    let length = list(m, given.first()).len();
-    m.check_size(length + more.len())?;
-    list(m, given.first()).extend(more);
+pub fn extend(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let new_items = vm.items(args.second())?;
+    let length = items_mut(vm, args.first()).len();
+    vm.check_size(length + new_items.len())?;
+    items_mut(vm, args.first()).extend(new_items);
     Ok(Val::None)
 }
 
-fn insert(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let length = list(m, given.first()).len();
-    m.check_size(length + 1)?;
-    let at = m.whole(given.second())?;
-    let at = if at < 0 { at + length as i64 } else { at };
-    let at = at.clamp(0, length as i64) as usize;
-    list(m, given.first()).insert(at, given.args[2].clone());
+fn insert(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let length = items_mut(vm, args.first()).len();
+    vm.check_size(length + 1)?;
+    let position = vm.expect_int(args.second())?;
+    let position = if position < 0 {
+        position + length as i64
+    } else {
+        position
+    };
+    let position = position.clamp(0, length as i64) as usize;
+    items_mut(vm, args.first()).insert(position, args.positional[2].clone());
     Ok(Val::None)
 }
 
-fn pop(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let length = list(m, given.first()).len();
+fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let length = items_mut(vm, args.first()).len();
     let last = Val::Int(-1);
-    let at = place(m, given.args.get(1).unwrap_or(&last), length)?;
-    Ok(list(m, given.first()).remove(at))
+    let position = resolve_index(vm, args.positional.get(1).unwrap_or(&last), length)?;
+    Ok(items_mut(vm, args.first()).remove(position))
 }
 
-fn remove(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let at = find(m, given)?;
-    list(m, given.first()).remove(at);
+fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let position = position_of(vm, args)?;
+    items_mut(vm, args.first()).remove(position);
     Ok(Val::None)
 }
 
 /// Returns the position of the method's argument in the receiver, or an error if it is absent.
-pub fn find(m: &Machine<'_>, given: &Given) -> Checked<usize> {
-    let all = m.items(given.first())?;
-    let place = all.iter().position(|it| m.same(it, given.second()));
-    match place {
-        Some(place) => Ok(place),
+pub fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> {
+    let items = vm.items(args.first())?;
+    let position = items
+        .iter()
+        .position(|item| vm.values_equal(item, args.second()));
+    match position {
+        Some(position) => Ok(position),
         None => {
-            let what = m.written(given.second(), true)?;
-            Err(say!("script.not_in", what = what))
+            let repr = vm.stringify(args.second(), true)?;
+            Err(say!("script.not_in", what = repr))
         }
     }
 }
 
-fn index(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    Ok(Val::Int(find(m, given)? as i64))
+fn index(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    Ok(Val::Int(position_of(vm, args)? as i64))
 }
 
-fn count(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    let count = all.iter().filter(|it| m.same(it, given.second())).count();
+fn count(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = vm.items(args.first())?;
+    let count = items
+        .iter()
+        .filter(|item| vm.values_equal(item, args.second()))
+        .count();
     Ok(Val::Int(count as i64))
 }
 
-fn sort_list(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    let sorted = sort(m, all, given)?;
-    *list(m, given.first()) = sorted;
+fn sort_list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = vm.items(args.first())?;
+    let sorted = sort(vm, items, args)?;
+    *items_mut(vm, args.first()) = sorted;
     Ok(Val::None)
 }
 
-fn reverse(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    list(m, given.first()).reverse();
+fn reverse(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    items_mut(vm, args.first()).reverse();
     Ok(Val::None)
 }
 
-pub fn clear(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    list(m, given.first()).clear();
+pub fn clear(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    items_mut(vm, args.first()).clear();
     Ok(Val::None)
 }
 
-fn copy(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    m.new_list(all)
+fn copy(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = vm.items(args.first())?;
+    vm.new_list(items)
 }

@@ -16,169 +16,180 @@ pub mod strings;
 
 use quorate_core::say;
 
-use crate::ast::Name;
+use crate::ast::Symbol;
 use crate::value::{Obj, Val};
-use crate::vm::{Checked, Machine};
+use crate::vm::{RuntimeResult, Vm};
 
 /// The signature and implementation of a built-in function or method.
 pub struct Builtin {
     name: &'static str,
     /// Bounds on the number of positional arguments, excluding the receiver.
-    least: usize,
-    most: usize,
+    min_args: usize,
+    max_args: usize,
     /// The accepted keyword arguments.
-    named: &'static [&'static str],
-    run: Run,
+    keywords: &'static [&'static str],
+    run: BuiltinFn,
 }
 
-type Run = fn(&mut Machine<'_>, &Given) -> Checked<Val>;
+type BuiltinFn = fn(&mut Vm<'_>, &CallArgs) -> RuntimeResult<Val>;
 
 /// The arguments of a call to a built-in, already checked against its signature.
-pub struct Given {
-    args: Vec<Val>,
-    named: Vec<(&'static str, Val)>,
+pub struct CallArgs {
+    positional: Vec<Val>,
+    keyword: Vec<(&'static str, Val)>,
 }
 
-impl Given {
+impl CallArgs {
     fn first(&self) -> &Val {
-        &self.args[0]
+        &self.positional[0]
     }
 
     fn second(&self) -> &Val {
-        &self.args[1]
+        &self.positional[1]
     }
 
-    fn named(&self, name: &str) -> Option<&Val> {
-        let (_, val) = self.named.iter().find(|(known, _)| *known == name)?;
+    fn keyword(&self, name: &str) -> Option<&Val> {
+        let (_, val) = self.keyword.iter().find(|(keyword, _)| *keyword == name)?;
         Some(val)
     }
 }
 
-const fn row(
+const fn builtin(
     name: &'static str,
-    least: usize,
-    most: usize,
-    named: &'static [&'static str],
-    run: Run,
+    min_args: usize,
+    max_args: usize,
+    keywords: &'static [&'static str],
+    run: BuiltinFn,
 ) -> Builtin {
     Builtin {
         name,
-        least,
-        most,
-        named,
+        min_args,
+        max_args,
+        keywords,
         run,
     }
 }
 
-const ANY: usize = usize::MAX;
+const UNLIMITED: usize = usize::MAX;
 
 static FUNCTIONS: [Builtin; 31] = [
-    row("ask", 1, 1, &["within"], nodes::ask),
-    row("random", 2, 2, &[], nodes::random),
-    row("decide", 1, 2, &[], nodes::decide),
-    row("lead", 1, 1, &[], nodes::lead),
-    row("print", 0, ANY, &["sep", "end"], general::print),
-    row("len", 1, 1, &[], general::len),
-    row("range", 1, 3, &[], general::range),
-    row("sum", 1, 2, &[], general::sum),
-    row("any", 1, 1, &[], general::any),
-    row("all", 1, 1, &[], general::all),
-    row("bool", 0, 1, &[], general::bool),
-    row("str", 0, 1, &[], general::str),
-    row("repr", 1, 1, &[], general::repr),
-    row("list", 0, 1, &[], general::list),
-    row("tuple", 0, 1, &[], general::tuple),
-    row("set", 0, 1, &[], sets::set),
-    row("dict", 0, 1, &[], dicts::dict),
-    row("enumerate", 1, 2, &["start"], general::enumerate),
-    row("zip", 0, ANY, &[], general::zip),
-    row("reversed", 1, 1, &[], general::reversed),
-    row("map", 2, 2, &[], general::map),
-    row("filter", 2, 2, &[], general::filter),
-    row("abs", 1, 1, &[], number::abs),
-    row("int", 0, 1, &[], number::int),
-    row("float", 0, 1, &[], number::float),
-    row("round", 1, 2, &[], number::round),
-    row("max", 1, ANY, &["key", "default"], sorting::max),
-    row("min", 1, ANY, &["key", "default"], sorting::min),
-    row("sorted", 1, 1, &["key", "reverse"], sorting::sorted),
-    row("divmod", 2, 2, &[], number::divmod),
-    row("pow", 2, 2, &[], number::pow),
+    builtin("ask", 1, 1, &["within"], nodes::ask),
+    builtin("random", 2, 2, &[], nodes::random),
+    builtin("decide", 1, 2, &[], nodes::decide),
+    builtin("lead", 1, 1, &[], nodes::lead),
+    builtin("print", 0, UNLIMITED, &["sep", "end"], general::print),
+    builtin("len", 1, 1, &[], general::len),
+    builtin("range", 1, 3, &[], general::range),
+    builtin("sum", 1, 2, &[], general::sum),
+    builtin("any", 1, 1, &[], general::any),
+    builtin("all", 1, 1, &[], general::all),
+    builtin("bool", 0, 1, &[], general::bool),
+    builtin("str", 0, 1, &[], general::str),
+    builtin("repr", 1, 1, &[], general::repr),
+    builtin("list", 0, 1, &[], general::list),
+    builtin("tuple", 0, 1, &[], general::tuple),
+    builtin("set", 0, 1, &[], sets::set),
+    builtin("dict", 0, 1, &[], dicts::dict),
+    builtin("enumerate", 1, 2, &["start"], general::enumerate),
+    builtin("zip", 0, UNLIMITED, &[], general::zip),
+    builtin("reversed", 1, 1, &[], general::reversed),
+    builtin("map", 2, 2, &[], general::map),
+    builtin("filter", 2, 2, &[], general::filter),
+    builtin("abs", 1, 1, &[], number::abs),
+    builtin("int", 0, 1, &[], number::int),
+    builtin("float", 0, 1, &[], number::float),
+    builtin("round", 1, 2, &[], number::round),
+    builtin("max", 1, UNLIMITED, &["key", "default"], sorting::max),
+    builtin("min", 1, UNLIMITED, &["key", "default"], sorting::min),
+    builtin("sorted", 1, 1, &["key", "reverse"], sorting::sorted),
+    builtin("divmod", 2, 2, &[], number::divmod),
+    builtin("pow", 2, 2, &[], number::pow),
 ];
 
 /// A built-in function, identified by its index in the table of functions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Function(u8);
+pub struct BuiltinId(u8);
 
-impl Function {
-    pub fn named(word: &str) -> Option<Function> {
-        let place = FUNCTIONS.iter().position(|it| it.name == word)?;
-        Some(Function(place as u8))
+impl BuiltinId {
+    pub fn from_name(name_str: &str) -> Option<BuiltinId> {
+        let index = FUNCTIONS
+            .iter()
+            .position(|builtin| builtin.name == name_str)?;
+        Some(BuiltinId(index as u8))
     }
 }
 
 /// Returns the names of all built-in functions, including `sleep`, which compiles to an
 /// instruction.
-pub fn functions<'a>() -> impl Iterator<Item = &'a str> {
-    FUNCTIONS.iter().map(|it| it.name).chain(["sleep"])
+pub fn function_names<'a>() -> impl Iterator<Item = &'a str> {
+    FUNCTIONS
+        .iter()
+        .map(|builtin| builtin.name)
+        .chain(["sleep"])
 }
 
 /// Returns the names of all built-in methods.
-pub fn methods<'a>() -> impl Iterator<Item = &'a str> {
+pub fn method_names<'a>() -> impl Iterator<Item = &'a str> {
     let tables = [
         lists::METHODS,
-        lists::FIXED,
+        lists::IMMUTABLE_METHODS,
         dicts::METHODS,
         sets::METHODS,
         strings::METHODS,
     ];
-    tables.into_iter().flatten().map(|it| it.name)
+    tables.into_iter().flatten().map(|builtin| builtin.name)
 }
 
 /// Calls a built-in function. `names` are the keywords of the trailing arguments.
 pub fn call(
-    m: &mut Machine<'_>,
-    function: Function,
+    vm: &mut Vm<'_>,
+    function: BuiltinId,
     args: Vec<Val>,
-    names: &[Name],
-) -> Checked<Val> {
-    run(m, &FUNCTIONS[usize::from(function.0)], args, names, 0)
+    names: &[Symbol],
+) -> RuntimeResult<Val> {
+    run(vm, &FUNCTIONS[usize::from(function.0)], args, names, 0)
 }
 
 /// Calls a built-in method. Methods of nodes are dispatched by the VM instead.
-pub fn method(
-    m: &mut Machine<'_>,
-    of: Val,
-    name: Name,
+pub fn call_method(
+    vm: &mut Vm<'_>,
+    receiver: Val,
+    name: Symbol,
     mut args: Vec<Val>,
-    names: &[Name],
-) -> Checked<Val> {
-    let methods = methods_of(m, &of);
-    let word = m.program.name(name);
-    let Some(method) = methods.iter().find(|it| it.name == word) else {
-        let is_several = matches!(of, Val::Tuple(_) | Val::Ref(_));
-        return Err(match is_several && m.program.method(name).is_some() {
-            true => say!("script.ask_several", name = word),
-            false => say!("script.has_no", what = m.kind(&of), name = word),
+    names: &[Symbol],
+) -> RuntimeResult<Val> {
+    let table = methods_of(vm, &receiver);
+    let name_str = vm.program.resolve(name);
+    let Some(method) = table.iter().find(|builtin| builtin.name == name_str) else {
+        let is_collection = matches!(receiver, Val::Tuple(_) | Val::Ref(_));
+        return Err(match is_collection && vm.program.method(name).is_some() {
+            true => say!("script.ask_several", name = name_str),
+            false => say!(
+                "script.has_no",
+                what = vm.type_name(&receiver),
+                name = name_str
+            ),
         });
     };
-    args.insert(0, of);
-    run(m, method, args, names, 1)
+    args.insert(0, receiver);
+    run(vm, method, args, names, 1)
 }
 
 /// Returns whether the value has a built-in method with this name.
-pub fn has_method(m: &Machine<'_>, of: &Val, name: Name) -> bool {
-    let word = m.program.name(name);
-    methods_of(m, of).iter().any(|it| it.name == word)
+pub fn has_method(vm: &Vm<'_>, receiver: &Val, name: Symbol) -> bool {
+    let name_str = vm.program.resolve(name);
+    methods_of(vm, receiver)
+        .iter()
+        .any(|builtin| builtin.name == name_str)
 }
 
-fn methods_of(m: &Machine<'_>, of: &Val) -> &'static [Builtin] {
-    match of {
-        Val::Text(_) => strings::METHODS,
-        Val::Tuple(_) | Val::Range(..) => lists::FIXED,
-        Val::Ref(at) => match &m.heap[*at as usize] {
+fn methods_of(vm: &Vm<'_>, receiver: &Val) -> &'static [Builtin] {
+    match receiver {
+        Val::Str(_) => strings::METHODS,
+        Val::Tuple(_) | Val::Range(..) => lists::IMMUTABLE_METHODS,
+        Val::Ref(address) => match &vm.heap[*address as usize] {
             Obj::List(_) => lists::METHODS,
-            Obj::Answers(_) => lists::FIXED,
+            Obj::Replies(_) => lists::IMMUTABLE_METHODS,
             Obj::Dict(_) => dicts::METHODS,
             Obj::Set(_) => sets::METHODS,
             Obj::Free => &[],
@@ -187,46 +198,60 @@ fn methods_of(m: &Machine<'_>, of: &Val) -> &'static [Builtin] {
     }
 }
 
-/// Checks the arguments against the signature and runs the built-in. The first `own` arguments are
+/// Checks the arguments against the signature and runs the built-in. The first `implicit_args` arguments are
 /// implicit (the receiver) and are not counted.
 fn run(
-    m: &mut Machine<'_>,
-    it: &Builtin,
-    mut args: Vec<Val>,
-    names: &[Name],
-    own: usize,
-) -> Checked<Val> {
-    let given = args.split_off(args.len() - names.len());
-    let mut named = Vec::new();
-    for (name, val) in names.iter().zip(given) {
-        let word = m.program.name(*name);
-        let Some(known) = it.named.iter().find(|known| **known == word) else {
-            let why = say!("script.no_such_argument", name = it.name, odd = word);
-            return Err(match it.named {
-                [only] => say!("script.did_you_mean", why = why, near = *only),
-                _ => why,
+    vm: &mut Vm<'_>,
+    builtin: &Builtin,
+    mut positional: Vec<Val>,
+    names: &[Symbol],
+    implicit_args: usize,
+) -> RuntimeResult<Val> {
+    let keyword_values = positional.split_off(positional.len() - names.len());
+    let mut keyword_args = Vec::new();
+    for (name, val) in names.iter().zip(keyword_values) {
+        let name_str = vm.program.resolve(*name);
+        let Some(keyword) = builtin
+            .keywords
+            .iter()
+            .find(|keyword| **keyword == name_str)
+        else {
+            let message = say!(
+                "script.no_such_argument",
+                name = builtin.name,
+                odd = name_str
+            );
+            return Err(match builtin.keywords {
+                [only] => say!("script.did_you_mean", why = message, near = *only),
+                _ => message,
             });
         };
-        named.push((*known, val));
+        keyword_args.push((*keyword, val));
     }
-    let have = args.len() - own;
-    if have < it.least {
-        let (name, least) = (it.name, it.least as u32);
+    let arg_count = positional.len() - implicit_args;
+    if arg_count < builtin.min_args {
+        let (name, min_args) = (builtin.name, builtin.min_args as u32);
         return Err(say!(
             "script.too_few",
             name = name,
-            least = least,
-            have = have as u32
+            least = min_args,
+            have = arg_count as u32
         ));
     }
-    if have > it.most {
-        let (name, most) = (it.name, it.most as u32);
+    if arg_count > builtin.max_args {
+        let (name, max_args) = (builtin.name, builtin.max_args as u32);
         return Err(say!(
             "script.too_many",
             name = name,
-            most = most,
-            have = have as u32
+            most = max_args,
+            have = arg_count as u32
         ));
     }
-    (it.run)(m, &Given { args, named })
+    (builtin.run)(
+        vm,
+        &CallArgs {
+            positional,
+            keyword: keyword_args,
+        },
+    )
 }

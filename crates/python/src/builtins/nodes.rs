@@ -6,94 +6,97 @@ use std::ops::RangeInclusive;
 
 use quorate_core::say;
 
-use super::Given;
+use super::CallArgs;
 use crate::value::{Obj, Val};
-use crate::vm::{Checked, Effect, Machine};
+use crate::vm::{RuntimeResult, Vm, VmOutput};
 
 /// The allowed delays, in milliseconds. The minimum catches `sleep(1)` meant as one second, which
 /// in a loop would also overload the simulator.
-const TIMES: RangeInclusive<i64> = 10..=3_600_000;
+const DELAY_RANGE_MS: RangeInclusive<i64> = 10..=3_600_000;
 
 /// Implements `ask(targets, within=timeout)`. It only selects the targets; calling a method on the
 /// result sends the RPC.
-pub fn ask(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let whom = match given.first() {
+pub fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let targets = match args.first() {
         Val::Node(node) => vec![Val::Node(*node)],
-        several => m.items(several)?,
+        collection => vm.items(collection)?,
     };
     let mut nodes = Vec::new();
-    for it in whom {
-        let Val::Node(node) = it else {
-            return Err(say!("script.ask_nodes", what = m.kind(&it)));
+    for target in targets {
+        let Val::Node(node) = target else {
+            return Err(say!("script.ask_nodes", what = vm.type_name(&target)));
         };
         if !nodes.contains(&node) {
             nodes.push(node);
         }
     }
-    let within = match given.named("within") {
+    let timeout = match args.keyword("within") {
         None | Some(Val::None) => None,
-        Some(time) => Some(self::time(m, time)?),
+        Some(delay) => Some(self::delay_range(vm, delay)?),
     };
-    Ok(Val::Asked(nodes.into(), within))
+    Ok(Val::RpcTargets(nodes.into(), timeout))
 }
 
 /// Converts a delay or a `random(…)` range to its minimum and maximum in milliseconds.
-pub fn time(m: &Machine<'_>, time: &Val) -> Checked<(i64, i64)> {
-    let (least, most) = match time {
-        Val::Between(least, most) => (*least, *most),
-        Val::Float(time) => (time.get().round() as i64, time.get().round() as i64),
-        _ => (m.whole(time)?, m.whole(time)?),
+pub fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
+    let (min, max) = match delay {
+        Val::RandomRange(min, max) => (*min, *max),
+        Val::Float(delay) => (delay.get().round() as i64, delay.get().round() as i64),
+        _ => (vm.expect_int(delay)?, vm.expect_int(delay)?),
     };
-    match least >= 0 && TIMES.contains(&most) {
+    match min >= 0 && DELAY_RANGE_MS.contains(&max) {
         // A zero delay could let a loop spin without advancing simulated time.
-        true => Ok((least.max(1), most)),
+        true => Ok((min.max(1), max)),
         false => Err(say!("script.time")),
     }
 }
 
-pub fn random(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let (least, most) = (m.whole(given.first())?, m.whole(given.second())?);
-    match least <= most {
-        true => Ok(Val::Between(least, most)),
+pub fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let (min, max) = (vm.expect_int(args.first())?, vm.expect_int(args.second())?);
+    match min <= max {
+        true => Ok(Val::RandomRange(min, max)),
         false => Err(say!("script.random")),
     }
 }
 
 /// Implements `decide(subject, value)`, and `decide(value)` for programs with a single decision.
-pub fn decide(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let (about, value) = match &given.args[..] {
-        [about, value] => (m.written(about, false)?, value),
-        _ => (String::new(), given.first()),
+pub fn decide(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let (subject, value) = match &args.positional[..] {
+        [subject, value] => (vm.stringify(subject, false)?, value),
+        _ => (String::new(), args.first()),
     };
     let value = match value {
-        Val::Ref(at) => match &m.heap[*at as usize] {
-            Obj::Dict(pairs) => in_order(m, pairs)?,
-            _ => m.written(value, false)?,
+        Val::Ref(address) => match &vm.heap[*address as usize] {
+            Obj::Dict(pairs) => canonical_dict_repr(vm, pairs)?,
+            _ => vm.stringify(value, false)?,
         },
-        _ => m.written(value, false)?,
+        _ => vm.stringify(value, false)?,
     };
-    m.effect(Effect::Same(about, value));
+    vm.emit_observable(VmOutput::Decide(subject, value));
     Ok(Val::None)
 }
 
 /// Formats a dict with its entries sorted, so that equal dicts yield equal strings regardless of
 /// insertion order.
-fn in_order(m: &Machine<'_>, pairs: &[(Val, Val)]) -> Checked<String> {
-    let written = |(key, val): &(Val, Val)| -> Checked<String> {
+fn canonical_dict_repr(vm: &Vm<'_>, pairs: &[(Val, Val)]) -> RuntimeResult<String> {
+    let format_entry = |(key, val): &(Val, Val)| -> RuntimeResult<String> {
         Ok(format!(
             "{}: {}",
-            m.written(key, true)?,
-            m.written(val, true)?
+            vm.stringify(key, true)?,
+            vm.stringify(val, true)?
         ))
     };
-    let mut pairs: Vec<String> = pairs.iter().map(written).collect::<Checked<_>>()?;
+    let mut pairs: Vec<String> = pairs
+        .iter()
+        .map(format_entry)
+        .collect::<RuntimeResult<_>>()?;
     pairs.sort();
     Ok(format!("{{{}}}", pairs.join(", ")))
 }
 
-pub fn lead(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let term = m.whole(given.first())?;
+pub fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let term = vm.expect_int(args.first())?;
     let term = u32::try_from(term).map_err(|_| say!("script.term"))?;
-    m.effect(Effect::Lead(term));
+    vm.emit_observable(VmOutput::Lead(term));
     Ok(Val::None)
 }

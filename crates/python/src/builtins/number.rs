@@ -1,100 +1,108 @@
 //! Numeric built-in functions.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use super::{Given, operators};
-use crate::ast::Operator;
-use crate::value::{Real, Val, number};
-use crate::vm::{Checked, Machine};
+use super::{CallArgs, operators};
+use crate::ast::BinaryOp;
+use crate::value::{FiniteFloat, Val, as_float};
+use crate::vm::{RuntimeResult, Vm};
 
-pub fn too_large() -> Say {
+pub fn overflow_error() -> LocalizedMsg {
     say!("script.number")
 }
 
 /// Wraps a float, or returns an overflow error if it is infinite or NaN.
-pub fn real(number: f64) -> Checked<Val> {
-    Real::new(number).map(Val::Float).ok_or_else(too_large)
+pub fn float_value(number: f64) -> RuntimeResult<Val> {
+    FiniteFloat::new(number)
+        .map(Val::Float)
+        .ok_or_else(overflow_error)
 }
 
 /// Truncates a float toward zero.
-fn cut(number: f64) -> Checked<Val> {
+fn truncate(number: f64) -> RuntimeResult<Val> {
     match number.abs() < i64::MAX as f64 {
         true => Ok(Val::Int(number as i64)),
-        false => Err(too_large()),
+        false => Err(overflow_error()),
     }
 }
 
-pub fn abs(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    match given.first() {
-        Val::Float(it) => real(it.get().abs()),
-        it => m
-            .whole(it)?
+pub fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    match args.first() {
+        Val::Float(value) => float_value(value.get().abs()),
+        value => vm
+            .expect_int(value)?
             .checked_abs()
             .map(Val::Int)
-            .ok_or_else(too_large),
+            .ok_or_else(overflow_error),
     }
 }
 
 /// Implements `int`. A node converts to its 1-based number, as shown in the UI.
-pub fn int(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    match given.args.first() {
+pub fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    match args.positional.first() {
         None => Ok(Val::Int(0)),
-        Some(Val::Float(it)) => cut(it.get()),
+        Some(Val::Float(value)) => truncate(value.get()),
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
-        Some(Val::Text(text)) => match text.trim().parse() {
+        Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => Ok(Val::Int(number)),
             Err(_) => Err(say!("script.no_number", text = &**text)),
         },
-        Some(it) => m.whole(it).map(Val::Int),
+        Some(value) => vm.expect_int(value).map(Val::Int),
     }
 }
 
-pub fn float(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    match given.args.first() {
-        None => real(0.0),
-        Some(Val::Text(text)) => match text.trim().parse() {
-            Ok(number) => real(number),
+pub fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    match args.positional.first() {
+        None => float_value(0.0),
+        Some(Val::Str(text)) => match text.trim().parse() {
+            Ok(number) => float_value(number),
             Err(_) => Err(say!("script.no_number", text = &**text)),
         },
-        Some(it) => match number(it) {
-            Some(number) => real(number),
-            None => Err(say!("script.no_float", what = m.kind(it))),
+        Some(value) => match as_float(value) {
+            Some(number) => float_value(number),
+            None => Err(say!("script.no_float", what = vm.type_name(value))),
         },
     }
 }
 
-pub fn round(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let Val::Float(it) = given.first() else {
-        let whole = m.whole(given.first())?;
-        let digits = given.args.get(1).map_or(Ok(0), |it| m.whole(it))?;
-        return Ok(Val::Int(rounded(whole, digits.saturating_neg())));
+pub fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let Val::Float(value) = args.first() else {
+        let integer = vm.expect_int(args.first())?;
+        let digits = args
+            .positional
+            .get(1)
+            .map_or(Ok(0), |value| vm.expect_int(value))?;
+        return Ok(Val::Int(round_integer(integer, digits.saturating_neg())));
     };
-    let Some(digits) = given.args.get(1).filter(|it| **it != Val::None) else {
-        return cut(it.get().round_ties_even());
+    let Some(digits) = args.positional.get(1).filter(|value| **value != Val::None) else {
+        return truncate(value.get().round_ties_even());
     };
-    let digits = m.whole(digits)?.clamp(0, 17) as usize;
-    let text = format!("{:.digits$}", it.get());
-    real(text.parse().expect("a formatted float can be parsed"))
+    let digits = vm.expect_int(digits)?.clamp(0, 17) as usize;
+    let text = format!("{:.digits$}", value.get());
+    float_value(text.parse().expect("a formatted float can be parsed"))
 }
 
 /// Rounds to a multiple of `10^zeros`, with ties to even.
-fn rounded(whole: i64, zeros: i64) -> i64 {
+fn round_integer(integer: i64, zeros: i64) -> i64 {
     let Some(unit) = 10_i64.checked_pow(zeros.clamp(0, 19) as u32) else {
         return 0;
     };
-    let (below, rest) = (whole.div_euclid(unit), whole.rem_euclid(unit));
-    let up = rest > unit - rest || rest == unit - rest && below % 2 != 0;
-    below.saturating_add(i64::from(up)).saturating_mul(unit)
+    let (quotient, remainder) = (integer.div_euclid(unit), integer.rem_euclid(unit));
+    let round_up =
+        remainder > unit - remainder || remainder == unit - remainder && quotient % 2 != 0;
+    quotient
+        .saturating_add(i64::from(round_up))
+        .saturating_mul(unit)
 }
 
-pub fn divmod(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let parts = [Operator::DivideWhole, Operator::Remainder]
-        .map(|operator| operators::calculate(m, operator, given.first(), given.second()));
-    let [whole, rest] = parts;
-    m.new_tuple(vec![whole?, rest?])
+pub fn divmod(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let parts = [BinaryOp::FloorDivide, BinaryOp::Remainder]
+        .map(|operator| operators::binary_op(vm, operator, args.first(), args.second()));
+    let [quotient, remainder] = parts;
+    vm.new_tuple(vec![quotient?, remainder?])
 }
 
-pub fn pow(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    operators::calculate(m, Operator::Power, given.first(), given.second())
+pub fn pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    operators::binary_op(vm, BinaryOp::Power, args.first(), args.second())
 }

@@ -5,129 +5,130 @@ use std::cmp::Ordering;
 
 use quorate_core::say;
 
-use super::lists::{clear, find, list};
-use super::{Builtin, Given, general, operators, row};
-use crate::ast::{Comparison, Operator};
-use crate::value::{Obj, Val, shown};
-use crate::vm::{Checked, Machine};
+use super::lists::{clear, items_mut, position_of};
+use super::{Builtin, CallArgs, builtin, general, operators};
+use crate::ast::{BinaryOp, CompareOp};
+use crate::value::{Obj, Val, display_string};
+use crate::vm::{RuntimeResult, Vm};
 
 pub const METHODS: &[Builtin] = &[
-    row("add", 1, 1, &[], add),
-    row("discard", 1, 1, &[], discard),
-    row("remove", 1, 1, &[], remove),
-    row("update", 1, 1, &[], update),
-    row("clear", 0, 0, &[], clear),
-    row("copy", 0, 0, &[], set),
-    row("union", 1, 1, &[], union),
-    row("intersection", 1, 1, &[], intersection),
-    row("difference", 1, 1, &[], difference),
-    row("issubset", 1, 1, &[], issubset),
-    row("issuperset", 1, 1, &[], issuperset),
+    builtin("add", 1, 1, &[], add),
+    builtin("discard", 1, 1, &[], discard),
+    builtin("remove", 1, 1, &[], remove),
+    builtin("update", 1, 1, &[], update),
+    builtin("clear", 0, 0, &[], clear),
+    builtin("copy", 0, 0, &[], set),
+    builtin("union", 1, 1, &[], union),
+    builtin("intersection", 1, 1, &[], intersection),
+    builtin("difference", 1, 1, &[], difference),
+    builtin("issubset", 1, 1, &[], issubset),
+    builtin("issuperset", 1, 1, &[], issuperset),
 ];
 
-pub fn set(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = general::items(m, given)?;
-    new(m, all)
+pub fn set(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = general::first_arg_items(vm, args)?;
+    new(vm, items)
 }
 
-pub fn new(m: &mut Machine<'_>, all: Vec<Val>) -> Checked<Val> {
+pub fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
     let mut set = Vec::new();
-    for val in all {
-        put(m, &mut set, val)?;
+    for val in items {
+        insert(vm, &mut set, val)?;
     }
-    Ok(m.add(Obj::Set(set)))
+    Ok(vm.allocate(Obj::Set(set)))
 }
 
 /// Returns an error unless `val` is immutable and can therefore be a dict key or set element.
-pub fn check_key(m: &Machine<'_>, val: &Val) -> Checked<()> {
+pub fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
     match val {
-        Val::Ref(_) => Err(say!("script.changing_key", what = m.kind(val))),
-        Val::Tuple(all) => all.iter().try_for_each(|it| check_key(m, it)),
+        Val::Ref(_) => Err(say!("script.changing_key", what = vm.type_name(val))),
+        Val::Tuple(items) => items.iter().try_for_each(|item| check_hashable(vm, item)),
         _ => Ok(()),
     }
 }
 
-fn put(m: &Machine<'_>, set: &mut Vec<Val>, val: Val) -> Checked<()> {
-    check_key(m, &val)?;
-    if m.has(set, &val) {
+fn insert(vm: &Vm<'_>, set: &mut Vec<Val>, val: Val) -> RuntimeResult<()> {
+    check_hashable(vm, &val)?;
+    if vm.contains(set, &val) {
         return Ok(());
     }
-    m.check_size(set.len() + 1)?;
+    vm.check_size(set.len() + 1)?;
     // Values that Python cannot compare are ordered by their string form.
-    let order = |it: &Val| {
-        let order = m.order(it, &val);
-        order.unwrap_or_else(|_| shown(&m.heap, it).cmp(&shown(&m.heap, &val)))
+    let order = |item: &Val| {
+        let order = vm.compare_values(item, &val);
+        order
+            .unwrap_or_else(|_| display_string(&vm.heap, item).cmp(&display_string(&vm.heap, &val)))
     };
-    let place = set.iter().position(|it| order(it) == Ordering::Greater);
-    set.insert(place.unwrap_or(set.len()), val);
+    let position = set.iter().position(|item| order(item) == Ordering::Greater);
+    set.insert(position.unwrap_or(set.len()), val);
     Ok(())
 }
 
 /// Adds a value to a set, or appends it to a list.
-pub fn append(m: &mut Machine<'_>, to: &Val, val: Val) -> Checked<()> {
-    let mut more = std::mem::take(list(m, to));
-    let is_set = matches!(to, Val::Ref(at) if matches!(m.heap[*at as usize], Obj::Set(_)));
-    let put = match is_set {
-        true => put(m, &mut more, val),
-        false => m.check_size(more.len() + 1).map(|()| more.push(val)),
+pub fn append(vm: &mut Vm<'_>, collection: &Val, val: Val) -> RuntimeResult<()> {
+    let mut items = std::mem::take(items_mut(vm, collection));
+    let is_set = matches!(collection, Val::Ref(address) if matches!(vm.heap[*address as usize], Obj::Set(_)));
+    let result = match is_set {
+        true => insert(vm, &mut items, val),
+        false => vm.check_size(items.len() + 1).map(|()| items.push(val)),
     };
-    *list(m, to) = more;
-    put
+    *items_mut(vm, collection) = items;
+    result
 }
 
-fn add(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    append(m, given.first(), given.second().clone())?;
+fn add(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    append(vm, args.first(), args.second().clone())?;
     Ok(Val::None)
 }
 
-fn discard(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    if m.has(&all, given.second()) {
-        remove(m, given)?;
+fn discard(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = vm.items(args.first())?;
+    if vm.contains(&items, args.second()) {
+        remove(vm, args)?;
     }
     Ok(Val::None)
 }
 
-fn remove(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let place = find(m, given)?;
-    list(m, given.first()).remove(place);
+fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let position = position_of(vm, args)?;
+    items_mut(vm, args.first()).remove(position);
     Ok(Val::None)
 }
 
-fn update(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    for val in m.items(given.second())? {
-        append(m, given.first(), val)?;
+fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    for val in vm.items(args.second())? {
+        append(vm, args.first(), val)?;
     }
     Ok(Val::None)
 }
 
 /// Converts the method's argument, which may be any iterable, to a set.
-fn other(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.second())?;
-    new(m, all)
+fn argument_as_set(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = vm.items(args.second())?;
+    new(vm, items)
 }
 
-fn union(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let other = other(m, given)?;
-    operators::calculate(m, Operator::Or, given.first(), &other)
+fn union(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let other = argument_as_set(vm, args)?;
+    operators::binary_op(vm, BinaryOp::BitOr, args.first(), &other)
 }
 
-fn intersection(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let other = other(m, given)?;
-    operators::calculate(m, Operator::And, given.first(), &other)
+fn intersection(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let other = argument_as_set(vm, args)?;
+    operators::binary_op(vm, BinaryOp::BitAnd, args.first(), &other)
 }
 
-fn difference(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let other = other(m, given)?;
-    operators::calculate(m, Operator::Subtract, given.first(), &other)
+fn difference(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let other = argument_as_set(vm, args)?;
+    operators::binary_op(vm, BinaryOp::Subtract, args.first(), &other)
 }
 
-fn issubset(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let other = other(m, given)?;
-    operators::compare(m, Comparison::LessOrEqual, given.first(), &other).map(Val::Bool)
+fn issubset(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let other = argument_as_set(vm, args)?;
+    operators::compare(vm, CompareOp::LessOrEqual, args.first(), &other).map(Val::Bool)
 }
 
-fn issuperset(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let other = other(m, given)?;
-    operators::compare(m, Comparison::GreaterOrEqual, given.first(), &other).map(Val::Bool)
+fn issuperset(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let other = argument_as_set(vm, args)?;
+    operators::compare(vm, CompareOp::GreaterOrEqual, args.first(), &other).map(Val::Bool)
 }

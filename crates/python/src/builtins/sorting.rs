@@ -4,81 +4,86 @@ use std::cmp::Ordering;
 
 use quorate_core::say;
 
-use super::Given;
-use crate::value::{Val, truth};
-use crate::vm::{Checked, Machine};
+use super::CallArgs;
+use crate::value::{Val, is_truthy};
+use crate::vm::{RuntimeResult, Vm};
 
 /// A sort key and the value that it belongs to.
 type Keyed = (Val, Val);
 
-fn keyed(m: &mut Machine<'_>, all: Vec<Val>, key: Option<&Val>) -> Checked<Vec<Keyed>> {
+fn with_keys(vm: &mut Vm<'_>, items: Vec<Val>, key: Option<&Val>) -> RuntimeResult<Vec<Keyed>> {
     let key = key.filter(|key| **key != Val::None);
-    let keyed = all.into_iter().map(|val| match key {
-        Some(key) => Ok((m.call_now(key, vec![val.clone()])?, val)),
+    let pairs = items.into_iter().map(|val| match key {
+        Some(key) => Ok((vm.call_sync(key, vec![val.clone()])?, val)),
         None => Ok((val.clone(), val)),
     });
-    keyed.collect()
+    pairs.collect()
 }
 
-pub fn max(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    outermost(m, given, "max", Ordering::Greater)
+pub fn max(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    extremum(vm, args, "max", Ordering::Greater)
 }
 
-pub fn min(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    outermost(m, given, "min", Ordering::Less)
+pub fn min(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    extremum(vm, args, "min", Ordering::Less)
 }
 
 /// Implements `min` and `max`. Ties go to the first item.
-fn outermost(m: &mut Machine<'_>, given: &Given, name: &str, better: Ordering) -> Checked<Val> {
-    let all = match &given.args[..] {
-        [all] => m.items(all)?,
-        several => several.to_vec(),
+fn extremum(
+    vm: &mut Vm<'_>,
+    args: &CallArgs,
+    name: &str,
+    preferred: Ordering,
+) -> RuntimeResult<Val> {
+    let items = match &args.positional[..] {
+        [items] => vm.items(items)?,
+        values => values.to_vec(),
     };
-    let mut all = keyed(m, all, given.named("key"))?.into_iter();
-    let Some(mut best) = all.next() else {
-        let default = given.named("default").cloned();
+    let mut items = with_keys(vm, items, args.keyword("key"))?.into_iter();
+    let Some(mut best) = items.next() else {
+        let default = args.keyword("default").cloned();
         return default.ok_or_else(|| say!("script.of_nothing", name = name));
     };
-    for it in all {
-        if m.order(&it.0, &best.0)? == better {
-            best = it;
+    for candidate in items {
+        if vm.compare_values(&candidate.0, &best.0)? == preferred {
+            best = candidate;
         }
     }
     Ok(best.1)
 }
 
-pub fn sorted(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = m.items(given.first())?;
-    let all = sort(m, all, given)?;
-    m.new_list(all)
+pub fn sorted(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = vm.items(args.first())?;
+    let items = sort(vm, items, args)?;
+    vm.new_list(items)
 }
 
 /// Performs a stable sort that honors the `key` and `reverse` keyword arguments.
-pub fn sort(m: &mut Machine<'_>, all: Vec<Val>, given: &Given) -> Checked<Vec<Val>> {
-    let down = given.named("reverse");
-    let down = down.is_some_and(|down| truth(&m.heap, down));
-    let mut all = keyed(m, all, given.named("key"))?;
-    if down {
-        all.reverse();
+pub fn sort(vm: &mut Vm<'_>, items: Vec<Val>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
+    let reverse = args.keyword("reverse");
+    let reverse = reverse.is_some_and(|reverse| is_truthy(&vm.heap, reverse));
+    let mut items = with_keys(vm, items, args.keyword("key"))?;
+    if reverse {
+        items.reverse();
     }
-    let mut all = merge_sort(m, all)?;
-    if down {
-        all.reverse();
+    let mut items = merge_sort(vm, items)?;
+    if reverse {
+        items.reverse();
     }
-    Ok(all.into_iter().map(|(_, val)| val).collect())
+    Ok(items.into_iter().map(|(_, val)| val).collect())
 }
 
 /// A stable merge sort. The standard library's sort cannot be used because comparisons can fail.
-fn merge_sort(m: &Machine<'_>, mut first: Vec<Keyed>) -> Checked<Vec<Keyed>> {
+fn merge_sort(vm: &Vm<'_>, mut first: Vec<Keyed>) -> RuntimeResult<Vec<Keyed>> {
     if first.len() < 2 {
         return Ok(first);
     }
     let second = first.split_off(first.len() / 2);
-    let mut first = merge_sort(m, first)?.into_iter().peekable();
-    let mut second = merge_sort(m, second)?.into_iter().peekable();
+    let mut first = merge_sort(vm, first)?.into_iter().peekable();
+    let mut second = merge_sort(vm, second)?.into_iter().peekable();
     let mut sorted = Vec::new();
     while let (Some((a, _)), Some((b, _))) = (first.peek(), second.peek()) {
-        let next = match m.order(b, a)? {
+        let next = match vm.compare_values(b, a)? {
             Ordering::Less => second.next(),
             _ => first.next(),
         };

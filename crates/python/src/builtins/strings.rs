@@ -2,115 +2,118 @@
 
 use quorate_core::say;
 
-use super::{Builtin, Given, row};
-use crate::value::{SIZE_MAX, Val, text};
-use crate::vm::{Checked, Machine};
+use super::{Builtin, CallArgs, builtin};
+use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
+use crate::vm::{RuntimeResult, Vm};
 
 pub const METHODS: &[Builtin] = &[
-    row("upper", 0, 0, &[], upper),
-    row("lower", 0, 0, &[], lower),
-    row("title", 0, 0, &[], title),
-    row("strip", 0, 0, &[], strip),
-    row("split", 0, 1, &[], split),
-    row("join", 1, 1, &[], join),
-    row("replace", 2, 2, &[], replace),
-    row("startswith", 1, 1, &[], startswith),
-    row("endswith", 1, 1, &[], endswith),
-    row("isdigit", 0, 0, &[], isdigit),
-    row("find", 1, 1, &[], find),
-    row("count", 1, 1, &[], count),
+    builtin("upper", 0, 0, &[], upper),
+    builtin("lower", 0, 0, &[], lower),
+    builtin("title", 0, 0, &[], title),
+    builtin("strip", 0, 0, &[], strip),
+    builtin("split", 0, 1, &[], split),
+    builtin("join", 1, 1, &[], join),
+    builtin("replace", 2, 2, &[], replace),
+    builtin("startswith", 1, 1, &[], startswith),
+    builtin("endswith", 1, 1, &[], endswith),
+    builtin("isdigit", 0, 0, &[], isdigit),
+    builtin("find", 1, 1, &[], find),
+    builtin("count", 1, 1, &[], count),
 ];
 
 /// Returns the contents of a string argument, or a type error.
-fn letters<'a>(m: &Machine<'_>, val: &'a Val) -> Checked<&'a str> {
+fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     match val {
-        Val::Text(text) => Ok(text),
-        _ => Err(say!("script.no_text", what = m.kind(val))),
+        Val::Str(text) => Ok(text),
+        _ => Err(say!("script.no_text", what = vm.type_name(val))),
     }
 }
 
-fn upper(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    m.new_text(&letters(m, given.first())?.to_uppercase())
+fn upper(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.new_str(&expect_str(vm, args.first())?.to_uppercase())
 }
 
-fn lower(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    m.new_text(&letters(m, given.first())?.to_lowercase())
+fn lower(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.new_str(&expect_str(vm, args.first())?.to_lowercase())
 }
 
-fn title(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
+fn title(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut title = String::new();
     let mut in_word = false;
-    for letter in letters(m, given.first())?.chars() {
+    for ch in expect_str(vm, args.first())?.chars() {
         match in_word {
-            true => title.extend(letter.to_lowercase()),
-            false => title.extend(letter.to_uppercase()),
+            true => title.extend(ch.to_lowercase()),
+            false => title.extend(ch.to_uppercase()),
         }
-        in_word = letter.is_alphabetic();
+        in_word = ch.is_alphabetic();
     }
-    m.new_text(&title)
+    vm.new_str(&title)
 }
 
-fn strip(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    m.new_text(letters(m, given.first())?.trim())
+fn strip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.new_str(expect_str(vm, args.first())?.trim())
 }
 
-fn split(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = letters(m, given.first())?;
-    let parts: Vec<Val> = match given.args.get(1) {
-        None => all.split_whitespace().map(text).collect(),
-        Some(between) => match letters(m, between)? {
+fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let string = expect_str(vm, args.first())?;
+    let parts: Vec<Val> = match args.positional.get(1) {
+        None => string.split_whitespace().map(str_value).collect(),
+        Some(separator) => match expect_str(vm, separator)? {
             "" => return Err(say!("script.empty_text")),
-            between => all.split(between).map(text).collect(),
+            separator => string.split(separator).map(str_value).collect(),
         },
     };
-    m.new_list(parts)
+    vm.new_list(parts)
 }
 
-fn join(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let between = letters(m, given.first())?;
+fn join(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let separator = expect_str(vm, args.first())?;
     let mut joined = String::new();
-    for (place, part) in m.items(given.second())?.iter().enumerate() {
-        joined.push_str(if place > 0 { between } else { "" });
-        joined.push_str(letters(m, part)?);
-        m.check_size(joined.len())?;
+    for (index, part) in vm.items(args.second())?.iter().enumerate() {
+        joined.push_str(if index > 0 { separator } else { "" });
+        joined.push_str(expect_str(vm, part)?);
+        vm.check_size(joined.len())?;
     }
-    m.new_text(&joined)
+    vm.new_str(&joined)
 }
 
-fn replace(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let (all, old) = (letters(m, given.first())?, letters(m, given.second())?);
-    let new = letters(m, &given.args[2])?;
-    let length = all.len() + all.matches(old).take(SIZE_MAX).count() * new.len();
-    m.check_size(length.saturating_sub(old.len()))?;
-    m.new_text(&all.replace(old, new))
+fn replace(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let (string, old) = (
+        expect_str(vm, args.first())?,
+        expect_str(vm, args.second())?,
+    );
+    let new = expect_str(vm, &args.positional[2])?;
+    let length = string.len() + string.matches(old).take(MAX_COLLECTION_LEN).count() * new.len();
+    vm.check_size(length.saturating_sub(old.len()))?;
+    vm.new_str(&string.replace(old, new))
 }
 
-fn startswith(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let with = letters(m, given.second())?;
-    Ok(Val::Bool(letters(m, given.first())?.starts_with(with)))
+fn startswith(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let prefix = expect_str(vm, args.second())?;
+    Ok(Val::Bool(expect_str(vm, args.first())?.starts_with(prefix)))
 }
 
-fn endswith(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let with = letters(m, given.second())?;
-    Ok(Val::Bool(letters(m, given.first())?.ends_with(with)))
+fn endswith(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let suffix = expect_str(vm, args.second())?;
+    Ok(Val::Bool(expect_str(vm, args.first())?.ends_with(suffix)))
 }
 
-fn isdigit(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = letters(m, given.first())?;
-    let is_digits = !all.is_empty() && all.chars().all(|it| it.is_ascii_digit());
+fn isdigit(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let string = expect_str(vm, args.first())?;
+    let is_digits = !string.is_empty() && string.chars().all(|ch| ch.is_ascii_digit());
     Ok(Val::Bool(is_digits))
 }
 
 /// Returns the character index of the first occurrence of a substring, or -1.
-fn find(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = letters(m, given.first())?;
-    let place = all.find(letters(m, given.second())?);
-    let before = place.map(|place| all[..place].chars().count() as i64);
-    Ok(Val::Int(before.unwrap_or(-1)))
+fn find(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let string = expect_str(vm, args.first())?;
+    let index = string.find(expect_str(vm, args.second())?);
+    let char_index = index.map(|index| string[..index].chars().count() as i64);
+    Ok(Val::Int(char_index.unwrap_or(-1)))
 }
 
-fn count(m: &mut Machine<'_>, given: &Given) -> Checked<Val> {
-    let all = letters(m, given.first())?;
-    let count = all.matches(letters(m, given.second())?).count();
+fn count(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let string = expect_str(vm, args.first())?;
+    let count = string.matches(expect_str(vm, args.second())?).count();
     Ok(Val::Int(count as i64))
 }

@@ -1,78 +1,81 @@
 //! The bytecode builder for a single function.
 
-use crate::ast::{At, Name};
-use crate::bytecode::{Code, Op};
+use crate::ast::{SourceOffset, Symbol};
+use crate::bytecode::{CodeObject, Instruction};
 
 #[derive(Default)]
-pub struct Body {
-    pub code: Code,
+pub struct CodeBuilder {
+    pub code: CodeObject,
     /// The variables in scope and their slots. Later entries shadow earlier ones.
-    pub names: Vec<(String, u16)>,
+    pub locals: Vec<(String, u16)>,
     /// The enclosing loops, innermost last.
-    pub loops: Vec<Loop>,
+    pub loops: Vec<LoopContext>,
     /// Whether this is the top-level code, whose variables are global.
     pub is_module: bool,
 }
 
-pub struct Loop {
+pub struct LoopContext {
     /// The target of `continue`.
     pub head: u32,
     /// The `break` jumps that have to be patched to point past the loop.
-    pub exits: Vec<usize>,
+    pub break_jumps: Vec<usize>,
     /// The number of values that the loop keeps on the stack, which `break` has to pop.
-    pub keeps: u16,
+    pub stack_size: u16,
 }
 
-impl Body {
-    pub fn add(&mut self, at: At, op: Op) {
+impl CodeBuilder {
+    pub fn emit(&mut self, offset: SourceOffset, op: Instruction) {
         self.code.ops.push(op);
-        self.code.ats.push(at);
+        self.code.offsets.push(offset);
     }
 
-    /// Emits a forward jump and returns its index, to be passed to [`Body::land`].
-    pub fn jump(&mut self, at: At, op: Op) -> usize {
-        self.add(at, op);
+    /// Emits a forward jump and returns its index, to be passed to [`CodeBuilder::patch_jump`].
+    pub fn emit_jump(&mut self, offset: SourceOffset, op: Instruction) -> usize {
+        self.emit(offset, op);
         self.code.ops.len() - 1
     }
 
     /// Returns the index of the next instruction to be emitted.
-    pub fn here(&self) -> u32 {
+    pub fn next_pc(&self) -> u32 {
         self.code.ops.len() as u32
     }
 
     /// Points an earlier jump at the next instruction to be emitted.
-    pub fn land(&mut self, jump: usize) {
-        let here = self.here();
+    pub fn patch_jump(&mut self, jump: usize) {
+        let next_pc = self.next_pc();
         match &mut self.code.ops[jump] {
-            Op::Jump(to) | Op::JumpIfNot(to) | Op::Next(to) | Op::JumpOrPop { to, .. } => {
-                *to = here;
+            Instruction::Jump(target)
+            | Instruction::JumpIfFalse(target)
+            | Instruction::NextItem(target)
+            | Instruction::JumpOrPop { target, .. } => {
+                *target = next_pc;
             }
             other => unreachable!("{other:?} is not a jump"),
         }
     }
 
-    pub fn add_slot(&mut self, name: Option<Name>) -> u16 {
+    pub fn add_slot(&mut self, name: Option<Symbol>) -> u16 {
         self.code.slots.push(name);
         self.code.slots.len() as u16 - 1
     }
 
-    pub fn add_name(&mut self, name: &str, word: Name) {
-        let slot = self.add_slot(Some(word));
-        self.names.push((name.to_owned(), slot));
+    pub fn add_local(&mut self, name: &str, symbol: Symbol) {
+        let slot = self.add_slot(Some(symbol));
+        self.locals.push((name.to_owned(), slot));
     }
 
-    pub fn find(&self, name: &str) -> Option<u16> {
-        let (_, slot) = self.names.iter().rev().find(|(known, _)| known == name)?;
+    pub fn find_local(&self, name: &str) -> Option<u16> {
+        let (_, slot) = self.locals.iter().rev().find(|(local, _)| local == name)?;
         Some(*slot)
     }
 
     /// Appends an implicit `return None` and returns the function. Constant 0 is always `None`.
-    pub fn finish(mut self, name: Name, at: At) -> Code {
-        let last = self.code.ats.last().copied().unwrap_or(at);
-        self.add(last, Op::Constant(0));
-        self.add(last, Op::Return);
+    pub fn finish(mut self, name: Symbol, offset: SourceOffset) -> CodeObject {
+        let last_offset = self.code.offsets.last().copied().unwrap_or(offset);
+        self.emit(last_offset, Instruction::LoadConst(0));
+        self.emit(last_offset, Instruction::Return);
         self.code.name = Some(name);
-        self.code.at = at;
+        self.code.offset = offset;
         self.code
     }
 }

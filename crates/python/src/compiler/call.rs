@@ -3,77 +3,89 @@
 use quorate_core::say;
 
 use super::Compiler;
-use super::suggest::with_guess;
-use crate::ast::{At, Call, Expr, ExprKind, Name, Read, wrong};
-use crate::bytecode::Op;
-use crate::quorum_inference::Names;
+use super::suggest::with_suggestion;
+use crate::ast::{Call, CompileResult, Expr, ExprKind, SourceOffset, Symbol, compile_error};
+use crate::bytecode::Instruction;
+use crate::quorum_inference::NameScope;
 
 impl Compiler {
-    pub(super) fn call(&mut self, at: At, call: &Call) -> Read<()> {
+    pub(super) fn compile_call(&mut self, offset: SourceOffset, call: &Call) -> CompileResult<()> {
         match &call.function.kind {
-            ExprKind::Name(name) if !self.is_taken(name) => match (name.as_str(), &call.args[..]) {
-                ("any" | "all", [of]) => return self.first(at, name == "any", of),
-                ("sleep", [time]) if call.named.is_empty() => {
-                    self.expression(time)?;
-                    self.body.add(at, Op::Sleep);
-                    return Ok(());
+            ExprKind::Identifier(name) if !self.is_user_defined(name) => {
+                match (name.as_str(), &call.args[..]) {
+                    ("any" | "all", [receiver]) => {
+                        return self.compile_any_or_all(offset, name == "any", receiver);
+                    }
+                    ("sleep", [time]) if call.keyword_args.is_empty() => {
+                        self.compile_expr(time)?;
+                        self.builder.emit(offset, Instruction::Sleep);
+                        return Ok(());
+                    }
+                    ("sleep", _) => return compile_error(offset, say!("script.sleep")),
+                    _ => {}
                 }
-                ("sleep", _) => return wrong(at, say!("script.sleep")),
-                _ => {}
-            },
-            ExprKind::Attribute(of, method) if self.is_method(method) || !self.is_own(method) => {
-                self.expression(of)?;
-                let (args, names) = self.arguments(call)?;
-                let name = self.method(call.function.at, method)?;
-                self.body
-                    .add(call.function.at, Op::Method(name, args, names));
+            }
+            ExprKind::Attribute(receiver, method)
+                if self.is_method(method) || !self.is_attribute(method) =>
+            {
+                self.compile_expr(receiver)?;
+                let (args, keywords) = self.compile_arguments(call)?;
+                let name = self.resolve_method(call.function.offset, method)?;
+                self.builder.emit(
+                    call.function.offset,
+                    Instruction::CallMethod(name, args, keywords),
+                );
                 if self.is_method(method) {
-                    self.body.add(at, Op::Await);
+                    self.builder.emit(offset, Instruction::Await);
                 }
                 return Ok(());
             }
             _ => {}
         }
-        self.expression(&call.function)?;
-        let (args, names) = self.arguments(call)?;
-        self.body.add(at, Op::Call(args, names));
+        self.compile_expr(&call.function)?;
+        let (args, keywords) = self.compile_arguments(call)?;
+        self.builder.emit(offset, Instruction::Call(args, keywords));
         Ok(())
     }
 
     /// Returns whether `name` is a data attribute, which may hold a function.
-    fn is_own(&self, name: &str) -> bool {
-        self.attributes.iter().any(|it| it == name)
+    fn is_attribute(&self, name: &str) -> bool {
+        self.attributes.iter().any(|existing| existing == name)
     }
 
     /// Compiles the arguments. Returns their count and the index of the call's keyword list.
-    pub(super) fn arguments(&mut self, call: &Call) -> Read<(u16, u16)> {
-        let named = call.named.iter().map(|(_, value)| value);
-        for arg in call.args.iter().chain(named) {
-            self.expression(arg)?;
+    pub(super) fn compile_arguments(&mut self, call: &Call) -> CompileResult<(u16, u16)> {
+        let keyword_values = call.keyword_args.iter().map(|(_, value)| value);
+        for arg in call.args.iter().chain(keyword_values) {
+            self.compile_expr(arg)?;
         }
-        let names = call.named.iter().map(|(name, _)| self.word(name));
-        let names: Vec<Name> = names.collect();
+        let names = call.keyword_args.iter().map(|(name, _)| self.intern(name));
+        let names: Vec<Symbol> = names.collect();
         let keywords = &mut self.program.keywords;
-        let known = keywords.iter().position(|it| *it == names);
-        let place = known.unwrap_or_else(|| {
+        let existing = keywords.iter().position(|existing| *existing == names);
+        let index = existing.unwrap_or_else(|| {
             keywords.push(names);
             keywords.len() - 1
         });
-        let count = call.args.len() + call.named.len();
-        Ok((count as u16, place as u16))
+        let count = call.args.len() + call.keyword_args.len();
+        Ok((count as u16, index as u16))
     }
 
     /// Interns a method name, or returns an error if no such method exists.
-    pub(super) fn method(&mut self, at: At, name: &str) -> Read<Name> {
-        if self.methods().any(|known| known == name) {
-            return Ok(self.word(name));
+    pub(super) fn resolve_method(
+        &mut self,
+        offset: SourceOffset,
+        name: &str,
+    ) -> CompileResult<Symbol> {
+        if self.method_names().any(|existing| existing == name) {
+            return Ok(self.intern(name));
         }
-        let why = match name {
+        let message = match name {
             "format" => say!("script.use_f_string"),
             "randint" => say!("script.use_random"),
             _ => say!("script.no_method", name = name),
         };
-        wrong(at, with_guess(why, name, self.methods()))
+        compile_error(offset, with_suggestion(message, name, self.method_names()))
     }
 
     /// Matches a call to the built-in `ask(…)`.
@@ -81,14 +93,14 @@ impl Compiler {
         let ExprKind::Call(call) = &expr.kind else {
             return false;
         };
-        matches!(&call.function.kind, ExprKind::Name(name) if name == "ask" && !self.is_taken(name))
+        matches!(&call.function.kind, ExprKind::Identifier(name) if name == "ask" && !self.is_user_defined(name))
     }
 
     /// Matches `ask(…).method(…)`.
-    pub(super) fn is_asking(&self, expr: &Expr) -> bool {
+    pub(super) fn is_ask_call(&self, expr: &Expr) -> bool {
         let ExprKind::Call(call) = &expr.kind else {
             return false;
         };
-        matches!(&call.function.kind, ExprKind::Attribute(of, _) if self.is_ask(of))
+        matches!(&call.function.kind, ExprKind::Attribute(receiver, _) if self.is_ask(receiver))
     }
 }

@@ -1,134 +1,168 @@
 //! Compiles comprehensions, generator expressions, `any` and `all` to inline loops.
 
 use super::Compiler;
-use crate::ast::{At, Clause, Collect, Comprehension, Expr, ExprKind, Read};
-use crate::bytecode::Op;
-use crate::quorum_inference::{Counts, Enough, Looked};
+use crate::ast::{
+    CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, SourceOffset,
+};
+use crate::bytecode::Instruction;
+use crate::quorum_inference::{InferredQuorum, LoopInfo, ReplyFilter};
 use crate::value::Val;
 
 impl Compiler {
     /// Compiles a list, set or dict comprehension. A generator expression is evaluated eagerly as a
     /// list.
-    pub(super) fn comprehension(&mut self, at: At, made: &Comprehension) -> Read<()> {
-        let empty = match made.into {
-            Collect::List | Collect::Generator => Op::List(0),
-            Collect::Set => Op::Set(0),
-            Collect::Dict => Op::Dict(0),
+    pub(super) fn compile_comprehension(
+        &mut self,
+        offset: SourceOffset,
+        comprehension: &Comprehension,
+    ) -> CompileResult<()> {
+        let empty = match comprehension.kind {
+            ComprehensionKind::List | ComprehensionKind::Generator => Instruction::BuildList(0),
+            ComprehensionKind::Set => Instruction::BuildSet(0),
+            ComprehensionKind::Dict => Instruction::BuildDict(0),
         };
-        self.body.add(at, empty);
+        self.builder.emit(offset, empty);
         // Each loop keeps two values on the stack, above the collection being built.
-        let below = 2 * made.clauses.len() as u16;
-        self.loops(&made.clauses, &Enough::All, &mut |compiler| {
-            compiler.expression(&made.item)?;
-            let add = match &made.value {
-                Some(value) => {
-                    compiler.expression(value)?;
-                    Op::AppendPair(below)
-                }
-                None => Op::Append(below),
-            };
-            compiler.body.add(at, add);
-            Ok(())
-        })
+        let depth = 2 * comprehension.clauses.len() as u16;
+        self.compile_clauses(
+            &comprehension.clauses,
+            &InferredQuorum::All,
+            &mut |compiler| {
+                compiler.compile_expr(&comprehension.element)?;
+                let append_op = match &comprehension.value {
+                    Some(value) => {
+                        compiler.compile_expr(value)?;
+                        Instruction::InsertPair(depth)
+                    }
+                    None => Instruction::Append(depth),
+                };
+                compiler.builder.emit(offset, append_op);
+                Ok(())
+            },
+        )
     }
 
     /// Compiles `any(…)` or `all(…)` so that it short-circuits without waiting for further replies.
-    pub(super) fn first(&mut self, at: At, is_any: bool, of: &Expr) -> Read<()> {
-        let whole;
-        let made = match &of.kind {
-            ExprKind::Comprehension(made) if made.into == Collect::Generator => &**made,
+    pub(super) fn compile_any_or_all(
+        &mut self,
+        offset: SourceOffset,
+        is_any: bool,
+        iterable: &Expr,
+    ) -> CompileResult<()> {
+        let identity;
+        let comprehension = match &iterable.kind {
+            ExprKind::Comprehension(comprehension)
+                if comprehension.kind == ComprehensionKind::Generator =>
+            {
+                &**comprehension
+            }
             _ => {
-                whole = each_of(of);
-                &whole
+                identity = identity_generator(iterable);
+                &identity
             }
         };
-        let enough = if is_any { Enough::One } else { Enough::All };
-        let mut known = Vec::new();
-        self.loops(&made.clauses, &enough, &mut |compiler| {
-            compiler.expression(&made.item)?;
-            let body = &mut compiler.body;
+        let quorum = if is_any {
+            InferredQuorum::First
+        } else {
+            InferredQuorum::All
+        };
+        let mut exit_jumps = Vec::new();
+        self.compile_clauses(&comprehension.clauses, &quorum, &mut |compiler| {
+            compiler.compile_expr(&comprehension.element)?;
+            let body = &mut compiler.builder;
             if is_any {
-                body.add(at, Op::Not);
+                body.emit(offset, Instruction::Not);
             }
-            let is_found = body.jump(at, Op::JumpIfNot(0));
-            let next = body.jump(at, Op::Jump(0));
-            body.land(is_found);
-            body.add(at, Op::Pop(2 * made.clauses.len() as u16));
-            compiler.push(at, &Val::Bool(is_any));
-            known.push(compiler.body.jump(at, Op::Jump(0)));
-            compiler.body.land(next);
+            let decided_jump = body.emit_jump(offset, Instruction::JumpIfFalse(0));
+            let next = body.emit_jump(offset, Instruction::Jump(0));
+            body.patch_jump(decided_jump);
+            body.emit(
+                offset,
+                Instruction::Pop(2 * comprehension.clauses.len() as u16),
+            );
+            compiler.emit_constant(offset, &Val::Bool(is_any));
+            exit_jumps.push(compiler.builder.emit_jump(offset, Instruction::Jump(0)));
+            compiler.builder.patch_jump(next);
             Ok(())
         })?;
-        self.push(at, &Val::Bool(!is_any));
-        known.into_iter().for_each(|jump| self.body.land(jump));
+        self.emit_constant(offset, &Val::Bool(!is_any));
+        exit_jumps
+            .into_iter()
+            .for_each(|jump| self.builder.patch_jump(jump));
         Ok(())
     }
 
-    /// Compiles one nested loop per clause, and calls `inner` to emit the innermost body.
-    fn loops(
+    /// Compiles one nested loop per clause, and calls `emit_body` to emit the innermost body.
+    fn compile_clauses(
         &mut self,
-        clauses: &[Clause],
-        enough: &Enough,
-        inner: &mut dyn FnMut(&mut Compiler) -> Read<()>,
-    ) -> Read<()> {
+        clauses: &[ForClause],
+        quorum: &InferredQuorum,
+        emit_body: &mut dyn FnMut(&mut Compiler) -> CompileResult<()>,
+    ) -> CompileResult<()> {
         let Some((clause, rest)) = clauses.split_first() else {
-            return inner(self);
+            return emit_body(self);
         };
-        let next = self.begin_loop(&clause.from, enough)?;
-        let names = self.body.names.len();
-        self.add_inner(&clause.target);
-        self.assign(&clause.target)?;
+        let next = self.begin_loop(&clause.iterable, quorum)?;
+        let outer_local_count = self.builder.locals.len();
+        self.add_comprehension_locals(&clause.target);
+        self.compile_store(&clause.target)?;
         for condition in &clause.conditions {
-            self.expression(condition)?;
-            self.body.add(condition.at, Op::Not);
-            let holds = self.body.jump(condition.at, Op::JumpIfNot(0));
-            self.body.add(condition.at, Op::Jump(next as u32));
-            self.body.land(holds);
+            self.compile_expr(condition)?;
+            self.builder.emit(condition.offset, Instruction::Not);
+            let pass_jump = self
+                .builder
+                .emit_jump(condition.offset, Instruction::JumpIfFalse(0));
+            self.builder
+                .emit(condition.offset, Instruction::Jump(next as u32));
+            self.builder.patch_jump(pass_jump);
         }
-        self.loops(rest, enough, inner)?;
-        self.body.names.truncate(names);
-        self.end_loop(clause.from.at, next);
+        self.compile_clauses(rest, quorum, emit_body)?;
+        self.builder.locals.truncate(outer_local_count);
+        self.end_loop(clause.iterable.offset, next);
         Ok(())
     }
 
     /// Emits a loop header, which pushes the next item on each iteration, and returns its index.
-    fn begin_loop(&mut self, from: &Expr, enough: &Enough) -> Read<usize> {
-        self.expression(from)?;
-        let taken = self.is_asking(from);
-        self.body.add(from.at, Op::Iterate { taken });
-        let head = self.body.here();
-        self.body.code.looked.push(Looked {
-            at: head,
-            enough: Some(enough.clone()),
-            counts: match enough {
-                Enough::One => Counts::True,
-                _ => Counts::NoRefusal,
+    fn begin_loop(&mut self, iterable: &Expr, quorum: &InferredQuorum) -> CompileResult<usize> {
+        self.compile_expr(iterable)?;
+        let consume = self.is_ask_call(iterable);
+        self.builder
+            .emit(iterable.offset, Instruction::StartLoop { consume });
+        let head = self.builder.next_pc();
+        self.builder.code.loops.push(LoopInfo {
+            pc: head,
+            quorum: Some(quorum.clone()),
+            filter: match quorum {
+                InferredQuorum::First => ReplyFilter::True,
+                _ => ReplyFilter::TruthyOrNone,
             },
         });
-        Ok(self.body.jump(from.at, Op::Next(0)))
+        Ok(self
+            .builder
+            .emit_jump(iterable.offset, Instruction::NextItem(0)))
     }
 
-    fn end_loop(&mut self, at: At, next: usize) {
-        self.body.add(at, Op::Jump(next as u32));
-        self.body.land(next);
+    fn end_loop(&mut self, offset: SourceOffset, next: usize) {
+        self.builder.emit(offset, Instruction::Jump(next as u32));
+        self.builder.patch_jump(next);
     }
 }
 
 /// Builds the generator `x for x in iterable`. The variable's name is empty, so it cannot collide
 /// with a user's.
-fn each_of(of: &Expr) -> Comprehension {
-    let at = of.at;
-    let it = Expr {
-        at,
-        kind: ExprKind::Name(String::new()),
+fn identity_generator(iterable: &Expr) -> Comprehension {
+    let offset = iterable.offset;
+    let variable = Expr {
+        offset,
+        kind: ExprKind::Identifier(String::new()),
     };
     Comprehension {
-        into: Collect::Generator,
-        item: it.clone(),
+        kind: ComprehensionKind::Generator,
+        element: variable.clone(),
         value: None,
-        clauses: vec![Clause {
-            target: it,
-            from: of.clone(),
+        clauses: vec![ForClause {
+            target: variable,
+            iterable: iterable.clone(),
             conditions: Vec::new(),
         }],
     }

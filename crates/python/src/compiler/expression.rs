@@ -3,240 +3,304 @@
 use quorate_core::say;
 
 use super::Compiler;
-use super::body::Body;
-use super::names::names_used;
-use super::suggest::with_guess;
-use crate::ast::{At, Comparison, Expr, ExprKind, Read, wrong};
-use crate::builtins::{self, Function};
-use crate::bytecode::Op;
-use crate::value::{Val, text};
+use super::body::CodeBuilder;
+use super::names::collect_names;
+use super::suggest::with_suggestion;
+use crate::ast::{CompareOp, CompileResult, Expr, ExprKind, SourceOffset, compile_error};
+use crate::builtins::{self, BuiltinId};
+use crate::bytecode::Instruction;
+use crate::value::{Val, str_value};
 
 /// Built-in variables and the instructions that load them.
-const VALUES: [(&str, Op); 3] = [
-    ("nodes", Op::Nodes),
-    ("others", Op::Others),
-    ("majority", Op::Majority),
+const BUILTIN_VARIABLES: [(&str, Instruction); 3] = [
+    ("nodes", Instruction::LoadNodes),
+    ("others", Instruction::LoadOthers),
+    ("majority", Instruction::LoadMajority),
 ];
 
 impl Compiler {
     /// Emits code that pushes the value of `expr`.
-    pub(super) fn expression(&mut self, expr: &Expr) -> Read<()> {
-        let at = expr.at;
+    pub(super) fn compile_expr(&mut self, expr: &Expr) -> CompileResult<()> {
+        let offset = expr.offset;
         match &expr.kind {
-            ExprKind::Value(value) => self.push(at, value),
-            ExprKind::Name(name) => self.load(at, name)?,
-            ExprKind::Format(parts) => self.format(at, parts)?,
-            ExprKind::List(all) => self.several(at, all, Op::List)?,
-            ExprKind::Tuple(all) => {
-                let is_value =
-                    |it: &Expr| matches!(&it.kind, ExprKind::Name(name) if *name == self.value);
-                if let (Some(place), None) = (all.iter().position(is_value), self.program.value_at)
-                {
-                    self.program.value_at = Some((all.len(), place));
-                }
-                self.several(at, all, Op::Tuple)?;
+            ExprKind::Literal(value) => self.emit_constant(offset, value),
+            ExprKind::Identifier(name) => self.compile_name(offset, name)?,
+            ExprKind::FString(parts) => self.compile_f_string(offset, parts)?,
+            ExprKind::List(items) => {
+                self.compile_collection(offset, items, Instruction::BuildList)?
             }
-            ExprKind::Set(all) => self.several(at, all, Op::Set)?,
+            ExprKind::Tuple(items) => {
+                let is_value_param = |item: &Expr| matches!(&item.kind, ExprKind::Identifier(name) if *name == self.value_param);
+                if let (Some(index), None) = (
+                    items.iter().position(is_value_param),
+                    self.program.value_position,
+                ) {
+                    self.program.value_position = Some((items.len(), index));
+                }
+                self.compile_collection(offset, items, Instruction::BuildTuple)?;
+            }
+            ExprKind::Set(items) => {
+                self.compile_collection(offset, items, Instruction::BuildSet)?
+            }
             ExprKind::Dict(pairs) => {
                 for (key, value) in pairs {
-                    self.expression(key)?;
-                    self.expression(value)?;
+                    self.compile_expr(key)?;
+                    self.compile_expr(value)?;
                 }
-                self.body.add(at, Op::Dict(pairs.len() as u16));
+                self.builder
+                    .emit(offset, Instruction::BuildDict(pairs.len() as u16));
             }
-            ExprKind::Not(of) => self.one(at, of, Op::Not)?,
-            ExprKind::Negative(of) => self.one(at, of, Op::Negative)?,
-            ExprKind::Calculate(first, rest) => {
-                self.expression(first)?;
-                for (at, operator, next) in rest {
-                    self.one(*at, next, Op::Calculate(*operator))?;
+            ExprKind::Not(operand) => self.compile_then_emit(offset, operand, Instruction::Not)?,
+            ExprKind::Negate(operand) => {
+                self.compile_then_emit(offset, operand, Instruction::Negate)?
+            }
+            ExprKind::Binary(first, rest) => {
+                self.compile_expr(first)?;
+                for (offset, operator, next) in rest {
+                    self.compile_then_emit(*offset, next, Instruction::Binary(*operator))?;
                 }
             }
-            ExprKind::Compare(first, rest) => self.compare(first, rest)?,
-            ExprKind::And(parts) => self.first_that(false, parts)?,
-            ExprKind::Or(parts) => self.first_that(true, parts)?,
-            ExprKind::If { condition, yes, no } => {
-                self.expression(condition)?;
-                let otherwise = self.body.jump(at, Op::JumpIfNot(0));
-                self.expression(yes)?;
-                let end = self.body.jump(at, Op::Jump(0));
-                self.body.land(otherwise);
-                self.expression(no)?;
-                self.body.land(end);
+            ExprKind::Compare(first, rest) => self.compile_comparison(first, rest)?,
+            ExprKind::And(parts) => self.compile_short_circuit(false, parts)?,
+            ExprKind::Or(parts) => self.compile_short_circuit(true, parts)?,
+            ExprKind::Conditional {
+                condition,
+                if_true,
+                if_false,
+            } => {
+                self.compile_expr(condition)?;
+                let else_jump = self.builder.emit_jump(offset, Instruction::JumpIfFalse(0));
+                self.compile_expr(if_true)?;
+                let end = self.builder.emit_jump(offset, Instruction::Jump(0));
+                self.builder.patch_jump(else_jump);
+                self.compile_expr(if_false)?;
+                self.builder.patch_jump(end);
             }
-            ExprKind::Attribute(of, name) => self.attribute(at, of, name)?,
-            ExprKind::Index(of, index) => {
-                self.expression(of)?;
-                self.one(at, index, Op::Index)?;
+            ExprKind::Attribute(operand, name) => self.compile_attribute(offset, operand, name)?,
+            ExprKind::Subscript(operand, index) => {
+                self.compile_expr(operand)?;
+                self.compile_then_emit(offset, index, Instruction::GetIndex)?;
             }
-            ExprKind::Slice(of, parts) => {
-                self.expression(of)?;
+            ExprKind::Slice(operand, parts) => {
+                self.compile_expr(operand)?;
                 for part in parts {
                     match part {
-                        Some(part) => self.expression(part)?,
-                        None => self.push(at, &Val::None),
+                        Some(part) => self.compile_expr(part)?,
+                        None => self.emit_constant(offset, &Val::None),
                     }
                 }
-                self.body.add(at, Op::Slice);
+                self.builder.emit(offset, Instruction::Slice);
             }
-            ExprKind::Call(call) => self.call(at, call)?,
-            ExprKind::Lambda(takes, body) => self.lambda(at, takes, body)?,
-            ExprKind::Comprehension(made) => self.comprehension(at, made)?,
+            ExprKind::Call(call) => self.compile_call(offset, call)?,
+            ExprKind::Lambda(params, body) => self.compile_lambda(offset, params, body)?,
+            ExprKind::Comprehension(comprehension) => {
+                self.compile_comprehension(offset, comprehension)?
+            }
         }
         Ok(())
     }
 
-    pub(super) fn push(&mut self, at: At, value: &Val) {
-        let place = self.constant(value);
-        self.body.add(at, Op::Constant(place));
+    pub(super) fn emit_constant(&mut self, offset: SourceOffset, value: &Val) {
+        let index = self.add_constant(value);
+        self.builder.emit(offset, Instruction::LoadConst(index));
     }
 
     /// Compiles `of`, then emits `op`.
-    fn one(&mut self, at: At, of: &Expr, op: Op) -> Read<()> {
-        self.expression(of)?;
-        self.body.add(at, op);
+    fn compile_then_emit(
+        &mut self,
+        offset: SourceOffset,
+        operand: &Expr,
+        op: Instruction,
+    ) -> CompileResult<()> {
+        self.compile_expr(operand)?;
+        self.builder.emit(offset, op);
         Ok(())
     }
 
-    fn several(&mut self, at: At, all: &[Expr], op: fn(u16) -> Op) -> Read<()> {
-        all.iter().try_for_each(|it| self.expression(it))?;
-        self.body.add(at, op(all.len() as u16));
+    fn compile_collection(
+        &mut self,
+        offset: SourceOffset,
+        items: &[Expr],
+        op: fn(u16) -> Instruction,
+    ) -> CompileResult<()> {
+        items.iter().try_for_each(|item| self.compile_expr(item))?;
+        self.builder.emit(offset, op(items.len() as u16));
         Ok(())
     }
 
-    fn format(&mut self, at: At, parts: &[(Expr, String)]) -> Read<()> {
-        for (part, format) in parts {
-            self.expression(part)?;
-            if !format.is_empty() {
-                let format = self.constant(&text(format));
-                self.body.add(part.at, Op::Format(format));
+    fn compile_f_string(
+        &mut self,
+        offset: SourceOffset,
+        parts: &[(Expr, String)],
+    ) -> CompileResult<()> {
+        for (part, spec) in parts {
+            self.compile_expr(part)?;
+            if !spec.is_empty() {
+                let spec = self.add_constant(&str_value(spec));
+                self.builder.emit(part.offset, Instruction::Format(spec));
             }
         }
-        self.body.add(at, Op::Join(parts.len() as u16));
+        self.builder
+            .emit(offset, Instruction::Concat(parts.len() as u16));
         Ok(())
     }
 
-    /// Compiles `and` (if `if_is` is false) or `or` (if true), with short-circuit evaluation.
-    fn first_that(&mut self, if_is: bool, parts: &[Expr]) -> Read<()> {
-        let mut ends = Vec::new();
-        for (place, part) in parts.iter().enumerate() {
-            self.expression(part)?;
-            if place + 1 < parts.len() {
-                let jump = Op::JumpOrPop { if_is, to: 0 };
-                ends.push(self.body.jump(part.at, jump));
+    /// Compiles `and` (if `jump_if` is false) or `or` (if true), with short-circuit evaluation.
+    fn compile_short_circuit(&mut self, jump_if: bool, parts: &[Expr]) -> CompileResult<()> {
+        let mut end_jumps = Vec::new();
+        for (index, part) in parts.iter().enumerate() {
+            self.compile_expr(part)?;
+            if index + 1 < parts.len() {
+                let jump = Instruction::JumpOrPop { jump_if, target: 0 };
+                end_jumps.push(self.builder.emit_jump(part.offset, jump));
             }
         }
-        ends.into_iter().for_each(|end| self.body.land(end));
+        end_jumps
+            .into_iter()
+            .for_each(|end| self.builder.patch_jump(end));
         Ok(())
     }
 
     /// Compiles a comparison chain such as `a < b <= c`. Each middle operand is evaluated once and
     /// kept in a temporary slot.
-    fn compare(&mut self, first: &Expr, rest: &[(Comparison, Expr)]) -> Read<()> {
-        self.expression(first)?;
-        let mut ends = Vec::new();
-        for (place, (comparison, next)) in rest.iter().enumerate() {
-            self.expression(next)?;
-            if place + 1 == rest.len() {
-                self.body.add(next.at, Op::Compare(*comparison));
+    fn compile_comparison(
+        &mut self,
+        first: &Expr,
+        rest: &[(CompareOp, Expr)],
+    ) -> CompileResult<()> {
+        self.compile_expr(first)?;
+        let mut end_jumps = Vec::new();
+        for (index, (comparison, next)) in rest.iter().enumerate() {
+            self.compile_expr(next)?;
+            if index + 1 == rest.len() {
+                self.builder
+                    .emit(next.offset, Instruction::Compare(*comparison));
                 break;
             }
-            let middle = self.body.add_slot(None);
-            self.body.add(next.at, Op::Copy(1));
-            self.body.add(next.at, Op::Store(middle));
-            self.body.add(next.at, Op::Compare(*comparison));
-            let if_is = false;
-            ends.push(self.body.jump(next.at, Op::JumpOrPop { if_is, to: 0 }));
-            self.body.add(next.at, Op::Load(middle));
+            let middle = self.builder.add_slot(None);
+            self.builder.emit(next.offset, Instruction::Duplicate(1));
+            self.builder.emit(next.offset, Instruction::Store(middle));
+            self.builder
+                .emit(next.offset, Instruction::Compare(*comparison));
+            let jump_if = false;
+            end_jumps.push(
+                self.builder
+                    .emit_jump(next.offset, Instruction::JumpOrPop { jump_if, target: 0 }),
+            );
+            self.builder.emit(next.offset, Instruction::Load(middle));
         }
-        ends.into_iter().for_each(|end| self.body.land(end));
+        end_jumps
+            .into_iter()
+            .for_each(|end| self.builder.patch_jump(end));
         Ok(())
     }
 
-    fn attribute(&mut self, at: At, of: &Expr, name: &str) -> Read<()> {
-        let is_self = matches!(&of.kind, ExprKind::Name(of) if of == "self");
-        let is_known = self.attributes.iter().any(|it| it == name) || self.is_method(name);
+    fn compile_attribute(
+        &mut self,
+        offset: SourceOffset,
+        object: &Expr,
+        name: &str,
+    ) -> CompileResult<()> {
+        let is_self = matches!(&object.kind, ExprKind::Identifier(object) if object == "self");
+        let is_known = self.attributes.iter().any(|item| item == name) || self.is_method(name);
         if is_self && !is_known {
             let attributes = self.attributes.iter().map(String::as_str);
-            let known = attributes.chain(self.methods());
-            if VALUES.iter().any(|(value, _)| *value == name) {
-                return wrong(at, say!("script.without_self", name = name));
+            let candidates = attributes.chain(self.method_names());
+            if BUILTIN_VARIABLES.iter().any(|(value, _)| *value == name) {
+                return compile_error(offset, say!("script.without_self", name = name));
             }
-            let why = say!("script.never_set", name = name);
-            return wrong(at, with_guess(why, name, known));
+            let message = say!("script.never_set", name = name);
+            return compile_error(offset, with_suggestion(message, name, candidates));
         }
-        self.expression(of)?;
-        let name = self.word(name);
-        self.body.add(at, Op::Attribute(name));
+        self.compile_expr(object)?;
+        let name = self.intern(name);
+        self.builder.emit(offset, Instruction::GetAttribute(name));
         Ok(())
     }
 
-    fn load(&mut self, at: At, name: &str) -> Read<()> {
-        let op = if let Some(slot) = self.body.find(name) {
-            Op::Load(slot)
-        } else if let Some(place) = self.global(name) {
-            Op::LoadGlobal(place)
-        } else if let Some((_, code)) = self.functions.iter().find(|(known, _)| known == name) {
-            let function = Val::Func(*code);
-            Op::Constant(self.constant(&function))
-        } else if let Some((_, op)) = VALUES.iter().find(|(known, _)| *known == name) {
+    fn compile_name(&mut self, offset: SourceOffset, name: &str) -> CompileResult<()> {
+        let op = if let Some(slot) = self.builder.find_local(name) {
+            Instruction::Load(slot)
+        } else if let Some(index) = self.global_index(name) {
+            Instruction::LoadGlobal(index)
+        } else if let Some((_, code)) = self
+            .functions
+            .iter()
+            .find(|(candidate, _)| candidate == name)
+        {
+            let function = Val::Function(*code);
+            Instruction::LoadConst(self.add_constant(&function))
+        } else if let Some((_, op)) = BUILTIN_VARIABLES
+            .iter()
+            .find(|(candidate, _)| *candidate == name)
+        {
             *op
         } else if name == "busy" {
-            Op::Constant(self.constant(&Val::Busy))
+            Instruction::LoadConst(self.add_constant(&Val::Busy))
         } else if name == "sleep" {
-            return wrong(at, say!("script.sleep"));
-        } else if let Some(function) = Function::named(name) {
-            Op::Constant(self.constant(&Val::Native(function)))
+            return compile_error(offset, say!("script.sleep"));
+        } else if let Some(function) = BuiltinId::from_name(name) {
+            Instruction::LoadConst(self.add_constant(&Val::Builtin(function)))
         } else {
-            return self.unknown(at, name);
+            return self.undefined_name_error(offset, name);
         };
-        self.body.add(at, op);
+        self.builder.emit(offset, op);
         Ok(())
     }
 
     /// Returns the error for an undefined name, with a suggestion if there is one.
-    fn unknown(&self, at: At, name: &str) -> Read<()> {
-        if self.is_method(name) || self.attributes.iter().any(|it| it == name) {
-            return wrong(at, say!("script.write_self", name = name));
+    fn undefined_name_error(&self, offset: SourceOffset, name: &str) -> CompileResult<()> {
+        if self.is_method(name) || self.attributes.iter().any(|item| item == name) {
+            return compile_error(offset, say!("script.write_self", name = name));
         }
-        let own = self.body.names.iter().map(|(name, _)| name.as_str());
+        let locals = self.builder.locals.iter().map(|(name, _)| name.as_str());
         let globals = self.program.globals.iter();
-        let known = own
-            .chain(globals.map(|it| self.program.name(*it)))
+        let candidates = locals
+            .chain(globals.map(|item| self.program.resolve(*item)))
             .chain(self.functions.iter().map(|(name, _)| name.as_str()))
-            .chain(VALUES.iter().map(|(name, _)| *name))
-            .chain(builtins::functions())
+            .chain(BUILTIN_VARIABLES.iter().map(|(name, _)| *name))
+            .chain(builtins::function_names())
             .chain(["None", "True", "False"]);
-        let why = say!("script.unknown", name = name);
-        wrong(at, with_guess(why, name, known))
+        let message = say!("script.unknown", name = name);
+        compile_error(offset, with_suggestion(message, name, candidates))
     }
 
     /// Compiles a lambda. Local variables that it uses are captured by value.
-    fn lambda(&mut self, at: At, takes: &[String], expr: &Expr) -> Read<()> {
-        let mut caught = Vec::new();
-        names_used(expr, &mut caught);
-        caught.retain(|name| self.body.find(name).is_some() && !takes.iter().any(|it| it == name));
-        caught.sort();
-        caught.dedup();
-        for name in &caught {
-            self.load(at, name)?;
+    fn compile_lambda(
+        &mut self,
+        offset: SourceOffset,
+        params: &[String],
+        expr: &Expr,
+    ) -> CompileResult<()> {
+        let mut captured = Vec::new();
+        collect_names(expr, &mut captured);
+        captured.retain(|name| {
+            self.builder.find_local(name).is_some() && !params.iter().any(|item| item == name)
+        });
+        captured.sort();
+        captured.dedup();
+        for name in &captured {
+            self.compile_name(offset, name)?;
         }
-        let around = std::mem::take(&mut self.body);
-        for name in takes {
-            let word = self.word(name);
-            self.body.add_name(name, word);
-            self.body.code.takes.push(word);
+        let outer = std::mem::take(&mut self.builder);
+        for name in params {
+            let symbol = self.intern(name);
+            self.builder.add_local(name, symbol);
+            self.builder.code.params.push(symbol);
         }
-        for name in &caught {
-            let word = self.word(name);
-            self.body.add_name(name, word);
+        for name in &captured {
+            let symbol = self.intern(name);
+            self.builder.add_local(name, symbol);
         }
-        self.expression(expr)?;
-        self.body.add(at, Op::Return);
-        let name = self.word("lambda");
-        let inner = std::mem::replace(&mut self.body, around);
-        let code = self.add_code(Body::finish(inner, name, at));
-        self.body.add(at, Op::Lambda(code, caught.len() as u16));
+        self.compile_expr(expr)?;
+        self.builder.emit(offset, Instruction::Return);
+        let name = self.intern("lambda");
+        let inner = std::mem::replace(&mut self.builder, outer);
+        let code = self.add_code(CodeBuilder::finish(inner, name, offset));
+        self.builder.emit(
+            offset,
+            Instruction::MakeClosure(code, captured.len() as u16),
+        );
         Ok(())
     }
 }

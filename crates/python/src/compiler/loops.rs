@@ -3,169 +3,220 @@
 use quorate_core::say;
 
 use super::Compiler;
-use super::body::Loop;
-use crate::ast::{At, Expr, ExprKind, For, Operator, Read, Stmt, StmtKind, wrong};
-use crate::bytecode::Op;
-use crate::quorum_inference::{Enough, Kept, Looked, Names, counts, enough};
+use super::body::LoopContext;
+use crate::ast::{
+    BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind, compile_error,
+};
+use crate::bytecode::Instruction;
+use crate::quorum_inference::{
+    InferredQuorum, LoopInfo, NameScope, TrackedVariable, infer_quorum, infer_reply_filter,
+};
 use crate::value::Val;
 
 impl Compiler {
-    pub(super) fn while_loop(
+    pub(super) fn compile_while(
         &mut self,
-        at: At,
+        offset: SourceOffset,
         condition: &Expr,
         body: &[Stmt],
-        otherwise: &[Stmt],
-    ) -> Read<()> {
-        let head = self.body.here();
-        self.expression(condition)?;
-        let end = self.body.jump(at, Op::JumpIfNot(0));
-        let exits = self.loop_body(at, head, 0, body)?;
-        self.loop_end(end, exits, otherwise)
+        else_block: &[Stmt],
+    ) -> CompileResult<()> {
+        let head = self.builder.next_pc();
+        self.compile_expr(condition)?;
+        let end = self.builder.emit_jump(offset, Instruction::JumpIfFalse(0));
+        let break_jumps = self.compile_loop_body(offset, head, 0, body)?;
+        self.finish_loop(end, break_jumps, else_block)
     }
 
-    pub(super) fn for_loop(&mut self, at: At, over: &For) -> Read<()> {
-        let numbered = self.numbered(over);
-        let counted = numbered.as_ref().map(|it| it.counted(over));
-        let plain = counted.as_ref().unwrap_or(over);
-        let number = match &numbered {
-            Some(it) => Some(self.begin_numbers(at, it)?),
+    pub(super) fn compile_for(
+        &mut self,
+        offset: SourceOffset,
+        for_loop: &ForLoop,
+    ) -> CompileResult<()> {
+        let enumerated = self.match_enumerate(for_loop);
+        let desugared = enumerated
+            .as_ref()
+            .map(|enumerate_loop| enumerate_loop.desugar(for_loop));
+        let effective = desugared.as_ref().unwrap_or(for_loop);
+        let counter_slot = match &enumerated {
+            Some(enumerate_loop) => Some(self.init_counter(offset, enumerate_loop)?),
             None => None,
         };
-        self.expression(&plain.from)?;
-        let taken = self.is_asking(&plain.from);
-        self.body.add(plain.from.at, Op::Iterate { taken });
-        let head = self.body.here();
-        let mut enough = enough(plain, self);
-        if let (Some(Enough::Count { counter, .. }), Some(it)) = (&mut enough, &numbered)
-            && self.body.find(it.number).map(Kept::Number) == Some(*counter)
+        self.compile_expr(&effective.iterable)?;
+        let consume = self.is_ask_call(&effective.iterable);
+        self.builder.emit(
+            effective.iterable.offset,
+            Instruction::StartLoop { consume },
+        );
+        let head = self.builder.next_pc();
+        let mut quorum = infer_quorum(effective, self);
+        if let (Some(InferredQuorum::Threshold { counter, .. }), Some(enumerate_loop)) =
+            (&mut quorum, &enumerated)
+            && self
+                .builder
+                .find_local(enumerate_loop.index_name)
+                .map(TrackedVariable::Value)
+                == Some(*counter)
         {
-            *counter = Kept::Number(number.expect("the loop uses enumerate"));
+            *counter = TrackedVariable::Value(counter_slot.expect("the loop uses enumerate"));
         }
-        let counts = counts(&plain.target, &over.body);
-        self.body.code.looked.push(Looked {
-            at: head,
-            enough,
-            counts,
+        let filter = infer_reply_filter(&effective.target, &for_loop.body);
+        self.builder.code.loops.push(LoopInfo {
+            pc: head,
+            quorum,
+            filter,
         });
-        let end = self.body.jump(over.from.at, Op::Next(0));
-        if let (Some(slot), Some(it)) = (number, &numbered) {
-            self.body.add(at, Op::Load(slot));
-            self.push(at, &Val::Int(1));
-            self.body.add(at, Op::Calculate(Operator::Add));
-            self.body.add(at, Op::Copy(1));
-            self.body.add(at, Op::Store(slot));
-            self.assign(it.name)?;
+        let end = self
+            .builder
+            .emit_jump(for_loop.iterable.offset, Instruction::NextItem(0));
+        if let (Some(slot), Some(enumerate_loop)) = (counter_slot, &enumerated) {
+            self.builder.emit(offset, Instruction::Load(slot));
+            self.emit_constant(offset, &Val::Int(1));
+            self.builder
+                .emit(offset, Instruction::Binary(BinaryOp::Add));
+            self.builder.emit(offset, Instruction::Duplicate(1));
+            self.builder.emit(offset, Instruction::Store(slot));
+            self.compile_store(enumerate_loop.index_target)?;
         }
-        self.assign(&plain.target)?;
-        let exits = self.loop_body(at, head, 2, &over.body)?;
-        self.loop_end(end, exits, &over.otherwise)
+        self.compile_store(&effective.target)?;
+        let break_jumps = self.compile_loop_body(offset, head, 2, &for_loop.body)?;
+        self.finish_loop(end, break_jumps, &for_loop.else_block)
     }
 
     /// Matches `for i, item in enumerate(iterable, start)`. Such a loop is compiled inline so that
     /// it handles replies as they arrive; the built-in `enumerate` would wait for all of them.
-    fn numbered<'a>(&self, over: &'a For) -> Option<Numbered<'a>> {
-        let (ExprKind::Call(call), ExprKind::Tuple(target)) = (&over.from.kind, &over.target.kind)
+    fn match_enumerate<'a>(&self, for_loop: &'a ForLoop) -> Option<EnumerateLoop<'a>> {
+        let (ExprKind::Call(call), ExprKind::Tuple(target)) =
+            (&for_loop.iterable.kind, &for_loop.target.kind)
         else {
             return None;
         };
-        let is_it = matches!(&call.function.kind, ExprKind::Name(name) if name == "enumerate");
-        let ([name, item], true, false) = (&target[..], is_it, self.is_taken("enumerate")) else {
+        let is_enumerate =
+            matches!(&call.function.kind, ExprKind::Identifier(name) if name == "enumerate");
+        let ([index_target, item], true, false) =
+            (&target[..], is_enumerate, self.is_user_defined("enumerate"))
+        else {
             return None;
         };
-        let (from, start) = match (&call.args[..], &call.named[..]) {
-            ([from], []) => (from, None),
-            ([from, start], []) => (from, Some(start)),
-            ([from], [(name, start)]) if name == "start" => (from, Some(start)),
+        let (iterable, start) = match (&call.args[..], &call.keyword_args[..]) {
+            ([iterable], []) => (iterable, None),
+            ([iterable, start], []) => (iterable, Some(start)),
+            ([iterable], [(name, start)]) if name == "start" => (iterable, Some(start)),
             _ => return None,
         };
-        let ExprKind::Name(number) = &name.kind else {
+        let ExprKind::Identifier(index_name) = &index_target.kind else {
             return None;
         };
-        Some(Numbered {
-            name,
-            number,
+        Some(EnumerateLoop {
+            index_target,
+            index_name,
             item,
-            from,
+            iterable,
             start,
         })
     }
 
     /// Allocates a temporary slot for the `enumerate` counter and initializes it to `start - 1`.
-    fn begin_numbers(&mut self, at: At, numbered: &Numbered<'_>) -> Read<u16> {
-        match numbered.start {
-            Some(start) => self.expression(start)?,
-            None => self.push(at, &Val::Int(0)),
+    fn init_counter(
+        &mut self,
+        offset: SourceOffset,
+        enumerated: &EnumerateLoop<'_>,
+    ) -> CompileResult<u16> {
+        match enumerated.start {
+            Some(start) => self.compile_expr(start)?,
+            None => self.emit_constant(offset, &Val::Int(0)),
         }
-        self.push(at, &Val::Int(1));
-        self.body.add(at, Op::Calculate(Operator::Subtract));
-        let slot = self.body.add_slot(None);
-        self.body.add(at, Op::Store(slot));
+        self.emit_constant(offset, &Val::Int(1));
+        self.builder
+            .emit(offset, Instruction::Binary(BinaryOp::Subtract));
+        let slot = self.builder.add_slot(None);
+        self.builder.emit(offset, Instruction::Store(slot));
         Ok(slot)
     }
 
     /// Compiles a loop body and returns its unpatched `break` jumps.
-    fn loop_body(&mut self, at: At, head: u32, keeps: u16, body: &[Stmt]) -> Read<Vec<usize>> {
-        let exits = Vec::new();
-        self.body.loops.push(Loop { head, exits, keeps });
-        self.block(body)?;
-        self.body.add(at, Op::Jump(head));
+    fn compile_loop_body(
+        &mut self,
+        offset: SourceOffset,
+        head: u32,
+        stack_size: u16,
+        body: &[Stmt],
+    ) -> CompileResult<Vec<usize>> {
+        let break_jumps = Vec::new();
+        self.builder.loops.push(LoopContext {
+            head,
+            break_jumps,
+            stack_size,
+        });
+        self.compile_block(body)?;
+        self.builder.emit(offset, Instruction::Jump(head));
         Ok(self
-            .body
+            .builder
             .loops
             .pop()
             .expect("the loop was pushed above")
-            .exits)
+            .break_jumps)
     }
 
     /// Compiles the `else` block and patches the `break` jumps to skip it.
-    fn loop_end(&mut self, end: usize, exits: Vec<usize>, otherwise: &[Stmt]) -> Read<()> {
-        self.body.land(end);
-        self.block(otherwise)?;
-        exits.into_iter().for_each(|exit| self.body.land(exit));
+    fn finish_loop(
+        &mut self,
+        end: usize,
+        break_jumps: Vec<usize>,
+        else_block: &[Stmt],
+    ) -> CompileResult<()> {
+        self.builder.patch_jump(end);
+        self.compile_block(else_block)?;
+        break_jumps
+            .into_iter()
+            .for_each(|exit| self.builder.patch_jump(exit));
         Ok(())
     }
 
-    pub(super) fn leave(&mut self, at: At) -> Read<()> {
-        let Some(keeps) = self.body.loops.last().map(|it| it.keeps) else {
-            return wrong(at, say!("script.no_loop", word = "break"));
+    pub(super) fn compile_break(&mut self, offset: SourceOffset) -> CompileResult<()> {
+        let Some(stack_size) = self.builder.loops.last().map(|context| context.stack_size) else {
+            return compile_error(offset, say!("script.no_loop", word = "break"));
         };
-        self.body.add(at, Op::Pop(keeps));
-        let exit = self.body.jump(at, Op::Jump(0));
-        let around = self.body.loops.last_mut().expect("break is inside a loop");
-        around.exits.push(exit);
+        self.builder.emit(offset, Instruction::Pop(stack_size));
+        let exit = self.builder.emit_jump(offset, Instruction::Jump(0));
+        let context = self
+            .builder
+            .loops
+            .last_mut()
+            .expect("break is inside a loop");
+        context.break_jumps.push(exit);
         Ok(())
     }
 }
 
 /// The parts of a loop over `enumerate(…)`.
-struct Numbered<'a> {
-    name: &'a Expr,
-    number: &'a str,
+struct EnumerateLoop<'a> {
+    index_target: &'a Expr,
+    index_name: &'a str,
     item: &'a Expr,
-    from: &'a Expr,
+    iterable: &'a Expr,
     start: Option<&'a Expr>,
 }
 
-impl Numbered<'_> {
+impl EnumerateLoop<'_> {
     /// Returns the loop rewritten with an explicit `i += 1`, the form that quorum inference
     /// recognizes.
-    fn counted(&self, over: &For) -> For {
+    fn desugar(&self, for_loop: &ForLoop) -> ForLoop {
         let one = Expr {
-            at: self.name.at,
-            kind: ExprKind::Value(Val::Int(1)),
+            offset: self.index_target.offset,
+            kind: ExprKind::Literal(Val::Int(1)),
         };
-        let count = Stmt {
-            at: self.name.at,
-            kind: StmtKind::Update(self.name.clone(), Operator::Add, one),
+        let increment = Stmt {
+            offset: self.index_target.offset,
+            kind: StmtKind::AugAssign(self.index_target.clone(), BinaryOp::Add, one),
         };
-        let mut body = over.body.clone();
-        body.insert(0, count);
-        For {
+        let mut body = for_loop.body.clone();
+        body.insert(0, increment);
+        ForLoop {
             target: self.item.clone(),
-            from: self.from.clone(),
+            iterable: self.iterable.clone(),
             body,
-            otherwise: Vec::new(),
+            else_block: Vec::new(),
         }
     }
 }

@@ -12,80 +12,85 @@ pub mod suggest;
 
 use quorate_core::say;
 
-use crate::ast::{At, Def, Expr, ExprKind, Name, Read, Stmt, StmtKind, wrong};
+use crate::ast::{
+    CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, Symbol, compile_error,
+};
 use crate::builtins;
-use crate::bytecode::{Code, GIVEN, Program};
+use crate::bytecode::{BUILTIN_ATTRIBUTES, CodeObject, Program};
 use crate::parser::parse;
 use crate::value::Val;
-use body::Body;
-use names::{each_part, each_target};
+use body::CodeBuilder;
+use names::{for_each_leaf, for_each_target};
 
 /// The maximum length of a program, in characters.
-pub const LENGTH_MAX: usize = 20_000;
+pub const MAX_SOURCE_CHARS: usize = 20_000;
 
 /// Compiles source code to a [`Program`], or returns the first error.
-pub fn compile(text: &str) -> Read<Program> {
-    if let Some((at, _)) = text.char_indices().nth(LENGTH_MAX) {
-        let most = LENGTH_MAX as u32;
-        return wrong(At(at as u32), say!("script.long", most = most));
+pub fn compile(source: &str) -> CompileResult<Program> {
+    if let Some((offset, _)) = source.char_indices().nth(MAX_SOURCE_CHARS) {
+        let max_chars = MAX_SOURCE_CHARS as u32;
+        return compile_error(
+            SourceOffset(offset as u32),
+            say!("script.long", most = max_chars),
+        );
     }
-    let parts = Parts::of(parse(text)?)?;
+    let top_level = TopLevel::from_ast(parse(source)?)?;
     let mut compiler = Compiler::default();
-    compiler.program.text = text.to_owned();
-    compiler.declare(&parts)?;
-    for (place, (def, is_method)) in parts.defs.iter().enumerate() {
-        compiler.program.codes[place] = compiler.function(def, *is_method)?;
+    compiler.program.source = source.to_owned();
+    compiler.declare(&top_level)?;
+    for (index, (def, is_method)) in top_level.defs.iter().enumerate() {
+        compiler.program.functions[index] = compiler.compile_function(def, *is_method)?;
     }
-    if !parts.rest.is_empty() {
-        compiler.module(&parts.rest)?;
+    if !top_level.statements.is_empty() {
+        compiler.compile_module(&top_level.statements)?;
     }
     Ok(compiler.finish())
 }
 
 /// The top-level items of a program.
 #[derive(Default)]
-struct Parts {
+struct TopLevel {
     /// Function definitions, each with a flag that is true for methods.
-    defs: Vec<(Def, bool)>,
+    defs: Vec<(FunctionDef, bool)>,
     /// The statements outside functions and the class.
-    rest: Vec<Stmt>,
+    statements: Vec<Stmt>,
 }
 
-impl Parts {
-    fn of(tree: Vec<Stmt>) -> Read<Parts> {
-        let mut parts = Parts::default();
+impl TopLevel {
+    fn from_ast(ast: Vec<Stmt>) -> CompileResult<TopLevel> {
+        let mut top_level = TopLevel::default();
         let mut class: Option<String> = None;
-        for stmt in tree {
+        for stmt in ast {
             match stmt.kind {
-                StmtKind::Def(def) => parts.defs.push((def, false)),
+                StmtKind::FunctionDef(def) => top_level.defs.push((def, false)),
                 StmtKind::Class(name, body) => {
                     if let Some(first) = class {
-                        return wrong(stmt.at, say!("script.one_class", name = first));
+                        return compile_error(stmt.offset, say!("script.one_class", name = first));
                     }
                     class = Some(name);
-                    parts.add_methods(body)?;
+                    top_level.add_methods(body)?;
                 }
-                _ => parts.rest.push(stmt),
+                _ => top_level.statements.push(stmt),
             }
         }
-        if !parts.defs.iter().any(|(_, is_method)| *is_method) {
-            return wrong(At(0), say!("script.no_class"));
+        if !top_level.defs.iter().any(|(_, is_method)| *is_method) {
+            return compile_error(SourceOffset(0), say!("script.no_class"));
         }
-        Ok(parts)
+        Ok(top_level)
     }
 
-    fn add_methods(&mut self, class: Vec<Stmt>) -> Read<()> {
+    fn add_methods(&mut self, class: Vec<Stmt>) -> CompileResult<()> {
         for stmt in class {
             match stmt.kind {
-                StmtKind::Def(def) => {
-                    if def.takes.first().is_none_or(|(name, _)| name != "self") {
-                        return wrong(def.at, say!("script.no_self", name = def.name));
+                StmtKind::FunctionDef(def) => {
+                    if def.params.first().is_none_or(|(name, _)| name != "self") {
+                        return compile_error(def.offset, say!("script.no_self", name = def.name));
                     }
                     self.defs.push((def, true));
                 }
                 StmtKind::Pass => {}
-                StmtKind::Expr(expr) if matches!(expr.kind, ExprKind::Value(_)) => {}
-                _ => return wrong(stmt.at, say!("script.class_body")),
+                StmtKind::Expr(expr) if matches!(expr.kind, ExprKind::Literal(_)) => {}
+                _ => return compile_error(stmt.offset, say!("script.class_body")),
             }
         }
         Ok(())
@@ -98,49 +103,52 @@ struct Compiler {
     functions: Vec<(String, u16)>,
     /// The names of all attributes that the program assigns anywhere, and the built-in ones.
     attributes: Vec<String>,
-    /// The name of the value parameter of the `write` method. See [`Program::value_at`].
-    value: String,
+    /// The name of the value parameter of the `write` method. See [`Program::value_position`].
+    value_param: String,
     /// The function being compiled.
-    body: Body,
+    builder: CodeBuilder,
 }
 
 impl Compiler {
     /// Declares all functions, attributes and globals up front, so that uses may precede
     /// definitions.
-    fn declare(&mut self, parts: &Parts) -> Read<()> {
+    fn declare(&mut self, top_level: &TopLevel) -> CompileResult<()> {
         self.program.consts.push(Val::None);
         self.program.keywords.push(Vec::new());
-        for word in GIVEN {
-            self.word(word);
-            self.attributes.push(word.to_owned());
+        for attribute in BUILTIN_ATTRIBUTES {
+            self.intern(attribute);
+            self.attributes.push(attribute.to_owned());
         }
-        for (place, (def, is_method)) in parts.defs.iter().enumerate() {
-            let code = place as u16;
-            let name = self.word(&def.name);
-            if let ("write", [_, _, (value, _), ..]) = (&*def.name, &def.takes[..]) {
-                self.value.clone_from(value);
+        for (index, (def, is_method)) in top_level.defs.iter().enumerate() {
+            let code = index as u16;
+            let name = self.intern(&def.name);
+            if let ("write", [_, _, (value, _), ..]) = (&*def.name, &def.params[..]) {
+                self.value_param.clone_from(value);
             }
-            let is_there = match is_method {
+            let is_duplicate = match is_method {
                 true => self.program.method(name).is_some(),
-                false => self.functions.iter().any(|(known, _)| *known == def.name),
+                false => self
+                    .functions
+                    .iter()
+                    .any(|(existing, _)| *existing == def.name),
             };
-            if is_there {
-                return wrong(def.at, say!("script.twice", name = def.name.as_str()));
+            if is_duplicate {
+                return compile_error(def.offset, say!("script.twice", name = def.name.as_str()));
             }
             match is_method {
                 true => self.program.methods.push((name, code)),
                 false => self.functions.push((def.name.clone(), code)),
             }
-            self.program.codes.push(Code::default());
-            each_target(&def.body, &mut |target| {
+            self.program.functions.push(CodeObject::default());
+            for_each_target(&def.body, &mut |target| {
                 if let ExprKind::Attribute(_, name) = &target.kind {
                     self.attributes.push(name.clone());
                 }
             });
         }
-        each_target(&parts.rest, &mut |target| {
-            if let ExprKind::Name(name) = &target.kind {
-                let name = self.word(name);
+        for_each_target(&top_level.statements, &mut |target| {
+            if let ExprKind::Identifier(name) = &target.kind {
+                let name = self.intern(name);
                 if !self.program.globals.contains(&name) {
                     self.program.globals.push(name);
                 }
@@ -149,107 +157,114 @@ impl Compiler {
         Ok(())
     }
 
-    fn function(&mut self, def: &Def, is_method: bool) -> Read<Code> {
-        self.body = Body::default();
-        for (place, (name, usual)) in def.takes.iter().enumerate() {
-            if self.body.find(name).is_some() {
-                return wrong(def.at, say!("script.twice", name = name.as_str()));
+    fn compile_function(
+        &mut self,
+        def: &FunctionDef,
+        is_method: bool,
+    ) -> CompileResult<CodeObject> {
+        self.builder = CodeBuilder::default();
+        for (index, (name, default)) in def.params.iter().enumerate() {
+            if self.builder.find_local(name).is_some() {
+                return compile_error(def.offset, say!("script.twice", name = name.as_str()));
             }
-            let word = self.word(name);
-            self.body.add_name(name, word);
-            if !is_method || place > 0 {
-                self.body.code.takes.push(word);
-                self.usual(def, usual.as_ref())?;
+            let symbol = self.intern(name);
+            self.builder.add_local(name, symbol);
+            if !is_method || index > 0 {
+                self.builder.code.params.push(symbol);
+                self.add_default(def, default.as_ref())?;
             }
         }
         self.add_locals(&def.body);
-        self.block(&def.body)?;
-        let name = self.word(&def.name);
-        self.body.code.method = is_method;
-        Ok(std::mem::take(&mut self.body).finish(name, def.at))
+        self.compile_block(&def.body)?;
+        let name = self.intern(&def.name);
+        self.builder.code.is_method = is_method;
+        Ok(std::mem::take(&mut self.builder).finish(name, def.offset))
     }
 
     /// Records a parameter's default value. Defaults are shared between calls, so they must be
     /// immutable.
-    fn usual(&mut self, def: &Def, usual: Option<&Expr>) -> Read<()> {
-        let known = &mut self.body.code.usual;
-        let Some(usual) = usual else {
-            return match known.is_empty() {
+    fn add_default(&mut self, def: &FunctionDef, default: Option<&Expr>) -> CompileResult<()> {
+        let defaults = &mut self.builder.code.defaults;
+        let Some(default) = default else {
+            return match defaults.is_empty() {
                 true => Ok(()),
-                false => wrong(def.at, say!("script.usual_last")),
+                false => compile_error(def.offset, say!("script.usual_last")),
             };
         };
-        match &usual.kind {
-            ExprKind::Value(value) => known.push(value.clone()),
-            ExprKind::Tuple(all) if all.is_empty() => known.push(Val::Tuple([].into())),
-            _ => return wrong(usual.at, say!("script.usual")),
+        match &default.kind {
+            ExprKind::Literal(value) => defaults.push(value.clone()),
+            ExprKind::Tuple(items) if items.is_empty() => defaults.push(Val::Tuple([].into())),
+            _ => return compile_error(default.offset, say!("script.usual")),
         }
         Ok(())
     }
 
-    /// Declares every name that `block` assigns as a local variable.
+    /// Declares every name that `compile_block` assigns as a local variable.
     fn add_locals(&mut self, block: &[Stmt]) {
-        each_target(block, &mut |target| self.add_local(target));
+        for_each_target(block, &mut |target| self.add_local(target));
     }
 
     fn add_local(&mut self, target: &Expr) {
-        if let ExprKind::Name(name) = &target.kind
-            && self.body.find(name).is_none()
+        if let ExprKind::Identifier(name) = &target.kind
+            && self.builder.find_local(name).is_none()
         {
-            let word = self.word(name);
-            self.body.add_name(name, word);
+            let symbol = self.intern(name);
+            self.builder.add_local(name, symbol);
         }
     }
 
     /// Declares the target of a comprehension in fresh slots, which shadow outer variables until
     /// the comprehension ends.
-    fn add_inner(&mut self, target: &Expr) {
-        each_part(target, &mut |part| {
-            if let ExprKind::Name(name) = &part.kind {
-                let word = self.word(name);
-                self.body.add_name(name, word);
+    fn add_comprehension_locals(&mut self, target: &Expr) {
+        for_each_leaf(target, &mut |part| {
+            if let ExprKind::Identifier(name) = &part.kind {
+                let symbol = self.intern(name);
+                self.builder.add_local(name, symbol);
             }
         });
     }
 
-    fn module(&mut self, rest: &[Stmt]) -> Read<()> {
-        self.body = Body::default();
-        self.body.is_module = true;
-        self.block(rest)?;
-        let name = self.word("program");
-        let code = std::mem::take(&mut self.body).finish(name, At(0));
+    fn compile_module(&mut self, statements: &[Stmt]) -> CompileResult<()> {
+        self.builder = CodeBuilder::default();
+        self.builder.is_module = true;
+        self.compile_block(statements)?;
+        let name = self.intern("program");
+        let code = std::mem::take(&mut self.builder).finish(name, SourceOffset(0));
         self.program.module = Some(self.add_code(code));
         Ok(())
     }
 
     fn finish(mut self) -> Program {
-        self.program.codes.iter_mut().for_each(Code::find_live);
-        let starts = ["start", "__init__"].map(|word| self.program.method_named(word));
-        self.program.start = starts.into_iter().flatten().next();
+        self.program
+            .functions
+            .iter_mut()
+            .for_each(CodeObject::compute_liveness);
+        let entry_points = ["start", "__init__"].map(|name| self.program.method_named(name));
+        self.program.start = entry_points.into_iter().flatten().next();
         self.program
     }
 
-    fn add_code(&mut self, code: Code) -> u16 {
-        self.program.codes.push(code);
-        self.program.codes.len() as u16 - 1
+    fn add_code(&mut self, code: CodeObject) -> u16 {
+        self.program.functions.push(code);
+        self.program.functions.len() as u16 - 1
     }
 
-    fn word(&mut self, word: &str) -> Name {
-        self.program.named(word).unwrap_or_else(|| {
-            self.program.words.push(word.into());
-            Name(self.program.words.len() as u16 - 1)
+    fn intern(&mut self, identifier: &str) -> Symbol {
+        self.program.symbol(identifier).unwrap_or_else(|| {
+            self.program.symbols.push(identifier.into());
+            Symbol(self.program.symbols.len() as u16 - 1)
         })
     }
 
     /// Returns the index of `value` in the constant pool, adding it if necessary.
-    fn constant(&mut self, value: &Val) -> u16 {
+    fn add_constant(&mut self, value: &Val) -> u16 {
         let consts = &mut self.program.consts;
-        let known = consts.iter().position(|it| it == value);
-        let place = known.unwrap_or_else(|| {
+        let existing = consts.iter().position(|constant| constant == value);
+        let index = existing.unwrap_or_else(|| {
             consts.push(value.clone());
             consts.len() - 1
         });
-        place as u16
+        index as u16
     }
 
     fn is_method(&self, name: &str) -> bool {
@@ -257,9 +272,10 @@ impl Compiler {
     }
 
     /// Returns the names of the program's methods and of all built-in methods.
-    fn methods(&self) -> impl Iterator<Item = &str> {
-        let own = self.program.methods.iter();
-        own.map(|(name, _)| self.program.name(*name))
-            .chain(builtins::methods())
+    fn method_names(&self) -> impl Iterator<Item = &str> {
+        let user_defined = self.program.methods.iter();
+        user_defined
+            .map(|(name, _)| self.program.resolve(*name))
+            .chain(builtins::method_names())
     }
 }

@@ -4,58 +4,74 @@ use crate::ast::{Expr, ExprKind, Stmt, StmtKind};
 
 /// Appends the identifiers in `expr` to `used`, including those bound by its lambdas and
 /// comprehensions.
-pub fn names_used<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
+pub fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
     match &expr.kind {
-        ExprKind::Value(_) => {}
-        ExprKind::Name(name) => used.push(name),
-        ExprKind::Format(parts) => parts.iter().for_each(|(part, _)| names_used(part, used)),
-        ExprKind::List(all)
-        | ExprKind::Tuple(all)
-        | ExprKind::Set(all)
-        | ExprKind::And(all)
-        | ExprKind::Or(all) => all.iter().for_each(|it| names_used(it, used)),
+        ExprKind::Literal(_) => {}
+        ExprKind::Identifier(name) => used.push(name),
+        ExprKind::FString(parts) => parts.iter().for_each(|(part, _)| collect_names(part, used)),
+        ExprKind::List(items)
+        | ExprKind::Tuple(items)
+        | ExprKind::Set(items)
+        | ExprKind::And(items)
+        | ExprKind::Or(items) => items.iter().for_each(|item| collect_names(item, used)),
         ExprKind::Dict(pairs) => {
             for (key, value) in pairs {
-                names_used(key, used);
-                names_used(value, used);
+                collect_names(key, used);
+                collect_names(value, used);
             }
         }
-        ExprKind::Not(of)
-        | ExprKind::Negative(of)
-        | ExprKind::Attribute(of, _)
-        | ExprKind::Lambda(_, of) => names_used(of, used),
-        ExprKind::Calculate(first, rest) => {
-            names_used(first, used);
-            rest.iter().for_each(|(_, _, it)| names_used(it, used));
+        ExprKind::Not(operand)
+        | ExprKind::Negate(operand)
+        | ExprKind::Attribute(operand, _)
+        | ExprKind::Lambda(_, operand) => collect_names(operand, used),
+        ExprKind::Binary(first, rest) => {
+            collect_names(first, used);
+            rest.iter()
+                .for_each(|(_, _, item)| collect_names(item, used));
         }
         ExprKind::Compare(first, rest) => {
-            names_used(first, used);
-            rest.iter().for_each(|(_, it)| names_used(it, used));
+            collect_names(first, used);
+            rest.iter().for_each(|(_, item)| collect_names(item, used));
         }
-        ExprKind::If { condition, yes, no } => {
-            names_used(condition, used);
-            names_used(yes, used);
-            names_used(no, used);
+        ExprKind::Conditional {
+            condition,
+            if_true,
+            if_false,
+        } => {
+            collect_names(condition, used);
+            collect_names(if_true, used);
+            collect_names(if_false, used);
         }
-        ExprKind::Index(of, index) => {
-            names_used(of, used);
-            names_used(index, used);
+        ExprKind::Subscript(operand, index) => {
+            collect_names(operand, used);
+            collect_names(index, used);
         }
-        ExprKind::Slice(of, parts) => {
-            names_used(of, used);
-            parts.iter().flatten().for_each(|it| names_used(it, used));
+        ExprKind::Slice(operand, parts) => {
+            collect_names(operand, used);
+            parts
+                .iter()
+                .flatten()
+                .for_each(|item| collect_names(item, used));
         }
         ExprKind::Call(call) => {
-            names_used(&call.function, used);
-            call.args.iter().for_each(|it| names_used(it, used));
-            call.named.iter().for_each(|(_, it)| names_used(it, used));
+            collect_names(&call.function, used);
+            call.args.iter().for_each(|item| collect_names(item, used));
+            call.keyword_args
+                .iter()
+                .for_each(|(_, item)| collect_names(item, used));
         }
-        ExprKind::Comprehension(made) => {
-            names_used(&made.item, used);
-            made.value.iter().for_each(|it| names_used(it, used));
-            for clause in &made.clauses {
-                names_used(&clause.from, used);
-                clause.conditions.iter().for_each(|it| names_used(it, used));
+        ExprKind::Comprehension(comprehension) => {
+            collect_names(&comprehension.element, used);
+            comprehension
+                .value
+                .iter()
+                .for_each(|item| collect_names(item, used));
+            for clause in &comprehension.clauses {
+                collect_names(&clause.iterable, used);
+                clause
+                    .conditions
+                    .iter()
+                    .for_each(|item| collect_names(item, used));
             }
         }
     }
@@ -63,25 +79,27 @@ pub fn names_used<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
 
 /// Visits the target of every assignment and `for` loop in `block`, looking inside nested blocks
 /// and tuple patterns.
-pub fn each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
+pub fn for_each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
     for stmt in block {
         match &stmt.kind {
-            StmtKind::Assign(targets, _) => targets.iter().for_each(|it| each_part(it, visit)),
-            StmtKind::Update(target, ..) => each_part(target, visit),
-            StmtKind::If(cases, otherwise) => {
-                for (_, block) in cases {
-                    each_target(block, visit);
+            StmtKind::Assign(targets, _) => {
+                targets.iter().for_each(|item| for_each_leaf(item, visit))
+            }
+            StmtKind::AugAssign(target, ..) => for_each_leaf(target, visit),
+            StmtKind::If(branches, else_block) => {
+                for (_, block) in branches {
+                    for_each_target(block, visit);
                 }
-                each_target(otherwise, visit);
+                for_each_target(else_block, visit);
             }
-            StmtKind::While(_, block, otherwise) => {
-                each_target(block, visit);
-                each_target(otherwise, visit);
+            StmtKind::While(_, block, else_block) => {
+                for_each_target(block, visit);
+                for_each_target(else_block, visit);
             }
-            StmtKind::For(over) => {
-                each_part(&over.target, visit);
-                each_target(&over.body, visit);
-                each_target(&over.otherwise, visit);
+            StmtKind::For(for_loop) => {
+                for_each_leaf(&for_loop.target, visit);
+                for_each_target(&for_loop.body, visit);
+                for_each_target(&for_loop.else_block, visit);
             }
             _ => {}
         }
@@ -89,10 +107,10 @@ pub fn each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
 }
 
 /// Visits each leaf of a pattern such as `a, (b, c)`.
-pub fn each_part<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
+pub fn for_each_leaf<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
     match &target.kind {
-        ExprKind::Tuple(all) | ExprKind::List(all) => {
-            all.iter().for_each(|it| each_part(it, visit));
+        ExprKind::Tuple(items) | ExprKind::List(items) => {
+            items.iter().for_each(|item| for_each_leaf(item, visit));
         }
         _ => visit(target),
     }

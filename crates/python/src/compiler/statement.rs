@@ -3,208 +3,252 @@
 use quorate_core::say;
 
 use super::Compiler;
-use crate::ast::{At, Expr, ExprKind, Operator, Read, Stmt, StmtKind, wrong};
-use crate::bytecode::{GIVEN, Op};
-use crate::quorum_inference::Names;
+use crate::ast::{
+    BinaryOp, CompileResult, Expr, ExprKind, SourceOffset, Stmt, StmtKind, compile_error,
+};
+use crate::bytecode::{BUILTIN_ATTRIBUTES, Instruction};
+use crate::quorum_inference::NameScope;
 
 impl Compiler {
-    pub(super) fn block(&mut self, block: &[Stmt]) -> Read<()> {
-        block.iter().try_for_each(|stmt| self.statement(stmt))
+    pub(super) fn compile_block(&mut self, block: &[Stmt]) -> CompileResult<()> {
+        block.iter().try_for_each(|stmt| self.compile_stmt(stmt))
     }
 
-    fn statement(&mut self, stmt: &Stmt) -> Read<()> {
-        let at = stmt.at;
+    fn compile_stmt(&mut self, stmt: &Stmt) -> CompileResult<()> {
+        let offset = stmt.offset;
         match &stmt.kind {
             StmtKind::Pass => Ok(()),
-            StmtKind::Expr(expr) => self.alone(expr),
-            StmtKind::Assign(targets, value) => self.assignment(targets, value),
-            StmtKind::Update(target, operator, value) => self.update(at, target, *operator, value),
-            StmtKind::If(cases, otherwise) => self.cases(at, cases, otherwise),
-            StmtKind::While(condition, body, otherwise) => {
-                self.while_loop(at, condition, body, otherwise)
+            StmtKind::Expr(expr) => self.compile_expr_stmt(expr),
+            StmtKind::Assign(targets, value) => self.compile_assignment(targets, value),
+            StmtKind::AugAssign(target, operator, value) => {
+                self.compile_aug_assign(offset, target, *operator, value)
             }
-            StmtKind::For(over) => self.for_loop(at, over),
-            StmtKind::Break => self.leave(at),
+            StmtKind::If(branches, else_block) => self.compile_if(offset, branches, else_block),
+            StmtKind::While(condition, body, else_block) => {
+                self.compile_while(offset, condition, body, else_block)
+            }
+            StmtKind::For(for_loop) => self.compile_for(offset, for_loop),
+            StmtKind::Break => self.compile_break(offset),
             StmtKind::Continue => {
-                let Some(head) = self.body.loops.last().map(|it| it.head) else {
-                    return wrong(at, say!("script.no_loop", word = "continue"));
+                let Some(head) = self.builder.loops.last().map(|inner| inner.head) else {
+                    return compile_error(offset, say!("script.no_loop", word = "continue"));
                 };
-                self.body.add(at, Op::Jump(head));
+                self.builder.emit(offset, Instruction::Jump(head));
                 Ok(())
             }
-            StmtKind::Return(value) => self.give_back(at, value.as_ref()),
-            StmtKind::Assert(condition, why) => self.assert(at, condition, why.as_ref()),
-            StmtKind::Delete(it) => {
-                let ExprKind::Index(of, index) = &it.kind else {
-                    return wrong(at, say!("script.delete"));
+            StmtKind::Return(value) => self.compile_return(offset, value.as_ref()),
+            StmtKind::Assert(condition, message) => {
+                self.compile_assert(offset, condition, message.as_ref())
+            }
+            StmtKind::Delete(inner) => {
+                let ExprKind::Subscript(object, index) = &inner.kind else {
+                    return compile_error(offset, say!("script.delete"));
                 };
-                self.expression(of)?;
-                self.expression(index)?;
-                self.body.add(it.at, Op::DeleteIndex);
+                self.compile_expr(object)?;
+                self.compile_expr(index)?;
+                self.builder.emit(inner.offset, Instruction::DeleteIndex);
                 Ok(())
             }
-            StmtKind::Def(_) | StmtKind::Class(..) => wrong(at, say!("script.inner")),
+            StmtKind::FunctionDef(_) | StmtKind::Class(..) => {
+                compile_error(offset, say!("script.inner"))
+            }
         }
     }
 
     /// Compiles an expression statement, rejecting those that are probably mistakes because they
     /// have no effect. An `ask` call whose result is unused becomes a one-way call.
-    fn alone(&mut self, expr: &Expr) -> Read<()> {
+    fn compile_expr_stmt(&mut self, expr: &Expr) -> CompileResult<()> {
         match &expr.kind {
-            ExprKind::Value(_) => return Ok(()),
-            ExprKind::Compare(..) => return wrong(expr.at, say!("script.only_compares")),
-            ExprKind::Name(name) | ExprKind::Attribute(_, name) => {
-                self.expression(expr)?;
-                return wrong(expr.at, say!("script.not_called", name = name.as_str()));
+            ExprKind::Literal(_) => return Ok(()),
+            ExprKind::Compare(..) => {
+                return compile_error(expr.offset, say!("script.only_compares"));
+            }
+            ExprKind::Identifier(name) | ExprKind::Attribute(_, name) => {
+                self.compile_expr(expr)?;
+                return compile_error(expr.offset, say!("script.not_called", name = name.as_str()));
             }
             ExprKind::Call(call) => match &call.function.kind {
-                ExprKind::Attribute(of, method) if self.is_ask(of) => {
-                    self.expression(of)?;
-                    let (args, names) = self.arguments(call)?;
-                    let method = self.method(call.function.at, method)?;
-                    self.body.add(expr.at, Op::Tell(method, args, names));
+                ExprKind::Attribute(object, method) if self.is_ask(object) => {
+                    self.compile_expr(object)?;
+                    let (args, keywords) = self.compile_arguments(call)?;
+                    let method = self.resolve_method(call.function.offset, method)?;
+                    self.builder
+                        .emit(expr.offset, Instruction::CallOneWay(method, args, keywords));
                 }
-                _ => self.expression(expr)?,
+                _ => self.compile_expr(expr)?,
             },
-            _ => self.expression(expr)?,
+            _ => self.compile_expr(expr)?,
         }
-        self.body.add(expr.at, Op::Pop(1));
+        self.builder.emit(expr.offset, Instruction::Pop(1));
         Ok(())
     }
 
-    fn assignment(&mut self, targets: &[Expr], value: &Expr) -> Read<()> {
-        self.expression(value)?;
+    fn compile_assignment(&mut self, targets: &[Expr], value: &Expr) -> CompileResult<()> {
+        self.compile_expr(value)?;
         for _ in 1..targets.len() {
-            self.body.add(value.at, Op::Copy(1));
+            self.builder.emit(value.offset, Instruction::Duplicate(1));
         }
-        targets.iter().try_for_each(|target| self.assign(target))
+        targets
+            .iter()
+            .try_for_each(|target| self.compile_store(target))
     }
 
     /// Emits code that pops the top of the stack into `target`.
-    pub(super) fn assign(&mut self, target: &Expr) -> Read<()> {
-        let at = target.at;
+    pub(super) fn compile_store(&mut self, target: &Expr) -> CompileResult<()> {
+        let offset = target.offset;
         match &target.kind {
-            ExprKind::Name(name) => {
-                let op = match self.body.find(name) {
-                    Some(slot) => Op::Store(slot),
-                    None => Op::StoreGlobal(
-                        self.global(name)
+            ExprKind::Identifier(name) => {
+                let op = match self.builder.find_local(name) {
+                    Some(slot) => Instruction::Store(slot),
+                    None => Instruction::StoreGlobal(
+                        self.global_index(name)
                             .expect("top-level targets are declared as globals"),
                     ),
                 };
-                self.body.add(at, op);
+                self.builder.emit(offset, op);
             }
-            ExprKind::Tuple(all) | ExprKind::List(all) => {
-                self.body.add(at, Op::Unpack(all.len() as u16));
-                all.iter().try_for_each(|it| self.assign(it))?;
+            ExprKind::Tuple(items) | ExprKind::List(items) => {
+                self.builder
+                    .emit(offset, Instruction::Unpack(items.len() as u16));
+                items.iter().try_for_each(|item| self.compile_store(item))?;
             }
-            ExprKind::Attribute(of, name) => {
-                self.expression(of)?;
-                let set = self.set_attribute(at, name)?;
-                self.body.add(at, set);
+            ExprKind::Attribute(object, name) => {
+                self.compile_expr(object)?;
+                let store_op = self.attribute_store_op(offset, name)?;
+                self.builder.emit(offset, store_op);
             }
-            ExprKind::Index(of, index) => {
-                self.expression(of)?;
-                self.expression(index)?;
-                self.body.add(at, Op::SetIndex);
+            ExprKind::Subscript(object, index) => {
+                self.compile_expr(object)?;
+                self.compile_expr(index)?;
+                self.builder.emit(offset, Instruction::SetIndex);
             }
-            _ => return wrong(at, say!("script.no_target")),
+            _ => return compile_error(offset, say!("script.no_target")),
         }
         Ok(())
     }
 
-    fn set_attribute(&mut self, at: At, name: &str) -> Read<Op> {
-        match GIVEN.contains(&name) {
-            true if name == "disk" => wrong(at, say!("script.disk")),
-            true => wrong(at, say!("script.id")),
-            false => Ok(Op::SetAttribute(self.word(name))),
+    fn attribute_store_op(
+        &mut self,
+        offset: SourceOffset,
+        name: &str,
+    ) -> CompileResult<Instruction> {
+        match BUILTIN_ATTRIBUTES.contains(&name) {
+            true if name == "disk" => compile_error(offset, say!("script.disk")),
+            true => compile_error(offset, say!("script.id")),
+            false => Ok(Instruction::SetAttribute(self.intern(name))),
         }
     }
 
     /// Compiles `target += value` and similar, evaluating the target's subexpressions only once.
-    fn update(&mut self, at: At, target: &Expr, operator: Operator, value: &Expr) -> Read<()> {
-        let (read, write, keeps) = match &target.kind {
-            ExprKind::Name(_) => {
-                self.expression(target)?;
-                self.expression(value)?;
-                self.body.add(at, Op::Update(operator));
-                return self.assign(target);
+    fn compile_aug_assign(
+        &mut self,
+        offset: SourceOffset,
+        target: &Expr,
+        operator: BinaryOp,
+        value: &Expr,
+    ) -> CompileResult<()> {
+        let (read, write, operand_count) = match &target.kind {
+            ExprKind::Identifier(_) => {
+                self.compile_expr(target)?;
+                self.compile_expr(value)?;
+                self.builder.emit(offset, Instruction::InPlace(operator));
+                return self.compile_store(target);
             }
-            ExprKind::Attribute(of, name) => {
-                self.expression(of)?;
-                let set = self.set_attribute(target.at, name)?;
-                (Op::Attribute(self.word(name)), set, 1)
+            ExprKind::Attribute(object, name) => {
+                self.compile_expr(object)?;
+                let store_op = self.attribute_store_op(target.offset, name)?;
+                (Instruction::GetAttribute(self.intern(name)), store_op, 1)
             }
-            ExprKind::Index(of, index) => {
-                self.expression(of)?;
-                self.expression(index)?;
-                (Op::Index, Op::SetIndex, 2)
+            ExprKind::Subscript(object, index) => {
+                self.compile_expr(object)?;
+                self.compile_expr(index)?;
+                (Instruction::GetIndex, Instruction::SetIndex, 2)
             }
-            _ => return wrong(target.at, say!("script.no_target")),
+            _ => return compile_error(target.offset, say!("script.no_target")),
         };
-        self.body.add(at, Op::Copy(keeps));
-        self.body.add(target.at, read);
-        self.expression(value)?;
-        self.body.add(at, Op::Update(operator));
-        self.body.add(at, Op::Sink(keeps));
-        self.body.add(target.at, write);
+        self.builder
+            .emit(offset, Instruction::Duplicate(operand_count));
+        self.builder.emit(target.offset, read);
+        self.compile_expr(value)?;
+        self.builder.emit(offset, Instruction::InPlace(operator));
+        self.builder
+            .emit(offset, Instruction::Rotate(operand_count));
+        self.builder.emit(target.offset, write);
         Ok(())
     }
 
-    fn cases(&mut self, at: At, cases: &[(Expr, Vec<Stmt>)], otherwise: &[Stmt]) -> Read<()> {
-        let mut ends = Vec::new();
-        for (condition, block) in cases {
-            self.expression(condition)?;
-            let next = self.body.jump(condition.at, Op::JumpIfNot(0));
-            self.block(block)?;
-            ends.push(self.body.jump(at, Op::Jump(0)));
-            self.body.land(next);
+    fn compile_if(
+        &mut self,
+        offset: SourceOffset,
+        branches: &[(Expr, Vec<Stmt>)],
+        else_block: &[Stmt],
+    ) -> CompileResult<()> {
+        let mut end_jumps = Vec::new();
+        for (condition, block) in branches {
+            self.compile_expr(condition)?;
+            let next = self
+                .builder
+                .emit_jump(condition.offset, Instruction::JumpIfFalse(0));
+            self.compile_block(block)?;
+            end_jumps.push(self.builder.emit_jump(offset, Instruction::Jump(0)));
+            self.builder.patch_jump(next);
         }
-        self.block(otherwise)?;
-        ends.into_iter().for_each(|end| self.body.land(end));
+        self.compile_block(else_block)?;
+        end_jumps
+            .into_iter()
+            .for_each(|end| self.builder.patch_jump(end));
         Ok(())
     }
 
-    fn give_back(&mut self, at: At, value: Option<&Expr>) -> Read<()> {
-        if self.body.is_module {
-            return wrong(at, say!("script.no_function"));
+    fn compile_return(&mut self, offset: SourceOffset, value: Option<&Expr>) -> CompileResult<()> {
+        if self.builder.is_module {
+            return compile_error(offset, say!("script.no_function"));
         }
         match value {
-            Some(value) => self.expression(value)?,
-            None => self.body.add(at, Op::Constant(0)),
+            Some(value) => self.compile_expr(value)?,
+            None => self.builder.emit(offset, Instruction::LoadConst(0)),
         }
-        self.body.add(at, Op::Return);
+        self.builder.emit(offset, Instruction::Return);
         Ok(())
     }
 
-    fn assert(&mut self, at: At, condition: &Expr, why: Option<&Expr>) -> Read<()> {
-        self.expression(condition)?;
-        let failed = self.body.jump(at, Op::JumpIfNot(0));
-        let holds = self.body.jump(at, Op::Jump(0));
-        self.body.land(failed);
-        if let Some(why) = why {
-            self.expression(why)?;
+    fn compile_assert(
+        &mut self,
+        offset: SourceOffset,
+        condition: &Expr,
+        message: Option<&Expr>,
+    ) -> CompileResult<()> {
+        self.compile_expr(condition)?;
+        let failure_jump = self.builder.emit_jump(offset, Instruction::JumpIfFalse(0));
+        let success_jump = self.builder.emit_jump(offset, Instruction::Jump(0));
+        self.builder.patch_jump(failure_jump);
+        if let Some(message) = message {
+            self.compile_expr(message)?;
         }
-        self.body.add(at, Op::Failed(why.is_some()));
-        self.body.land(holds);
+        self.builder
+            .emit(offset, Instruction::AssertFailed(message.is_some()));
+        self.builder.patch_jump(success_jump);
         Ok(())
     }
 
-    pub(super) fn global(&self, name: &str) -> Option<u16> {
+    pub(super) fn global_index(&self, name: &str) -> Option<u16> {
         let mut globals = self.program.globals.iter();
-        let place = globals.position(|it| self.program.name(*it) == name)?;
-        Some(place as u16)
+        let index = globals.position(|item| self.program.resolve(*item) == name)?;
+        Some(index as u16)
     }
 }
 
-impl Names for Compiler {
+impl NameScope for Compiler {
     fn slot(&self, name: &str) -> Option<u16> {
-        self.body.find(name)
+        self.builder.find_local(name)
     }
 
-    fn is_taken(&self, name: &str) -> bool {
-        self.body.find(name).is_some()
-            || self.global(name).is_some()
-            || self.functions.iter().any(|(known, _)| known == name)
+    fn is_user_defined(&self, name: &str) -> bool {
+        self.builder.find_local(name).is_some()
+            || self.global_index(name).is_some()
+            || self
+                .functions
+                .iter()
+                .any(|(function_name, _)| function_name == name)
     }
 }

@@ -1,28 +1,32 @@
 //! "Did you mean …?" suggestions for misspelled names.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
 /// Longer names get no suggestions, which bounds the cost of computing edit distances.
-const LENGTH_MAX: usize = 30;
+const MAX_NAME_CHARS: usize = 30;
 
-/// Adds a suggestion to an error message if one of the `known` names is close to `word`.
-pub fn with_guess<'a>(why: Say, word: &str, known: impl Iterator<Item = &'a str>) -> Say {
-    match similar(word, known) {
-        Some(near) => say!("script.did_you_mean", why = why, near = near),
-        None => why,
+/// Adds a suggestion to an error message if one of the `candidates` names is close to `word`.
+pub fn with_suggestion<'a>(
+    message: LocalizedMsg,
+    word: &str,
+    candidates: impl Iterator<Item = &'a str>,
+) -> LocalizedMsg {
+    match closest_name(word, candidates) {
+        Some(suggestion) => say!("script.did_you_mean", why = message, near = suggestion),
+        None => message,
     }
 }
 
 /// Returns the closest known name within the typo limit. Ties go to the first in sort order.
-fn similar<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+fn closest_name<'a>(word: &str, candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     let length = word.chars().count();
-    if length > LENGTH_MAX {
+    if length > MAX_NAME_CHARS {
         return None;
     }
     let max_typos = (length / 3).min(2);
-    known
-        .filter(|name| name.chars().count() <= LENGTH_MAX)
+    candidates
+        .filter(|name| name.chars().count() <= MAX_NAME_CHARS)
         .map(|name| (strsim::osa_distance(word, name), name))
         .filter(|(distance, _)| *distance <= max_typos)
         .min()

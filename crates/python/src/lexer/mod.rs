@@ -8,35 +8,35 @@ pub mod quoted;
 
 use quorate_core::say;
 
-use crate::ast::{At, Read, wrong};
+use crate::ast::{CompileResult, SourceOffset, compile_error};
 use crate::value::Val;
 pub use quoted::push_escaped;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum Token {
     /// An identifier or keyword.
-    Word(String),
+    Identifier(String),
     Number(Val),
-    Text(String),
+    Str(String),
     /// An f-string: its raw contents and their source offset.
-    Format(String, At),
+    FString(String, SourceOffset),
     /// An operator or delimiter.
-    Sign(&'static str),
-    LineEnd,
+    Punct(&'static str),
+    Newline,
     Indent,
     Dedent,
-    End,
+    Eof,
 }
 
-/// Operators and delimiters, longest first so that `**=` is not read as `*`.
-const SIGNS: [&str; 42] = [
+/// Operators and delimiters, longest first so that `**=` predicate not read as `*`.
+const PUNCTUATION: [&str; 42] = [
     "**=", "//=", "...", "**", "//", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=", "%=", "|=",
     "&=", "^=", "->", ":=", "<<", ">>", "+", "-", "*", "/", "%", "<", ">", "=", "(", ")", "[", "]",
     "{", "}", ",", ":", ".", "|", "&", "^", ";",
 ];
 
 /// Operators from other languages and their Python equivalents, for error messages.
-const FOREIGN: [(&str, &str); 5] = [
+const FOREIGN_OPERATORS: [(&str, &str); 5] = [
     ("&&", "and"),
     ("||", "or"),
     ("!", "not"),
@@ -44,32 +44,32 @@ const FOREIGN: [(&str, &str); 5] = [
     ("--\n", "-= 1"),
 ];
 
-/// Returns the tokens of `text` with their offsets. The last token is always [`Token::End`].
-pub fn lex(text: &str) -> Read<Vec<(Token, At)>> {
+/// Returns the tokens of `source` with their offsets. The last token is always [`Token::Eof`].
+pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
     let mut lexer = Lexer {
-        text,
-        at: 0,
+        source,
+        position: 0,
         tokens: Vec::new(),
         indents: vec![0],
-        open: Vec::new(),
+        open_brackets: Vec::new(),
     };
-    lexer.all()?;
+    lexer.lex_all()?;
     Ok(lexer.tokens)
 }
 
 struct Lexer<'a> {
-    text: &'a str,
-    at: usize,
-    tokens: Vec<(Token, At)>,
+    source: &'a str,
+    position: usize,
+    tokens: Vec<(Token, SourceOffset)>,
     /// The indentation widths of the enclosing blocks.
     indents: Vec<usize>,
     /// The brackets that have not been closed yet.
-    open: Vec<(char, At)>,
+    open_brackets: Vec<(char, SourceOffset)>,
 }
 
 /// Maps full-width and CJK punctuation to ASCII.
-fn plain(letter: char) -> char {
-    match letter {
+fn normalize(ch: char) -> char {
+    match ch {
         '“' | '”' => '"',
         '‘' | '’' => '\'',
         '、' => ',',
@@ -80,168 +80,182 @@ fn plain(letter: char) -> char {
         '》' => '>',
         '\u{3000}' | '\u{a0}' => ' ',
         // The full-width forms are at a fixed offset from ASCII.
-        '！'..='～' => char::from_u32(letter as u32 - 0xfee0).unwrap_or(letter),
-        _ => letter,
+        '！'..='～' => char::from_u32(ch as u32 - 0xfee0).unwrap_or(ch),
+        _ => ch,
     }
 }
 
-fn in_word(letter: char) -> bool {
-    letter == '_' || letter.is_alphanumeric()
+fn is_identifier_char(ch: char) -> bool {
+    ch == '_' || ch.is_alphanumeric()
 }
 
 impl Lexer<'_> {
-    fn here(&self) -> At {
-        At(self.at as u32)
+    fn current_offset(&self) -> SourceOffset {
+        SourceOffset(self.position as u32)
     }
 
-    /// Returns the normalized character that is `after` characters ahead.
-    fn peek(&self, after: usize) -> Option<char> {
-        self.text[self.at..].chars().nth(after).map(plain)
+    /// Returns the normalized character that is `lookahead` characters ahead.
+    fn peek(&self, lookahead: usize) -> Option<char> {
+        self.source[self.position..]
+            .chars()
+            .nth(lookahead)
+            .map(normalize)
     }
 
     fn skip(&mut self, count: usize) {
-        let skipped = self.text[self.at..].chars().take(count);
-        self.at += skipped.map(char::len_utf8).sum::<usize>();
+        let skipped = self.source[self.position..].chars().take(count);
+        self.position += skipped.map(char::len_utf8).sum::<usize>();
     }
 
-    fn take_while(&mut self, is: impl Fn(char) -> bool) -> String {
+    fn take_while(&mut self, predicate: impl Fn(char) -> bool) -> String {
         let mut taken = String::new();
-        while let Some(letter) = self.peek(0).filter(|letter| is(*letter)) {
-            taken.push(letter);
+        while let Some(ch) = self.peek(0).filter(|ch| predicate(*ch)) {
+            taken.push(ch);
             self.skip(1);
         }
         taken
     }
 
-    fn push(&mut self, token: Token, at: At) {
-        self.tokens.push((token, at));
+    fn push(&mut self, token: Token, offset: SourceOffset) {
+        self.tokens.push((token, offset));
     }
 
-    fn all(&mut self) -> Read<()> {
-        let mut new_line = true;
-        while self.at < self.text.len() {
-            if new_line {
-                self.indentation()?;
-                new_line = false;
+    fn lex_all(&mut self) -> CompileResult<()> {
+        let mut at_line_start = true;
+        while self.position < self.source.len() {
+            if at_line_start {
+                self.lex_indentation()?;
+                at_line_start = false;
             }
-            let at = self.here();
+            let offset = self.current_offset();
             match self.peek(0) {
                 None => break,
                 Some('\n') => {
                     self.skip(1);
                     // Line breaks inside brackets are ignored, and so are blank lines.
-                    if self.open.is_empty() {
-                        new_line = true;
-                        if !matches!(self.tokens.last(), None | Some((Token::LineEnd, _))) {
-                            self.push(Token::LineEnd, at);
+                    if self.open_brackets.is_empty() {
+                        at_line_start = true;
+                        if !matches!(self.tokens.last(), None | Some((Token::Newline, _))) {
+                            self.push(Token::Newline, offset);
                         }
                     }
                 }
                 Some('#') => {
-                    self.take_while(|letter| letter != '\n');
+                    self.take_while(|ch| ch != '\n');
                 }
                 Some('\\') if self.peek(1) == Some('\n') => self.skip(2),
-                Some(letter) if letter.is_whitespace() => self.skip(1),
-                Some(letter) => self.token(letter, at)?,
+                Some(ch) if ch.is_whitespace() => self.skip(1),
+                Some(ch) => self.lex_token(ch, offset)?,
             }
         }
-        self.end()
+        self.finish()
     }
 
     /// Checks for unclosed brackets and emits the tokens that close the last line and all blocks.
-    fn end(&mut self) -> Read<()> {
-        if let Some((open, at)) = self.open.last() {
-            return wrong(*at, say!("script.bracket.open", open = open.to_string()));
+    fn finish(&mut self) -> CompileResult<()> {
+        if let Some((open, offset)) = self.open_brackets.last() {
+            return compile_error(
+                *offset,
+                say!("script.bracket.open", open = open.to_string()),
+            );
         }
-        let end = self.here();
-        if !matches!(self.tokens.last(), None | Some((Token::LineEnd, _))) {
-            self.push(Token::LineEnd, end);
+        let end = self.current_offset();
+        if !matches!(self.tokens.last(), None | Some((Token::Newline, _))) {
+            self.push(Token::Newline, end);
         }
         for _ in 1..self.indents.len() {
             self.push(Token::Dedent, end);
         }
-        self.push(Token::End, end);
+        self.push(Token::Eof, end);
         Ok(())
     }
 
     /// Consumes a line's leading whitespace and emits indent or dedent tokens.
-    fn indentation(&mut self) -> Read<()> {
-        let blanks = self.take_while(|letter| letter == ' ' || letter == '\t');
+    fn lex_indentation(&mut self) -> CompileResult<()> {
+        let whitespace = self.take_while(|ch| ch == ' ' || ch == '\t');
         if matches!(self.peek(0), None | Some('\n' | '\r' | '#')) {
             return Ok(());
         }
-        let width = blanks.chars().fold(0, |width, blank| match blank {
+        let width = whitespace.chars().fold(0, |width, ch| match ch {
             '\t' => (width / 8 + 1) * 8,
             _ => width + 1,
         });
-        let at = self.here();
-        let now = self.indents.last().copied().unwrap_or(0);
-        if width > now {
+        let offset = self.current_offset();
+        let current = self.indents.last().copied().unwrap_or(0);
+        if width > current {
             self.indents.push(width);
-            self.push(Token::Indent, at);
+            self.push(Token::Indent, offset);
         }
-        while self.indents.last().is_some_and(|known| width < *known) {
+        while self.indents.last().is_some_and(|level| width < *level) {
             self.indents.pop();
-            self.push(Token::Dedent, at);
+            self.push(Token::Dedent, offset);
         }
         if self.indents.last() != Some(&width) {
-            return wrong(at, say!("script.indent.odd"));
+            return compile_error(offset, say!("script.indent.odd"));
         }
         Ok(())
     }
 
-    fn token(&mut self, letter: char, at: At) -> Read<()> {
-        let is_quote = |letter: Option<char>| matches!(letter, Some('"' | '\''));
-        let token = if letter.is_ascii_digit() {
-            self.number()?
-        } else if is_quote(Some(letter)) {
-            Token::Text(self.quoted(true)?)
-        } else if matches!(letter, 'f' | 'F') && is_quote(self.peek(1)) {
+    fn lex_token(&mut self, ch: char, offset: SourceOffset) -> CompileResult<()> {
+        let is_quote = |ch: Option<char>| matches!(ch, Some('"' | '\''));
+        let token = if ch.is_ascii_digit() {
+            self.lex_number()?
+        } else if is_quote(Some(ch)) {
+            Token::Str(self.lex_string(true)?)
+        } else if matches!(ch, 'f' | 'F') && is_quote(self.peek(1)) {
             self.skip(1);
-            let before = self.at;
-            let raw = self.quoted(false)?;
+            let start = self.position;
+            let raw = self.lex_string(false)?;
             // The quotes may be single or triple, and full-width ones take several bytes.
-            let marks = (self.at - before - raw.len()) / 2;
-            Token::Format(raw, At((before + marks) as u32))
-        } else if in_word(letter) {
-            Token::Word(self.take_while(in_word))
+            let quote_len = (self.position - start - raw.len()) / 2;
+            Token::FString(raw, SourceOffset((start + quote_len) as u32))
+        } else if is_identifier_char(ch) {
+            Token::Identifier(self.take_while(is_identifier_char))
         } else {
-            self.sign(letter, at)?
+            self.lex_punct(ch, offset)?
         };
-        self.push(token, at);
+        self.push(token, offset);
         Ok(())
     }
 
-    fn sign(&mut self, letter: char, at: At) -> Read<Token> {
-        let next: String = (0..3).map_while(|after| self.peek(after)).collect();
-        let foreign = FOREIGN.iter().find(|(sign, _)| next.starts_with(sign));
-        if let Some((sign, python)) = foreign.filter(|_| !next.starts_with("!=")) {
-            let sign = sign.trim_end();
-            return wrong(
-                at,
-                say!("script.sign.foreign", sign = sign, python = *python),
+    fn lex_punct(&mut self, ch: char, offset: SourceOffset) -> CompileResult<Token> {
+        let next: String = (0..3).map_while(|lookahead| self.peek(lookahead)).collect();
+        let foreign = FOREIGN_OPERATORS
+            .iter()
+            .find(|(punct, _)| next.starts_with(punct));
+        if let Some((punct, python)) = foreign.filter(|_| !next.starts_with("!=")) {
+            let punct = punct.trim_end();
+            return compile_error(
+                offset,
+                say!("script.sign.foreign", sign = punct, python = *python),
             );
         }
-        let Some(sign) = SIGNS.iter().find(|sign| next.starts_with(**sign)) else {
-            return wrong(at, say!("script.sign.odd", sign = letter.to_string()));
+        let Some(punct) = PUNCTUATION.iter().find(|punct| next.starts_with(**punct)) else {
+            return compile_error(offset, say!("script.sign.odd", sign = ch.to_string()));
         };
-        self.skip(sign.len());
-        match letter {
-            '(' | '[' | '{' => self.open.push((letter, at)),
-            ')' | ']' | '}' => self.close(letter, at)?,
+        self.skip(punct.len());
+        match ch {
+            '(' | '[' | '{' => self.open_brackets.push((ch, offset)),
+            ')' | ']' | '}' => self.close_bracket(ch, offset)?,
             _ => {}
         }
-        Ok(Token::Sign(sign))
+        Ok(Token::Punct(punct))
     }
 
-    fn close(&mut self, close: char, at: At) -> Read<()> {
-        let Some((open, _)) = self.open.pop() else {
-            return wrong(at, say!("script.bracket.none", close = close.to_string()));
+    fn close_bracket(&mut self, close: char, offset: SourceOffset) -> CompileResult<()> {
+        let Some((open, _)) = self.open_brackets.pop() else {
+            return compile_error(
+                offset,
+                say!("script.bracket.none", close = close.to_string()),
+            );
         };
         if matches!((open, close), ('(', ')') | ('[', ']') | ('{', '}')) {
             return Ok(());
         }
         let (open, close) = (open.to_string(), close.to_string());
-        wrong(at, say!("script.bracket.other", open = open, close = close))
+        compile_error(
+            offset,
+            say!("script.bracket.other", open = open, close = close),
+        )
     }
 }

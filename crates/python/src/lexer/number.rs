@@ -3,42 +3,46 @@
 use quorate_core::say;
 
 use super::{Lexer, Token};
-use crate::ast::{Read, wrong};
-use crate::value::{Real, Val};
+use crate::ast::{CompileResult, compile_error};
+use crate::value::{FiniteFloat, Val};
 
 impl Lexer<'_> {
-    pub(super) fn number(&mut self) -> Read<Token> {
-        let at = self.here();
-        let mut digits = self.digits();
-        let mut is_whole = true;
+    pub(super) fn lex_number(&mut self) -> CompileResult<Token> {
+        let offset = self.current_offset();
+        let mut digits = self.take_digits();
+        let mut is_integer = true;
         if self.peek(0) == Some('.') {
-            is_whole = false;
+            is_integer = false;
             self.skip(1);
             digits.push('.');
-            digits.push_str(&self.digits());
+            digits.push_str(&self.take_digits());
         }
         if matches!(self.peek(0), Some('e' | 'E')) {
-            is_whole = false;
+            is_integer = false;
             self.skip(1);
             digits.push('e');
             if let Some(sign @ ('+' | '-')) = self.peek(0) {
                 self.skip(1);
                 digits.push(sign);
             }
-            digits.push_str(&self.digits());
+            digits.push_str(&self.take_digits());
         }
-        let number = match is_whole {
+        let number = match is_integer {
             true => digits.parse().ok().map(Val::Int),
-            false => digits.parse().ok().and_then(Real::new).map(Val::Float),
+            false => digits
+                .parse()
+                .ok()
+                .and_then(FiniteFloat::new)
+                .map(Val::Float),
         };
         match number {
             Some(number) => Ok(Token::Number(number)),
-            None => wrong(at, say!("script.number")),
+            None => compile_error(offset, say!("script.number")),
         }
     }
 
-    fn digits(&mut self) -> String {
-        let digits = self.take_while(|letter| letter.is_ascii_digit() || letter == '_');
+    fn take_digits(&mut self) -> String {
+        let digits = self.take_while(|ch| ch.is_ascii_digit() || ch == '_');
         digits.replace('_', "")
     }
 }

@@ -2,61 +2,61 @@
 
 use quorate_core::say;
 
-use super::{Lexer, plain};
-use crate::ast::{At, Read, wrong};
+use super::{Lexer, normalize};
+use crate::ast::{CompileResult, SourceOffset, compile_error};
 
 impl Lexer<'_> {
     /// Consumes a string literal and returns its contents. Escape sequences are decoded only if
     /// `unescape` is set.
-    pub(super) fn quoted(&mut self, unescape: bool) -> Read<String> {
-        let at = self.here();
-        let open = self.next_as_written(at)?;
-        let closes = |letter: char| match open {
+    pub(super) fn lex_string(&mut self, unescape: bool) -> CompileResult<String> {
+        let offset = self.current_offset();
+        let quote = self.next_raw_char(offset)?;
+        let closes = |ch: char| match quote {
             // A string opened by an ASCII quote may contain typographic quotes.
-            '"' | '\'' => letter == open,
-            _ => plain(letter) == plain(open),
+            '"' | '\'' => ch == quote,
+            _ => normalize(ch) == normalize(quote),
         };
-        let is_triple = [0, 1].map(|after| self.peek(after)) == [Some(plain(open)); 2];
-        let marks = if is_triple { 3 } else { 1 };
-        self.skip(marks - 1);
+        let is_triple = [0, 1].map(|lookahead| self.peek(lookahead)) == [Some(normalize(quote)); 2];
+        let quote_count = if is_triple { 3 } else { 1 };
+        self.skip(quote_count - 1);
         let mut text = String::new();
         loop {
-            let rest = self.text[self.at..].chars();
-            if rest.take(marks).filter(|letter| closes(*letter)).count() == marks {
-                self.skip(marks);
+            let rest = self.source[self.position..].chars();
+            if rest.take(quote_count).filter(|ch| closes(*ch)).count() == quote_count {
+                self.skip(quote_count);
                 return Ok(text);
             }
-            match self.next_as_written(at)? {
-                '\n' if !is_triple => return wrong(at, say!("script.text.open")),
+            match self.next_raw_char(offset)? {
+                '\n' if !is_triple => return compile_error(offset, say!("script.text.open")),
                 '\\' => {
-                    let next = self.next_as_written(at)?;
+                    let next = self.next_raw_char(offset)?;
                     push_escaped(&mut text, next, unescape);
                 }
-                letter => text.push(letter),
+                ch => text.push(ch),
             }
         }
     }
 
-    /// Consumes the next character without normalizing it. `began` locates the error if the input
+    /// Consumes the next character without normalizing it. `start` locates the error if the input
     /// ends.
-    fn next_as_written(&mut self, began: At) -> Read<char> {
-        let Some(letter) = self.text[self.at..].chars().next() else {
-            return wrong(began, say!("script.text.open"));
+    fn next_raw_char(&mut self, start: SourceOffset) -> CompileResult<char> {
+        let Some(ch) = self.source[self.position..].chars().next() else {
+            return compile_error(start, say!("script.text.open"));
         };
-        self.at += letter.len_utf8();
-        Ok(letter)
+        self.position += ch.len_utf8();
+        Ok(ch)
     }
 }
 
-/// Appends the meaning of a backslash followed by `letter`. Unknown escapes are kept verbatim, as
+/// Appends the meaning of a backslash followed by `ch`. Unknown escapes are kept verbatim, as
 /// are all escapes unless `unescape` is set.
-pub fn push_escaped(text: &mut String, letter: char, unescape: bool) {
-    match letter {
-        _ if !unescape => text.extend(['\\', letter]),
+pub fn push_escaped(text: &mut String, ch: char, unescape: bool) {
+    match ch {
+        _ if !unescape => text.extend(['\\', ch]),
         'n' => text.push('\n'),
         't' => text.push('\t'),
-        '\\' | '\'' | '"' => text.push(letter),
+        '\\' | '\'' | '"' => text.push(ch),
         '\n' => {}
-        _ => text.extend(['\\', letter]),
+        _ => text.extend(['\\', ch]),
     }
 }

@@ -3,179 +3,194 @@
 use quorate_core::say;
 
 use super::Parser;
-use crate::ast::{Clause, Collect, Comprehension, Expr, ExprKind, Read, wrong};
+use crate::ast::{
+    CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, compile_error,
+};
 use crate::lexer::Token;
-use crate::value::{Val, text};
+use crate::value::{Val, str_value};
 
 impl Parser {
-    pub(super) fn atom(&mut self) -> Read<Expr> {
-        let at = self.at();
+    pub(super) fn parse_atom(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
         let kind = match self.peek().clone() {
             Token::Number(number) => {
                 self.advance();
-                ExprKind::Value(number)
+                ExprKind::Literal(number)
             }
-            Token::Text(_) => self.text(),
-            Token::Format(raw, began) => {
+            Token::Str(_) => self.parse_string(),
+            Token::FString(raw, start) => {
                 self.advance();
-                self.format(&raw, began)?
+                self.parse_f_string(&raw, start)?
             }
-            Token::Word(word) => self.named(&word)?,
+            Token::Identifier(word) => self.parse_name_or_constant(&word)?,
             // `...` is a common placeholder for unfinished code. It evaluates to `None`.
-            Token::Sign("...") => {
+            Token::Punct("...") => {
                 self.advance();
-                ExprKind::Value(Val::None)
+                ExprKind::Literal(Val::None)
             }
-            Token::Sign("(") => return self.in_round_brackets(),
-            Token::Sign("[") => self.list()?,
-            Token::Sign("{") => self.in_braces()?,
-            Token::Sign("*" | "**") => return wrong(at, say!("script.no_stars")),
-            _ => return wrong(at, say!("script.missing.value", found = self.found())),
+            Token::Punct("(") => return self.parse_parenthesized(),
+            Token::Punct("[") => self.parse_list()?,
+            Token::Punct("{") => self.parse_dict_or_set()?,
+            Token::Punct("*" | "**") => return compile_error(offset, say!("script.no_stars")),
+            _ => {
+                return compile_error(
+                    offset,
+                    say!("script.missing.value", found = self.describe_next()),
+                );
+            }
         };
-        Ok(Expr { at, kind })
+        Ok(Expr { offset, kind })
     }
 
     /// Parses a string literal, concatenating adjacent ones.
-    fn text(&mut self) -> ExprKind {
-        let mut all = String::new();
-        while let Token::Text(part) = self.peek() {
-            all.push_str(part);
+    fn parse_string(&mut self) -> ExprKind {
+        let mut contents = String::new();
+        while let Token::Str(part) = self.peek() {
+            contents.push_str(part);
             self.advance();
         }
-        ExprKind::Value(text(&all))
+        ExprKind::Literal(str_value(&contents))
     }
 
-    fn named(&mut self, word: &str) -> Read<ExprKind> {
+    fn parse_name_or_constant(&mut self, word: &str) -> CompileResult<ExprKind> {
         let value = match word {
             "None" => Val::None,
             "True" => Val::Bool(true),
             "False" => Val::Bool(false),
-            _ => return self.name().map(ExprKind::Name),
+            _ => return self.parse_identifier().map(ExprKind::Identifier),
         };
         self.advance();
-        Ok(ExprKind::Value(value))
+        Ok(ExprKind::Literal(value))
     }
 
     /// Parses an expression or a generator expression inside parentheses.
-    pub(super) fn item(&mut self) -> Read<Expr> {
-        let item = self.expression()?;
-        match self.is_word("for") {
-            true => self.comprehension(Collect::Generator, item, None),
+    pub(super) fn parse_expr_or_generator(&mut self) -> CompileResult<Expr> {
+        let item = self.parse_expr()?;
+        match self.at_keyword("for") {
+            true => self.parse_comprehension(ComprehensionKind::Generator, item, None),
             false => Ok(item),
         }
     }
 
     /// Parses a tuple or a parenthesized expression.
-    fn in_round_brackets(&mut self) -> Read<Expr> {
-        let at = self.at();
+    fn parse_parenthesized(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
         self.advance();
-        let mut all = Vec::new();
+        let mut elements = Vec::new();
         let mut is_tuple = true;
-        self.until(")", |parser| {
-            all.push(parser.item()?);
-            is_tuple = parser.is_sign(",");
+        self.parse_list_until(")", |parser| {
+            elements.push(parser.parse_expr_or_generator()?);
+            is_tuple = parser.at_punct(",");
             Ok(())
         })?;
-        match all.pop() {
-            Some(only) if all.is_empty() && !is_tuple => Ok(only),
+        match elements.pop() {
+            Some(only) if elements.is_empty() && !is_tuple => Ok(only),
             last => {
-                all.extend(last);
-                let kind = ExprKind::Tuple(all);
-                Ok(Expr { at, kind })
+                elements.extend(last);
+                let kind = ExprKind::Tuple(elements);
+                Ok(Expr { offset, kind })
             }
         }
     }
 
-    fn list(&mut self) -> Read<ExprKind> {
+    fn parse_list(&mut self) -> CompileResult<ExprKind> {
         self.advance();
-        let mut all = Vec::new();
-        while !self.is_sign("]") {
-            let item = self.expression()?;
-            if all.is_empty() && self.is_word("for") {
-                let made = self.comprehension(Collect::List, item, None)?;
-                self.expect_sign("]")?;
-                return Ok(made.kind);
+        let mut elements = Vec::new();
+        while !self.at_punct("]") {
+            let item = self.parse_expr()?;
+            if elements.is_empty() && self.at_keyword("for") {
+                let comprehension =
+                    self.parse_comprehension(ComprehensionKind::List, item, None)?;
+                self.expect_punct("]")?;
+                return Ok(comprehension.kind);
             }
-            all.push(item);
-            if !self.sign(",") {
+            elements.push(item);
+            if !self.eat_punct(",") {
                 break;
             }
         }
-        self.expect_sign("]")?;
-        Ok(ExprKind::List(all))
+        self.expect_punct("]")?;
+        Ok(ExprKind::List(elements))
     }
 
     /// Parses a dict or a set, either as a literal or as a comprehension.
-    fn in_braces(&mut self) -> Read<ExprKind> {
-        let at = self.at();
+    fn parse_dict_or_set(&mut self) -> CompileResult<ExprKind> {
+        let offset = self.offset();
         self.advance();
         let (mut pairs, mut items) = (Vec::new(), Vec::new());
-        while !self.is_sign("}") {
-            let item = self.expression()?;
-            let value = match self.sign(":") {
-                true => Some(self.expression()?),
+        while !self.at_punct("}") {
+            let item = self.parse_expr()?;
+            let value = match self.eat_punct(":") {
+                true => Some(self.parse_expr()?),
                 false => None,
             };
-            if pairs.is_empty() && items.is_empty() && self.is_word("for") {
-                let into = value.as_ref().map_or(Collect::Set, |_| Collect::Dict);
-                let made = self.comprehension(into, item, value)?;
-                self.expect_sign("}")?;
-                return Ok(made.kind);
+            if pairs.is_empty() && items.is_empty() && self.at_keyword("for") {
+                let collection = value
+                    .as_ref()
+                    .map_or(ComprehensionKind::Set, |_| ComprehensionKind::Dict);
+                let comprehension = self.parse_comprehension(collection, item, value)?;
+                self.expect_punct("}")?;
+                return Ok(comprehension.kind);
             }
             match value {
                 Some(value) => pairs.push((item, value)),
                 None => items.push(item),
             }
-            if !self.sign(",") {
+            if !self.eat_punct(",") {
                 break;
             }
         }
-        self.expect_sign("}")?;
+        self.expect_punct("}")?;
         match (pairs.is_empty(), items.is_empty()) {
             (_, true) => Ok(ExprKind::Dict(pairs)),
             (true, false) => Ok(ExprKind::Set(items)),
-            (false, false) => wrong(at, say!("script.half_a_dict")),
+            (false, false) => compile_error(offset, say!("script.half_a_dict")),
         }
     }
 
-    fn comprehension(&mut self, into: Collect, item: Expr, value: Option<Expr>) -> Read<Expr> {
-        let at = item.at;
+    fn parse_comprehension(
+        &mut self,
+        collection: ComprehensionKind,
+        element: Expr,
+        value: Option<Expr>,
+    ) -> CompileResult<Expr> {
+        let offset = element.offset;
         let mut clauses = Vec::new();
-        while self.word("for") {
-            let target = self.targets()?;
-            self.expect_word("in")?;
-            let from = self.or()?;
+        while self.eat_keyword("for") {
+            let target = self.parse_targets()?;
+            self.expect_keyword("in")?;
+            let iterable = self.parse_or()?;
             let mut conditions = Vec::new();
-            while self.word("if") {
-                conditions.push(self.or()?);
+            while self.eat_keyword("if") {
+                conditions.push(self.parse_or()?);
             }
-            clauses.push(Clause {
+            clauses.push(ForClause {
                 target,
-                from,
+                iterable,
                 conditions,
             });
         }
         let kind = ExprKind::Comprehension(Box::new(Comprehension {
-            into,
-            item,
+            kind: collection,
+            element,
             value,
             clauses,
         }));
-        Ok(Expr { at, kind })
+        Ok(Expr { offset, kind })
     }
 
     /// Parses the comma-separated targets of a `for`.
-    pub(super) fn targets(&mut self) -> Read<Expr> {
-        let at = self.at();
-        let first = self.with_links()?;
-        if !self.is_sign(",") {
+    pub(super) fn parse_targets(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
+        let first = self.parse_postfix()?;
+        if !self.at_punct(",") {
             return Ok(first);
         }
-        let mut all = vec![first];
-        while self.sign(",") && !self.is_word("in") {
-            all.push(self.with_links()?);
+        let mut elements = vec![first];
+        while self.eat_punct(",") && !self.at_keyword("in") {
+            elements.push(self.parse_postfix()?);
         }
-        let kind = ExprKind::Tuple(all);
-        Ok(Expr { at, kind })
+        let kind = ExprKind::Tuple(elements);
+        Ok(Expr { offset, kind })
     }
 }

@@ -2,278 +2,282 @@
 
 use quorate_core::say;
 
-use super::{LINKS_MAX, Parser};
-use crate::ast::{Call, Comparison, Expr, ExprKind, Operator, Read, wrong};
+use super::{MAX_POSTFIX_OPS, Parser};
+use crate::ast::{BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error};
 use crate::lexer::Token;
 use crate::value::Val;
 
 /// The left-associative binary operators, grouped by precedence from lowest to highest.
-const OPERATORS: [&[(&str, Operator)]; 5] = [
-    &[("|", Operator::Or)],
-    &[("^", Operator::Xor)],
-    &[("&", Operator::And)],
-    &[("+", Operator::Add), ("-", Operator::Subtract)],
+const OPERATORS: [&[(&str, BinaryOp)]; 5] = [
+    &[("|", BinaryOp::BitOr)],
+    &[("^", BinaryOp::BitXor)],
+    &[("&", BinaryOp::BitAnd)],
+    &[("+", BinaryOp::Add), ("-", BinaryOp::Subtract)],
     &[
-        ("*", Operator::Multiply),
-        ("/", Operator::Divide),
-        ("//", Operator::DivideWhole),
-        ("%", Operator::Remainder),
+        ("*", BinaryOp::Multiply),
+        ("/", BinaryOp::Divide),
+        ("//", BinaryOp::FloorDivide),
+        ("%", BinaryOp::Remainder),
     ],
 ];
 
 impl Parser {
     /// Parses an expression or an unparenthesized tuple.
-    pub(super) fn expressions(&mut self) -> Read<Expr> {
-        let at = self.at();
-        let first = self.expression()?;
-        if !self.is_sign(",") {
+    pub(super) fn parse_expr_list(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
+        let first = self.parse_expr()?;
+        if !self.at_punct(",") {
             return Ok(first);
         }
-        let mut all = vec![first];
-        while self.sign(",") && !self.ends() {
-            all.push(self.expression()?);
+        let mut elements = vec![first];
+        while self.eat_punct(",") && !self.at_tuple_end() {
+            elements.push(self.parse_expr()?);
         }
-        let kind = ExprKind::Tuple(all);
-        Ok(Expr { at, kind })
+        let kind = ExprKind::Tuple(elements);
+        Ok(Expr { offset, kind })
     }
 
     /// Returns whether the next token ends a tuple, which makes the preceding comma a trailing one.
-    fn ends(&self) -> bool {
+    fn at_tuple_end(&self) -> bool {
         matches!(
             self.peek(),
-            Token::LineEnd | Token::End | Token::Sign("=" | ")" | ":" | "]" | ";")
+            Token::Newline | Token::Eof | Token::Punct("=" | ")" | ":" | "]" | ";")
         )
     }
 
-    pub(super) fn expression(&mut self) -> Read<Expr> {
-        self.deeper(|parser| match parser.is_word("lambda") {
-            true => parser.lambda(),
-            false => parser.choice(),
+    pub(super) fn parse_expr(&mut self) -> CompileResult<Expr> {
+        self.nested(|parser| match parser.at_keyword("lambda") {
+            true => parser.parse_lambda(),
+            false => parser.parse_conditional(),
         })
     }
 
-    fn lambda(&mut self) -> Read<Expr> {
-        let at = self.at();
+    fn parse_lambda(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
         self.advance();
-        let mut takes = Vec::new();
-        self.until(":", |parser| {
-            takes.push(parser.name()?);
+        let mut params = Vec::new();
+        self.parse_list_until(":", |parser| {
+            params.push(parser.parse_identifier()?);
             Ok(())
         })?;
-        let kind = ExprKind::Lambda(takes, Box::new(self.expression()?));
-        Ok(Expr { at, kind })
+        let kind = ExprKind::Lambda(params, Box::new(self.parse_expr()?));
+        Ok(Expr { offset, kind })
     }
 
     /// Parses `a if condition else b`.
-    fn choice(&mut self) -> Read<Expr> {
-        let yes = self.or()?;
-        if !self.word("if") {
-            return Ok(yes);
+    fn parse_conditional(&mut self) -> CompileResult<Expr> {
+        let if_true = self.parse_or()?;
+        if !self.eat_keyword("if") {
+            return Ok(if_true);
         }
-        let condition = Box::new(self.or()?);
-        self.expect_word("else")?;
-        let no = Box::new(self.expression()?);
-        let at = yes.at;
-        let yes = Box::new(yes);
-        let kind = ExprKind::If { condition, yes, no };
-        Ok(Expr { at, kind })
+        let condition = Box::new(self.parse_or()?);
+        self.expect_keyword("else")?;
+        let if_false = Box::new(self.parse_expr()?);
+        let offset = if_true.offset;
+        let if_true = Box::new(if_true);
+        let kind = ExprKind::Conditional {
+            condition,
+            if_true,
+            if_false,
+        };
+        Ok(Expr { offset, kind })
     }
 
-    pub(super) fn or(&mut self) -> Read<Expr> {
-        self.joined("or", Parser::and, ExprKind::Or)
+    pub(super) fn parse_or(&mut self) -> CompileResult<Expr> {
+        self.parse_bool_chain("or", Parser::parse_and, ExprKind::Or)
     }
 
-    fn and(&mut self) -> Read<Expr> {
-        self.joined("and", Parser::not, ExprKind::And)
+    fn parse_and(&mut self) -> CompileResult<Expr> {
+        self.parse_bool_chain("and", Parser::parse_not, ExprKind::And)
     }
 
-    /// Parses operands separated by the keyword `word`. A single operand is returned unwrapped.
-    fn joined(
+    /// Parses operands separated by the keyword `eat_keyword`. A single operand is returned unwrapped.
+    fn parse_bool_chain(
         &mut self,
-        word: &str,
-        part: fn(&mut Parser) -> Read<Expr>,
-        join: fn(Vec<Expr>) -> ExprKind,
-    ) -> Read<Expr> {
-        let first = part(self)?;
-        if !self.is_word(word) {
+        keyword: &str,
+        parse_operand: fn(&mut Parser) -> CompileResult<Expr>,
+        build: fn(Vec<Expr>) -> ExprKind,
+    ) -> CompileResult<Expr> {
+        let first = parse_operand(self)?;
+        if !self.at_keyword(keyword) {
             return Ok(first);
         }
-        let at = first.at;
+        let offset = first.offset;
         let mut parts = vec![first];
-        while self.word(word) {
-            parts.push(part(self)?);
+        while self.eat_keyword(keyword) {
+            parts.push(parse_operand(self)?);
         }
-        let kind = join(parts);
-        Ok(Expr { at, kind })
+        let kind = build(parts);
+        Ok(Expr { offset, kind })
     }
 
-    fn not(&mut self) -> Read<Expr> {
-        let at = self.at();
-        if !self.word("not") {
-            return self.compare();
+    fn parse_not(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
+        if !self.eat_keyword("not") {
+            return self.parse_comparison();
         }
-        let kind = ExprKind::Not(Box::new(self.deeper(Parser::not)?));
-        Ok(Expr { at, kind })
+        let kind = ExprKind::Not(Box::new(self.nested(Parser::parse_not)?));
+        Ok(Expr { offset, kind })
     }
 
-    fn compare(&mut self) -> Read<Expr> {
-        let first = self.calculate(0)?;
+    fn parse_comparison(&mut self) -> CompileResult<Expr> {
+        let first = self.parse_binary(0)?;
         let mut rest = Vec::new();
-        while let Some(comparison) = self.comparison() {
-            rest.push((comparison, self.calculate(0)?));
+        while let Some(comparison) = self.eat_compare_op() {
+            rest.push((comparison, self.parse_binary(0)?));
         }
         if rest.is_empty() {
             return Ok(first);
         }
-        let at = first.at;
+        let offset = first.offset;
         let kind = ExprKind::Compare(Box::new(first), rest);
-        Ok(Expr { at, kind })
+        Ok(Expr { offset, kind })
     }
 
-    fn comparison(&mut self) -> Option<Comparison> {
+    fn eat_compare_op(&mut self) -> Option<CompareOp> {
         let comparison = match self.peek() {
-            Token::Sign("==") => Comparison::Equal,
-            Token::Sign("!=") => Comparison::NotEqual,
-            Token::Sign("<") => Comparison::Less,
-            Token::Sign("<=") => Comparison::LessOrEqual,
-            Token::Sign(">") => Comparison::Greater,
-            Token::Sign(">=") => Comparison::GreaterOrEqual,
-            Token::Word(word) if word == "in" => Comparison::In,
-            Token::Word(word) if word == "is" => Comparison::Is,
-            Token::Word(word) if word == "not" => match self.peek_second() {
-                Token::Word(next) if next == "in" => Comparison::NotIn,
+            Token::Punct("==") => CompareOp::Equal,
+            Token::Punct("!=") => CompareOp::NotEqual,
+            Token::Punct("<") => CompareOp::Less,
+            Token::Punct("<=") => CompareOp::LessOrEqual,
+            Token::Punct(">") => CompareOp::Greater,
+            Token::Punct(">=") => CompareOp::GreaterOrEqual,
+            Token::Identifier(keyword) if keyword == "in" => CompareOp::In,
+            Token::Identifier(keyword) if keyword == "is" => CompareOp::Is,
+            Token::Identifier(keyword) if keyword == "not" => match self.peek_second() {
+                Token::Identifier(next) if next == "in" => CompareOp::NotIn,
                 _ => return None,
             },
             _ => return None,
         };
         self.advance();
         match comparison {
-            Comparison::NotIn => self.advance(),
-            Comparison::Is if self.word("not") => return Some(Comparison::IsNot),
+            CompareOp::NotIn => self.advance(),
+            CompareOp::Is if self.eat_keyword("not") => return Some(CompareOp::IsNot),
             _ => {}
         }
         Some(comparison)
     }
 
-    /// Parses the binary operators at index `row` of [`OPERATORS`] and above.
-    fn calculate(&mut self, row: usize) -> Read<Expr> {
-        let Some(operators) = OPERATORS.get(row) else {
-            return self.negative();
+    /// Parses the binary operators at index `precedence` of [`OPERATORS`] and above.
+    fn parse_binary(&mut self, precedence: usize) -> CompileResult<Expr> {
+        let Some(operators) = OPERATORS.get(precedence) else {
+            return self.parse_unary();
         };
-        let first = self.calculate(row + 1)?;
+        let first = self.parse_binary(precedence + 1)?;
         let mut rest = Vec::new();
         loop {
-            let at = self.at();
-            let known = operators.iter().find(|(sign, _)| self.is_sign(sign));
-            let Some((_, operator)) = known else { break };
+            let offset = self.offset();
+            let matched = operators.iter().find(|(punct, _)| self.at_punct(punct));
+            let Some((_, operator)) = matched else { break };
             self.advance();
-            rest.push((at, *operator, self.calculate(row + 1)?));
+            rest.push((offset, *operator, self.parse_binary(precedence + 1)?));
         }
         if rest.is_empty() {
             return Ok(first);
         }
-        let at = first.at;
-        let kind = ExprKind::Calculate(Box::new(first), rest);
-        Ok(Expr { at, kind })
+        let offset = first.offset;
+        let kind = ExprKind::Binary(Box::new(first), rest);
+        Ok(Expr { offset, kind })
     }
 
-    fn negative(&mut self) -> Read<Expr> {
-        let at = self.at();
-        if self.sign("+") {
-            return self.deeper(Parser::negative);
+    fn parse_unary(&mut self) -> CompileResult<Expr> {
+        let offset = self.offset();
+        if self.eat_punct("+") {
+            return self.nested(Parser::parse_unary);
         }
-        if !self.sign("-") {
-            return self.power();
+        if !self.eat_punct("-") {
+            return self.parse_power();
         }
-        let of = self.deeper(Parser::negative)?;
-        let kind = match of.kind {
-            ExprKind::Value(Val::Int(number)) => ExprKind::Value(Val::Int(-number)),
-            _ => ExprKind::Negative(Box::new(of)),
+        let operand = self.nested(Parser::parse_unary)?;
+        let kind = match operand.kind {
+            ExprKind::Literal(Val::Int(number)) => ExprKind::Literal(Val::Int(-number)),
+            _ => ExprKind::Negate(Box::new(operand)),
         };
-        Ok(Expr { at, kind })
+        Ok(Expr { offset, kind })
     }
 
-    fn power(&mut self) -> Read<Expr> {
-        let base = self.with_links()?;
-        let at = self.at();
-        if !self.sign("**") {
+    fn parse_power(&mut self) -> CompileResult<Expr> {
+        let base = self.parse_postfix()?;
+        let offset = self.offset();
+        if !self.eat_punct("**") {
             return Ok(base);
         }
-        let power = self.deeper(Parser::negative)?;
-        let kind = ExprKind::Calculate(Box::new(base), vec![(at, Operator::Power, power)]);
-        Ok(Expr { at, kind })
+        let exponent = self.nested(Parser::parse_unary)?;
+        let kind = ExprKind::Binary(Box::new(base), vec![(offset, BinaryOp::Power, exponent)]);
+        Ok(Expr { offset, kind })
     }
 
-    /// Parses an atom followed by any number of `.name`, `(…)` and `[…]`.
-    pub(super) fn with_links(&mut self) -> Read<Expr> {
-        let mut value = self.atom()?;
+    /// Parses an atom followed by any number of `.parse_identifier`, `(…)` parse_and `[…]`.
+    pub(super) fn parse_postfix(&mut self) -> CompileResult<Expr> {
+        let mut value = self.parse_atom()?;
         loop {
-            let mut at = self.at();
-            let kind = if self.sign(".") {
-                at = self.at();
-                ExprKind::Attribute(Box::new(value), self.name()?)
-            } else if self.sign("(") {
-                at = value.at;
-                self.call(value)?
-            } else if self.sign("[") {
-                self.index(value)?
+            let mut offset = self.offset();
+            let kind = if self.eat_punct(".") {
+                offset = self.offset();
+                ExprKind::Attribute(Box::new(value), self.parse_identifier()?)
+            } else if self.eat_punct("(") {
+                offset = value.offset;
+                self.parse_call(value)?
+            } else if self.eat_punct("[") {
+                self.parse_subscript(value)?
             } else {
                 return Ok(value);
             };
-            value = Expr { at, kind };
-            self.links += 1;
-            if self.links > LINKS_MAX {
-                return wrong(at, say!("script.deep"));
+            value = Expr { offset, kind };
+            self.postfix_count += 1;
+            if self.postfix_count > MAX_POSTFIX_OPS {
+                return compile_error(offset, say!("script.deep"));
             }
         }
     }
 
-    fn call(&mut self, function: Expr) -> Read<ExprKind> {
-        let (mut args, mut named) = (Vec::new(), Vec::new());
-        self.until(")", |parser| {
-            if parser.is_sign("*") || parser.is_sign("**") {
-                return wrong(parser.at(), say!("script.no_stars"));
+    fn parse_call(&mut self, function: Expr) -> CompileResult<ExprKind> {
+        let (mut args, mut keyword_args) = (Vec::new(), Vec::new());
+        self.parse_list_until(")", |parser| {
+            if parser.at_punct("*") || parser.at_punct("**") {
+                return compile_error(parser.offset(), say!("script.no_stars"));
             }
-            if parser.peek_second() == &Token::Sign("=") {
-                let name = parser.name()?;
+            if parser.peek_second() == &Token::Punct("=") {
+                let name = parser.parse_identifier()?;
                 parser.advance();
-                named.push((name, parser.expression()?));
+                keyword_args.push((name, parser.parse_expr()?));
             } else {
-                args.push(parser.item()?);
+                args.push(parser.parse_expr_or_generator()?);
             }
             Ok(())
         })?;
         Ok(ExprKind::Call(Box::new(Call {
             function,
             args,
-            named,
+            keyword_args,
         })))
     }
 
-    /// Parses `[index]` or `[start:stop:step]`, after the opening bracket.
-    fn index(&mut self, of: Expr) -> Read<ExprKind> {
-        let at = self.at();
+    /// Parses `[index]` parse_or `[start:stop:step]`, after the opening bracket.
+    fn parse_subscript(&mut self, operand: Expr) -> CompileResult<ExprKind> {
+        let offset = self.offset();
         let mut parts = [None, None, None];
         let mut colons = 0;
-        while !self.sign("]") {
-            if self.sign(":") {
+        while !self.eat_punct("]") {
+            if self.eat_punct(":") {
                 colons += 1;
                 continue;
             }
             let Some(part) = parts.get_mut(colons).filter(|part| part.is_none()) else {
-                return self.missing("]");
+                return self.expected_error("]");
             };
-            *part = Some(Box::new(self.expressions()?));
+            *part = Some(Box::new(self.parse_expr_list()?));
         }
         let [first, _, _] = &mut parts;
         match (colons, first.take()) {
-            (0, None) => wrong(at, say!("script.empty_index")),
-            (0, Some(index)) => Ok(ExprKind::Index(Box::new(of), index)),
-            (1 | 2, from) => {
-                let [_, to, step] = parts;
-                Ok(ExprKind::Slice(Box::new(of), [from, to, step]))
+            (0, None) => compile_error(offset, say!("script.empty_index")),
+            (0, Some(index)) => Ok(ExprKind::Subscript(Box::new(operand), index)),
+            (1 | 2, start) => {
+                let [_, stop, step] = parts;
+                Ok(ExprKind::Slice(Box::new(operand), [start, stop, step]))
             }
-            _ => self.missing("]"),
+            _ => self.expected_error("]"),
         }
     }
 }

@@ -3,111 +3,120 @@
 use quorate_core::say;
 
 use super::Parser;
-use crate::ast::{At, Expr, ExprKind, Read, Wrong, wrong};
+use crate::ast::{CompileError, CompileResult, Expr, ExprKind, SourceOffset, compile_error};
 use crate::lexer::{Token, lex, push_escaped};
-use crate::value::text;
+use crate::value::str_value;
 
 /// A replacement field, `{expression:spec}`.
-struct Gap<'a> {
-    value: &'a str,
-    format: &'a str,
+struct ReplacementField<'a> {
+    expression: &'a str,
+    spec: &'a str,
     /// The length in bytes, including the braces.
     length: usize,
 }
 
 impl Parser {
-    /// Parses the raw contents of an f-string, which start at source offset `began`.
-    pub(super) fn format(&mut self, raw: &str, began: At) -> Read<ExprKind> {
+    /// Parses the raw contents of an f-string, which start at source offset `start`.
+    pub(super) fn parse_f_string(
+        &mut self,
+        raw: &str,
+        start: SourceOffset,
+    ) -> CompileResult<ExprKind> {
         let mut parts = Vec::new();
-        let mut plain = String::new();
-        let mut at = 0;
-        while let Some(letter) = raw[at..].chars().next() {
-            let next = raw[at + letter.len_utf8()..].chars().next();
-            let here = At(began.0 + at as u32);
-            at += letter.len_utf8();
-            match (letter, next) {
+        let mut literal = String::new();
+        let mut position = 0;
+        while let Some(ch) = raw[position..].chars().next() {
+            let next = raw[position + ch.len_utf8()..].chars().next();
+            let offset = SourceOffset(start.0 + position as u32);
+            position += ch.len_utf8();
+            match (ch, next) {
                 ('{', Some('{')) | ('}', Some('}')) => {
-                    plain.push(letter);
-                    at += 1;
+                    literal.push(ch);
+                    position += 1;
                 }
                 ('\\', Some(next)) => {
-                    push_escaped(&mut plain, next, true);
-                    at += next.len_utf8();
+                    push_escaped(&mut literal, next, true);
+                    position += next.len_utf8();
                 }
                 ('{', _) => {
-                    let Some(gap) = gap(&raw[at - 1..]) else {
-                        return wrong(here, say!("script.bracket.open", open = "{"));
+                    let Some(field) = split_field(&raw[position - 1..]) else {
+                        return compile_error(offset, say!("script.bracket.open", open = "{"));
                     };
-                    parts.push(part(here, &std::mem::take(&mut plain)));
-                    self.gap(&gap, here, &mut parts)?;
-                    at += gap.length - 1;
+                    parts.push(literal_part(offset, &std::mem::take(&mut literal)));
+                    self.parse_field(&field, offset, &mut parts)?;
+                    position += field.length - 1;
                 }
-                _ => plain.push(letter),
+                _ => literal.push(ch),
             }
         }
-        parts.push(part(began, &plain));
-        Ok(ExprKind::Format(parts))
+        parts.push(literal_part(start, &literal));
+        Ok(ExprKind::FString(parts))
     }
 
-    fn gap(&self, gap: &Gap<'_>, at: At, parts: &mut Vec<(Expr, String)>) -> Read<()> {
-        let mut value = gap.value;
-        let mut format = gap.format;
+    fn parse_field(
+        &self,
+        field: &ReplacementField<'_>,
+        offset: SourceOffset,
+        parts: &mut Vec<(Expr, String)>,
+    ) -> CompileResult<()> {
+        let mut value = field.expression;
+        let mut spec = field.spec;
         // `{x=}` also prints the expression's text. The `=` must not be part of a comparison
         // operator.
         if let Some(name) = value.trim_end().strip_suffix('=')
             && !name.ends_with(['=', '!', '<', '>'])
         {
-            parts.push(part(at, value));
+            parts.push(literal_part(offset, value));
             value = name;
-            format = if format.is_empty() { "r" } else { format };
+            spec = if spec.is_empty() { "r" } else { spec };
         }
-        if let Some(quoted) = value.strip_suffix("!r") {
-            value = quoted;
-            format = "r";
+        if let Some(stripped) = value.strip_suffix("!r") {
+            value = stripped;
+            spec = "r";
         }
-        let blanks = value.len() - value.trim_start().len();
-        let began = at.0 + 1 + blanks as u32;
-        let in_program = |at: At| At(began + at.0);
-        let mut tokens = lex(value.trim_start()).map_err(|inside| Wrong {
-            at: in_program(inside.at),
-            why: inside.why,
+        let leading_space = value.len() - value.trim_start().len();
+        let start = offset.0 + 1 + leading_space as u32;
+        let to_source_offset = |offset: SourceOffset| SourceOffset(start + offset.0);
+        let mut tokens = lex(value.trim_start()).map_err(|error| CompileError {
+            offset: to_source_offset(error.offset),
+            message: error.message,
         })?;
         for token in &mut tokens {
-            token.1 = in_program(token.1);
+            token.1 = to_source_offset(token.1);
         }
         let mut parser = Parser::new(tokens, self.depth + 1);
-        let value = parser.expressions()?;
-        if parser.peek() != &Token::LineEnd {
-            let found = parser.found();
-            return wrong(parser.at(), say!("script.line_goes_on", found = found));
+        let value = parser.parse_expr_list()?;
+        if parser.peek() != &Token::Newline {
+            let found = parser.describe_next();
+            return compile_error(parser.offset(), say!("script.line_goes_on", found = found));
         }
-        parts.push((value, format.to_owned()));
+        parts.push((value, spec.to_owned()));
         Ok(())
     }
 }
 
-fn part(at: At, plain: &str) -> (Expr, String) {
-    let kind = ExprKind::Value(text(plain));
-    (Expr { at, kind }, String::new())
+fn literal_part(offset: SourceOffset, literal: &str) -> (Expr, String) {
+    let kind = ExprKind::Literal(str_value(literal));
+    (Expr { offset, kind }, String::new())
 }
 
 /// Splits off the replacement field at the start of `raw`. Returns `None` if it is not closed.
-fn gap(raw: &str) -> Option<Gap<'_>> {
+fn split_field(raw: &str) -> Option<ReplacementField<'_>> {
     let mut depth = 0;
     let mut colon = None;
-    for (at, letter) in raw.char_indices() {
-        match letter {
+    for (offset, ch) in raw.char_indices() {
+        match ch {
             '(' | '[' | '{' => depth += 1,
             ')' | ']' | '}' => depth -= 1,
-            ':' if depth == 1 => colon = colon.or(Some(at)),
+            ':' if depth == 1 => colon = colon.or(Some(offset)),
             _ => {}
         }
         if depth == 0 {
-            let end = colon.unwrap_or(at);
-            return Some(Gap {
-                value: &raw[1..end],
-                format: colon.map_or("", |colon| &raw[colon + 1..at]),
-                length: at + 1,
+            let end = colon.unwrap_or(offset);
+            return Some(ReplacementField {
+                expression: &raw[1..end],
+                spec: colon.map_or("", |colon| &raw[colon + 1..offset]),
+                length: offset + 1,
             });
         }
     }

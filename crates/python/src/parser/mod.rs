@@ -5,18 +5,18 @@ pub mod expression;
 pub mod format;
 pub mod statement;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use crate::ast::{At, Read, Stmt, wrong};
+use crate::ast::{CompileResult, SourceOffset, Stmt, compile_error};
 use crate::lexer::{Token, lex};
 
 /// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
-const DEPTH_MAX: u32 = 40;
+const MAX_DEPTH: u32 = 40;
 
-/// The maximum number of postfix operators (`.name`, `(…)` and `[…]`) per statement. They are
+/// The maximum number of postfix operators (`.parse_identifier`, `(…)` and `[…]`) per statement. They are
 /// parsed in a loop but still deepen the tree.
-const LINKS_MAX: u32 = 400;
+const MAX_POSTFIX_OPS: u32 = 400;
 
 const KEYWORDS: [&str; 35] = [
     "False", "None", "True", "and", "as", "assert", "async", "await", "break", "class", "continue",
@@ -25,32 +25,32 @@ const KEYWORDS: [&str; 35] = [
     "with", "yield",
 ];
 
-pub fn parse(text: &str) -> Read<Vec<Stmt>> {
-    let mut parser = Parser::new(lex(text)?, 0);
+pub fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
+    let mut parser = Parser::new(lex(source)?, 0);
     let mut program = Vec::new();
-    while parser.peek() != &Token::End {
+    while parser.peek() != &Token::Eof {
         if parser.peek() == &Token::Indent {
-            return wrong(parser.at(), say!("script.indent.none"));
+            return compile_error(parser.offset(), say!("script.indent.none"));
         }
-        parser.statement(&mut program)?;
+        parser.parse_stmt(&mut program)?;
     }
     Ok(program)
 }
 
 struct Parser {
-    tokens: Vec<(Token, At)>,
+    tokens: Vec<(Token, SourceOffset)>,
     next: usize,
     depth: u32,
-    links: u32,
+    postfix_count: u32,
 }
 
 impl Parser {
-    fn new(tokens: Vec<(Token, At)>, depth: u32) -> Parser {
+    fn new(tokens: Vec<(Token, SourceOffset)>, depth: u32) -> Parser {
         Parser {
             tokens,
             next: 0,
             depth,
-            links: 0,
+            postfix_count: 0,
         }
     }
 
@@ -64,7 +64,7 @@ impl Parser {
         &self.tokens[last.min(self.next + 1)].0
     }
 
-    fn at(&self) -> At {
+    fn offset(&self) -> SourceOffset {
         self.tokens[self.next].1
     }
 
@@ -75,102 +75,112 @@ impl Parser {
         }
     }
 
-    fn is_sign(&self, sign: &str) -> bool {
-        matches!(self.peek(), Token::Sign(it) if *it == sign)
+    fn at_punct(&self, punct: &str) -> bool {
+        matches!(self.peek(), Token::Punct(next) if *next == punct)
     }
 
-    fn is_word(&self, word: &str) -> bool {
-        matches!(self.peek(), Token::Word(it) if it == word)
+    fn at_keyword(&self, keyword: &str) -> bool {
+        matches!(self.peek(), Token::Identifier(next) if next == keyword)
     }
 
     /// Consumes the next token if it is the given punctuation, and returns whether it was.
-    fn sign(&mut self, sign: &str) -> bool {
-        let is = self.is_sign(sign);
-        if is {
+    fn eat_punct(&mut self, punct: &str) -> bool {
+        let found = self.at_punct(punct);
+        if found {
             self.advance();
         }
-        is
+        found
     }
 
     /// Consumes the next token if it is the given keyword, and returns whether it was.
-    fn word(&mut self, word: &str) -> bool {
-        let is = self.is_word(word);
-        if is {
+    fn eat_keyword(&mut self, keyword: &str) -> bool {
+        let found = self.at_keyword(keyword);
+        if found {
             self.advance();
         }
-        is
+        found
     }
 
-    /// Runs `read` one nesting level deeper, enforcing [`DEPTH_MAX`].
-    fn deeper<T>(&mut self, read: impl FnOnce(&mut Parser) -> Read<T>) -> Read<T> {
+    /// Runs `parse` one nesting level deeper, enforcing [`MAX_DEPTH`].
+    fn nested<T>(
+        &mut self,
+        parse: impl FnOnce(&mut Parser) -> CompileResult<T>,
+    ) -> CompileResult<T> {
         self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return wrong(self.at(), say!("script.deep"));
+        if self.depth > MAX_DEPTH {
+            return compile_error(self.offset(), say!("script.deep"));
         }
-        let got = read(self)?;
+        let result = parse(self)?;
         self.depth -= 1;
-        Ok(got)
+        Ok(result)
     }
 
     /// Describes the next token for an error message.
-    fn found(&self) -> Say {
-        let quoted = |what: &str| say!("script.found.this", what = what);
+    fn describe_next(&self) -> LocalizedMsg {
+        let quoted = |token_text: &str| say!("script.found.this", what = token_text);
         match self.peek() {
-            Token::Word(word) => quoted(word),
-            Token::Sign(sign) => quoted(sign),
+            Token::Identifier(word) => quoted(word),
+            Token::Punct(punct) => quoted(punct),
             Token::Number(_) => say!("script.found.number"),
-            Token::Text(_) | Token::Format(..) => say!("script.found.text"),
-            Token::LineEnd | Token::Indent | Token::Dedent | Token::End => {
+            Token::Str(_) | Token::FString(..) => say!("script.found.text"),
+            Token::Newline | Token::Indent | Token::Dedent | Token::Eof => {
                 say!("script.found.end")
             }
         }
     }
 
-    fn expect_sign(&mut self, sign: &'static str) -> Read<()> {
-        if self.sign(sign) {
+    fn expect_punct(&mut self, punct: &'static str) -> CompileResult<()> {
+        if self.eat_punct(punct) {
             return Ok(());
         }
-        if self.is_sign("=") {
-            return wrong(self.at(), say!("script.equals"));
+        if self.at_punct("=") {
+            return compile_error(self.offset(), say!("script.equals"));
         }
-        self.missing(sign)
+        self.expected_error(punct)
     }
 
-    fn expect_word(&mut self, word: &'static str) -> Read<()> {
-        if self.word(word) {
+    fn expect_keyword(&mut self, keyword: &'static str) -> CompileResult<()> {
+        if self.eat_keyword(keyword) {
             return Ok(());
         }
-        self.missing(word)
+        self.expected_error(keyword)
     }
 
-    fn missing<T>(&self, what: &str) -> Read<T> {
-        let why = say!("script.missing", what = what, found = self.found());
-        wrong(self.at(), why)
+    fn expected_error<T>(&self, expected: &str) -> CompileResult<T> {
+        let message = say!(
+            "script.missing",
+            what = expected,
+            found = self.describe_next()
+        );
+        compile_error(self.offset(), message)
     }
 
-    fn name(&mut self) -> Read<String> {
-        let Token::Word(word) = self.peek() else {
-            return wrong(self.at(), say!("script.missing.name", found = self.found()));
+    fn parse_identifier(&mut self) -> CompileResult<String> {
+        let Token::Identifier(word) = self.peek() else {
+            return compile_error(
+                self.offset(),
+                say!("script.missing.name", found = self.describe_next()),
+            );
         };
         if KEYWORDS.contains(&word.as_str()) {
-            return wrong(self.at(), say!("script.keyword", word = word.as_str()));
+            return compile_error(self.offset(), say!("script.keyword", word = word.as_str()));
         }
         let name = word.clone();
         self.advance();
         Ok(name)
     }
 
-    /// Parses a comma-separated list up to and including `close`, calling `read` for each element.
-    fn until(
+    /// Parses a comma-separated list up to and including `close`, calling `parse` for each element.
+    fn parse_list_until(
         &mut self,
         close: &'static str,
-        mut read: impl FnMut(&mut Parser) -> Read<()>,
-    ) -> Read<()> {
-        while !self.sign(close) {
-            read(self)?;
-            if !self.is_sign(close) && !self.sign(",") {
+        mut parse: impl FnMut(&mut Parser) -> CompileResult<()>,
+    ) -> CompileResult<()> {
+        while !self.eat_punct(close) {
+            parse(self)?;
+            if !self.at_punct(close) && !self.eat_punct(",") {
                 // Report a missing bracket, which is easier to understand than a missing comma.
-                return self.expect_sign(close);
+                return self.expect_punct(close);
             }
         }
         Ok(())

@@ -1,67 +1,70 @@
 //! Parses statements and blocks.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
 use super::{KEYWORDS, Parser};
-use crate::ast::{At, Def, Expr, ExprKind, For, Operator, Read, Stmt, StmtKind, wrong};
-use crate::compiler::suggest::with_guess;
+use crate::ast::{
+    BinaryOp, CompileResult, Expr, ExprKind, ForLoop, FunctionDef, SourceOffset, Stmt, StmtKind,
+    compile_error,
+};
+use crate::compiler::suggest::with_suggestion;
 use crate::lexer::Token;
 
 /// Adds a keyword suggestion to an error if the statement is a bare name, as happens for `retrun 1`
 /// or `fro node in nodes:`.
-fn mistyped(stmt: Option<&Stmt>, why: Say) -> Say {
+fn suggest_keyword(stmt: Option<&Stmt>, message: LocalizedMsg) -> LocalizedMsg {
     match stmt.map(|stmt| &stmt.kind) {
         Some(StmtKind::Expr(Expr {
-            kind: ExprKind::Name(word),
+            kind: ExprKind::Identifier(word),
             ..
-        })) => with_guess(why, word, KEYWORDS.iter().copied()),
-        _ => why,
+        })) => with_suggestion(message, word, KEYWORDS.iter().copied()),
+        _ => message,
     }
 }
 
-const UPDATES: [(&str, Operator); 10] = [
-    ("+=", Operator::Add),
-    ("-=", Operator::Subtract),
-    ("*=", Operator::Multiply),
-    ("/=", Operator::Divide),
-    ("//=", Operator::DivideWhole),
-    ("%=", Operator::Remainder),
-    ("**=", Operator::Power),
-    ("|=", Operator::Or),
-    ("&=", Operator::And),
-    ("^=", Operator::Xor),
+const AUG_ASSIGN_OPERATORS: [(&str, BinaryOp); 10] = [
+    ("+=", BinaryOp::Add),
+    ("-=", BinaryOp::Subtract),
+    ("*=", BinaryOp::Multiply),
+    ("/=", BinaryOp::Divide),
+    ("//=", BinaryOp::FloorDivide),
+    ("%=", BinaryOp::Remainder),
+    ("**=", BinaryOp::Power),
+    ("|=", BinaryOp::BitOr),
+    ("&=", BinaryOp::BitAnd),
+    ("^=", BinaryOp::BitXor),
 ];
 
 impl Parser {
     /// Parses one compound statement, or one line of simple statements.
-    pub(super) fn statement(&mut self, into: &mut Vec<Stmt>) -> Read<()> {
-        self.links = 0;
-        let at = self.at();
-        let Token::Word(word) = self.peek().clone() else {
-            return self.line(into);
+    pub(super) fn parse_stmt(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
+        self.postfix_count = 0;
+        let offset = self.offset();
+        let Token::Identifier(word) = self.peek().clone() else {
+            return self.parse_simple_line(statements);
         };
         let kind = match word.as_str() {
-            "if" => self.cases()?,
+            "if" => self.parse_if()?,
             "while" => {
                 self.advance();
-                StmtKind::While(self.expression()?, self.block()?, self.otherwise()?)
+                StmtKind::While(self.parse_expr()?, self.parse_block()?, self.parse_else()?)
             }
-            "for" => self.loop_over()?,
-            "def" => StmtKind::Def(self.function()?),
-            "class" => self.class()?,
+            "for" => self.parse_for()?,
+            "def" => StmtKind::FunctionDef(self.parse_function()?),
+            "class" => self.parse_class()?,
             _ => {
-                self.refuse(&word, at)?;
-                return self.line(into);
+                self.reject_unsupported(&word, offset)?;
+                return self.parse_simple_line(statements);
             }
         };
-        into.push(Stmt { at, kind });
+        statements.push(Stmt { offset, kind });
         Ok(())
     }
 
-    /// Returns a specific error if `word` is an unsupported or misplaced Python keyword.
-    fn refuse(&self, word: &str, at: At) -> Read<()> {
-        let why = match word {
+    /// Returns a specific error if `eat_keyword` is an unsupported or misplaced Python keyword.
+    fn reject_unsupported(&self, word: &str, offset: SourceOffset) -> CompileResult<()> {
+        let message = match word {
             "try" | "except" | "raise" | "finally" => say!("script.no_errors", word = word),
             "with" | "async" | "await" | "yield" => say!("script.not_here", word = word),
             "global" | "nonlocal" => say!("script.no_global", word = word),
@@ -69,27 +72,27 @@ impl Parser {
             "elif" | "else" => say!("script.no_if", word = word),
             _ => return Ok(()),
         };
-        wrong(at, why)
+        compile_error(offset, message)
     }
 
-    fn block(&mut self) -> Read<Vec<Stmt>> {
-        self.expect_sign(":")?;
+    fn parse_block(&mut self) -> CompileResult<Vec<Stmt>> {
+        self.expect_punct(":")?;
         let mut block = Vec::new();
-        if self.peek() != &Token::LineEnd {
-            self.line(&mut block)?;
+        if self.peek() != &Token::Newline {
+            self.parse_simple_line(&mut block)?;
             return Ok(block);
         }
         self.advance();
         if self.peek() != &Token::Indent {
-            return wrong(self.at(), say!("script.indent.missing"));
+            return compile_error(self.offset(), say!("script.indent.missing"));
         }
         self.advance();
-        self.deeper(|parser| {
-            while !matches!(parser.peek(), Token::Dedent | Token::End) {
+        self.nested(|parser| {
+            while !matches!(parser.peek(), Token::Dedent | Token::Eof) {
                 if parser.peek() == &Token::Indent {
-                    return wrong(parser.at(), say!("script.indent.none"));
+                    return compile_error(parser.offset(), say!("script.indent.none"));
                 }
-                parser.statement(&mut block)?;
+                parser.parse_stmt(&mut block)?;
             }
             Ok(())
         })?;
@@ -97,106 +100,106 @@ impl Parser {
         Ok(block)
     }
 
-    fn cases(&mut self) -> Read<StmtKind> {
+    fn parse_if(&mut self) -> CompileResult<StmtKind> {
         self.advance();
-        let mut cases = vec![(self.expression()?, self.block()?)];
-        while self.word("elif") {
-            cases.push((self.expression()?, self.block()?));
+        let mut branches = vec![(self.parse_expr()?, self.parse_block()?)];
+        while self.eat_keyword("elif") {
+            branches.push((self.parse_expr()?, self.parse_block()?));
         }
-        Ok(StmtKind::If(cases, self.otherwise()?))
+        Ok(StmtKind::If(branches, self.parse_else()?))
     }
 
     /// Parses an optional `else` block.
-    fn otherwise(&mut self) -> Read<Vec<Stmt>> {
-        if !self.word("else") {
+    fn parse_else(&mut self) -> CompileResult<Vec<Stmt>> {
+        if !self.eat_keyword("else") {
             return Ok(Vec::new());
         }
-        if matches!(self.peek(), Token::Word(word) if word == "if") {
-            let why = say!("script.sign.foreign", sign = "else if", python = "elif");
-            return wrong(self.at(), why);
+        if matches!(self.peek(), Token::Identifier(word) if word == "if") {
+            let message = say!("script.sign.foreign", sign = "else if", python = "elif");
+            return compile_error(self.offset(), message);
         }
-        self.block()
+        self.parse_block()
     }
 
-    fn loop_over(&mut self) -> Read<StmtKind> {
+    fn parse_for(&mut self) -> CompileResult<StmtKind> {
         self.advance();
-        let target = self.targets()?;
-        self.expect_word("in")?;
-        let from = self.expressions()?;
-        let (body, otherwise) = (self.block()?, self.otherwise()?);
-        Ok(StmtKind::For(Box::new(For {
+        let target = self.parse_targets()?;
+        self.expect_keyword("in")?;
+        let iterable = self.parse_expr_list()?;
+        let (body, else_block) = (self.parse_block()?, self.parse_else()?);
+        Ok(StmtKind::For(Box::new(ForLoop {
             target,
-            from,
+            iterable,
             body,
-            otherwise,
+            else_block,
         })))
     }
 
     /// Parses a class definition. Base classes are accepted and ignored.
-    fn class(&mut self) -> Read<StmtKind> {
+    fn parse_class(&mut self) -> CompileResult<StmtKind> {
         self.advance();
-        let name = self.name()?;
-        if self.sign("(") {
-            self.until(")", |parser| parser.expression().map(drop))?;
+        let name = self.parse_identifier()?;
+        if self.eat_punct("(") {
+            self.parse_list_until(")", |parser| parser.parse_expr().map(drop))?;
         }
-        Ok(StmtKind::Class(name, self.block()?))
+        Ok(StmtKind::Class(name, self.parse_block()?))
     }
 
     /// Parses a function definition. Type annotations are accepted and ignored.
-    fn function(&mut self) -> Read<Def> {
+    fn parse_function(&mut self) -> CompileResult<FunctionDef> {
         self.advance();
-        let at = self.at();
-        let name = self.name()?;
-        self.expect_sign("(")?;
-        let mut takes = Vec::new();
-        self.until(")", |parser| {
-            if parser.is_sign("*") || parser.is_sign("**") {
-                return wrong(parser.at(), say!("script.no_stars"));
+        let offset = self.offset();
+        let name = self.parse_identifier()?;
+        self.expect_punct("(")?;
+        let mut params = Vec::new();
+        self.parse_list_until(")", |parser| {
+            if parser.at_punct("*") || parser.at_punct("**") {
+                return compile_error(parser.offset(), say!("script.no_stars"));
             }
-            let name = parser.name()?;
-            if parser.sign(":") {
-                parser.expression()?;
+            let name = parser.parse_identifier()?;
+            if parser.eat_punct(":") {
+                parser.parse_expr()?;
             }
-            let usual = match parser.sign("=") {
-                true => Some(parser.expression()?),
+            let default = match parser.eat_punct("=") {
+                true => Some(parser.parse_expr()?),
                 false => None,
             };
-            takes.push((name, usual));
+            params.push((name, default));
             Ok(())
         })?;
-        if self.sign("->") {
-            self.expression()?;
+        if self.eat_punct("->") {
+            self.parse_expr()?;
         }
-        let body = self.block()?;
-        Ok(Def {
+        let body = self.parse_block()?;
+        Ok(FunctionDef {
             name,
-            at,
-            takes,
+            offset,
+            params,
             body,
         })
     }
 
     /// Parses a line of simple statements separated by semicolons.
-    fn line(&mut self, into: &mut Vec<Stmt>) -> Read<()> {
+    fn parse_simple_line(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
         loop {
-            let at = self.at();
-            let kind = self.simple()?;
-            into.push(Stmt { at, kind });
-            if self.sign(";") && self.peek() != &Token::LineEnd {
+            let offset = self.offset();
+            let kind = self.parse_simple_stmt()?;
+            statements.push(Stmt { offset, kind });
+            if self.eat_punct(";") && self.peek() != &Token::Newline {
                 continue;
             }
-            if self.peek() != &Token::LineEnd {
-                let why = say!("script.line_goes_on", found = self.found());
-                return wrong(self.at(), mistyped(into.last(), why));
+            if self.peek() != &Token::Newline {
+                let message = say!("script.line_goes_on", found = self.describe_next());
+                return compile_error(self.offset(), suggest_keyword(statements.last(), message));
             }
             self.advance();
             return Ok(());
         }
     }
 
-    fn simple(&mut self) -> Read<StmtKind> {
-        let Token::Word(word) = self.peek().clone() else {
-            return self.assignment();
+    fn parse_simple_stmt(&mut self) -> CompileResult<StmtKind> {
+        let Token::Identifier(word) = self.peek().clone() else {
+            return self.parse_assignment();
         };
         let kind = match word.as_str() {
             "pass" => StmtKind::Pass,
@@ -204,52 +207,56 @@ impl Parser {
             "continue" => StmtKind::Continue,
             "return" => {
                 self.advance();
-                let ends = matches!(self.peek(), Token::LineEnd | Token::Sign(";"));
-                let value = if ends {
+                let is_bare = matches!(self.peek(), Token::Newline | Token::Punct(";"));
+                let value = if is_bare {
                     None
                 } else {
-                    Some(self.expressions()?)
+                    Some(self.parse_expr_list()?)
                 };
                 return Ok(StmtKind::Return(value));
             }
             "assert" => {
                 self.advance();
-                let condition = self.expression()?;
-                let why = match self.sign(",") {
-                    true => Some(self.expression()?),
+                let condition = self.parse_expr()?;
+                let message = match self.eat_punct(",") {
+                    true => Some(self.parse_expr()?),
                     false => None,
                 };
-                return Ok(StmtKind::Assert(condition, why));
+                return Ok(StmtKind::Assert(condition, message));
             }
             "del" => {
                 self.advance();
-                return Ok(StmtKind::Delete(self.expression()?));
+                return Ok(StmtKind::Delete(self.parse_expr()?));
             }
-            _ => return self.assignment(),
+            _ => return self.parse_assignment(),
         };
         self.advance();
         Ok(kind)
     }
 
     /// Parses `a = b`, `a += b`, `a: int = b` or an expression statement.
-    fn assignment(&mut self) -> Read<StmtKind> {
-        let first = self.expressions()?;
-        if self.sign(":") {
-            self.expression()?;
-            if !self.is_sign("=") {
+    fn parse_assignment(&mut self) -> CompileResult<StmtKind> {
+        let first = self.parse_expr_list()?;
+        if self.eat_punct(":") {
+            self.parse_expr()?;
+            if !self.at_punct("=") {
                 return Ok(StmtKind::Pass);
             }
         }
-        for (sign, operator) in UPDATES {
-            if self.sign(sign) {
-                return Ok(StmtKind::Update(first, operator, self.expressions()?));
+        for (punct, operator) in AUG_ASSIGN_OPERATORS {
+            if self.eat_punct(punct) {
+                return Ok(StmtKind::AugAssign(
+                    first,
+                    operator,
+                    self.parse_expr_list()?,
+                ));
             }
         }
         let mut targets: Vec<Expr> = Vec::new();
         let mut last = first;
-        while self.sign("=") {
+        while self.eat_punct("=") {
             targets.push(last);
-            last = self.expressions()?;
+            last = self.parse_expr_list()?;
         }
         Ok(match targets.is_empty() {
             true => StmtKind::Expr(last),

@@ -7,24 +7,24 @@ pub mod repr;
 
 use std::rc::Rc;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use crate::ast::Name;
-use crate::builtins::Function;
-pub use repr::{Shown, show, shown};
+use crate::ast::Symbol;
+use crate::builtins::BuiltinId;
+pub use repr::{BoundedString, display_string, write_display};
 
 /// The maximum number of items in a list, dict or set, and of bytes in a string.
-pub const SIZE_MAX: usize = 10_000;
+pub const MAX_COLLECTION_LEN: usize = 10_000;
 
 /// A finite float other than negative zero, so that equal values have equal bits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Real(u64);
+pub struct FiniteFloat(u64);
 
-impl Real {
-    pub fn new(number: f64) -> Option<Real> {
-        let number = if number == 0.0 { 0.0 } else { number };
-        number.is_finite().then(|| Real(number.to_bits()))
+impl FiniteFloat {
+    pub fn new(value: f64) -> Option<FiniteFloat> {
+        let value = if value == 0.0 { 0.0 } else { value };
+        value.is_finite().then(|| FiniteFloat(value.to_bits()))
     }
 
     pub fn get(self) -> f64 {
@@ -35,13 +35,13 @@ impl Real {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub enum Val {
     /// The contents of a variable that has not been assigned, or that is dead.
-    Gone,
+    Unbound,
     #[default]
     None,
     Bool(bool),
     Int(i64),
-    Float(Real),
-    Text(Rc<str>),
+    Float(FiniteFloat),
+    Str(Rc<str>),
     Tuple(Rc<[Val]>),
     /// The address of an [`Obj`] in the heap.
     Ref(u32),
@@ -50,16 +50,16 @@ pub enum Val {
     /// Start, stop and step.
     Range(i64, i64, i64),
     /// The result of `random(min, max)`: a range from which the simulator samples a delay.
-    Between(i64, i64),
+    RandomRange(i64, i64),
     /// A user-defined function, by its index in the program.
-    Func(u16),
+    Function(u16),
     /// A function index and the values that the lambda captured.
-    Lambda(Rc<(u16, Vec<Val>)>),
-    Native(Function),
+    Closure(Rc<(u16, Vec<Val>)>),
+    Builtin(BuiltinId),
     /// A method bound to its receiver, such as `votes.get`.
-    Bound(Rc<(Val, Name)>),
+    BoundMethod(Rc<(Val, Symbol)>),
     /// The result of `ask(…)`: the target nodes, and the range of the timeout in milliseconds.
-    Asked(Rc<[u8]>, Option<(i64, i64)>),
+    RpcTargets(Rc<[u8]>, Option<(i64, i64)>),
     /// The `busy` response, which tells the client to retry later.
     Busy,
 }
@@ -75,31 +75,31 @@ pub enum Obj {
     Dict(Vec<(Val, Val)>),
     /// Sorted, so that insertion order cannot be observed.
     Set(Vec<Val>),
-    Answers(Answers),
+    Replies(Replies),
 }
 
 /// The replies to an RPC. A program sees them as a list that grows as they arrive.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Answers {
-    pub call: u32,
-    pub method: Name,
+pub struct Replies {
+    pub call_id: u32,
+    pub method: Symbol,
     /// Bit mask of the nodes whose reply is still awaited.
-    pub open: u128,
+    pub pending: u128,
     /// Bit mask of the nodes that replied with a truthy value.
-    pub yes: u128,
+    pub truthy: u128,
     /// Bit mask of the nodes that replied with `None`.
-    pub silent: u128,
+    pub returned_none: u128,
     /// Bit mask of the nodes that replied with any other falsy value.
-    pub no: u128,
+    pub falsy: u128,
     /// The replies in order of arrival.
-    pub came: Vec<Val>,
+    pub received: Vec<Val>,
     /// Whether this is a call to one node, such as `node.store(…)`, which evaluates to the reply
     /// itself.
-    pub single: bool,
+    pub is_single: bool,
     /// Whether a loop has the only reference and removes replies as it reads them.
-    pub taken: bool,
+    pub consume: bool,
     /// Whether a timeout is pending for this call.
-    pub timed: bool,
+    pub has_timeout: bool,
 }
 
 /// Values in transit to another node, with a copy of every object that they reference.
@@ -113,8 +113,8 @@ impl Obj {
     /// Returns the elements of a list, set or reply list, or `None` for a dict.
     pub fn items(&self) -> Option<&[Val]> {
         match self {
-            Obj::List(all) | Obj::Set(all) => Some(all),
-            Obj::Answers(answers) => Some(&answers.came),
+            Obj::List(items) | Obj::Set(items) => Some(items),
+            Obj::Replies(replies) => Some(&replies.received),
             Obj::Dict(_) | Obj::Free => None,
         }
     }
@@ -130,50 +130,50 @@ impl Obj {
         self.len() == 0
     }
 
-    /// Calls `change` on every value that the object directly contains, including dict keys.
-    pub fn each(&mut self, mut change: impl FnMut(&mut Val)) {
+    /// Calls `visit` on every value that the object directly contains, including dict keys.
+    pub fn for_each_mut(&mut self, mut visit: impl FnMut(&mut Val)) {
         match self {
             Obj::Free => {}
-            Obj::List(all) | Obj::Set(all) => all.iter_mut().for_each(change),
-            Obj::Answers(answers) => answers.came.iter_mut().for_each(change),
+            Obj::List(items) | Obj::Set(items) => items.iter_mut().for_each(visit),
+            Obj::Replies(replies) => replies.received.iter_mut().for_each(visit),
             Obj::Dict(pairs) => {
                 for (key, val) in pairs {
-                    change(key);
-                    change(val);
+                    visit(key);
+                    visit(val);
                 }
             }
         }
     }
 }
 
-pub fn text(text: &str) -> Val {
-    Val::Text(text.into())
+pub fn str_value(string: &str) -> Val {
+    Val::Str(string.into())
 }
 
 /// Returns the value of an integer or a boolean.
-pub fn int(val: &Val) -> Option<i64> {
+pub fn as_int(val: &Val) -> Option<i64> {
     match val {
-        Val::Bool(yes) => Some(i64::from(*yes)),
-        Val::Int(number) => Some(*number),
+        Val::Bool(flag) => Some(i64::from(*flag)),
+        Val::Int(value) => Some(*value),
         _ => None,
     }
 }
 
 /// Returns the value of a float, an integer or a boolean.
-pub fn number(val: &Val) -> Option<f64> {
+pub fn as_float(val: &Val) -> Option<f64> {
     match val {
-        Val::Float(number) => Some(number.get()),
-        _ => int(val).map(|number| number as f64),
+        Val::Float(value) => Some(value.get()),
+        _ => as_int(val).map(|value| value as f64),
     }
 }
 
 /// Returns the value's truthiness under Python's rules.
-pub fn truth(heap: &[Obj], val: &Val) -> bool {
+pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
     match val {
-        Val::None | Val::Gone => false,
-        Val::Bool(yes) => *yes,
-        Val::Int(number) => *number != 0,
-        Val::Float(number) => number.get() != 0.0,
+        Val::None | Val::Unbound => false,
+        Val::Bool(flag) => *flag,
+        Val::Int(value) => *value != 0,
+        Val::Float(value) => value.get() != 0.0,
         _ => length(heap, val) != Some(0),
     }
 }
@@ -181,83 +181,83 @@ pub fn truth(heap: &[Obj], val: &Val) -> bool {
 /// Returns `len(val)`, or `None` if the value is not a collection or string.
 pub fn length(heap: &[Obj], val: &Val) -> Option<i64> {
     let length = match val {
-        Val::Text(text) => text.chars().count(),
+        Val::Str(string) => string.chars().count(),
         Val::Tuple(parts) => parts.len(),
-        Val::Range(from, to, step) => return Some(steps(*from, *to, *step)),
-        Val::Ref(at) => heap[*at as usize].len(),
+        Val::Range(start, stop, step) => return Some(range_len(*start, *stop, *step)),
+        Val::Ref(address) => heap[*address as usize].len(),
         _ => return None,
     };
     Some(length as i64)
 }
 
-/// Returns element `place` of a range. The product may overflow, but wrapping still gives the right
+/// Returns element `index` of a range. The product may overflow, but wrapping still gives the right
 /// result for any element within the range.
-pub fn step_to(from: i64, step: i64, place: i64) -> i64 {
-    from.wrapping_add(place.wrapping_mul(step))
+pub fn range_item(start: i64, step: i64, index: i64) -> i64 {
+    start.wrapping_add(index.wrapping_mul(step))
 }
 
-fn steps(from: i64, to: i64, step: i64) -> i64 {
-    let [from, to, step] = [from, to, step].map(i128::from);
-    let far = if step > 0 { to - from } else { from - to };
-    let steps = (far + step.abs() - 1).div_euclid(step.abs());
-    steps.clamp(0, i64::MAX.into()) as i64
+fn range_len(start: i64, stop: i64, step: i64) -> i64 {
+    let [start, stop, step] = [start, stop, step].map(i128::from);
+    let distance = if step > 0 { stop - start } else { start - stop };
+    let count = (distance + step.abs() - 1).div_euclid(step.abs());
+    count.clamp(0, i64::MAX.into()) as i64
 }
 
 /// Returns the localized name of the value's type, for error messages.
-pub fn kind(heap: &[Obj], val: &Val) -> Say {
+pub fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
     match val {
-        Val::Gone | Val::None => say!("script.kind.none"),
+        Val::Unbound | Val::None => say!("script.kind.none"),
         Val::Bool(_) => say!("script.kind.bool"),
         Val::Int(_) => say!("script.kind.number"),
         Val::Float(_) => say!("script.kind.float"),
-        Val::Text(_) => say!("script.kind.text"),
+        Val::Str(_) => say!("script.kind.text"),
         Val::Tuple(_) => say!("script.kind.tuple"),
         Val::Node(_) => say!("script.kind.node"),
         Val::Range(..) => say!("script.kind.range"),
-        Val::Between(..) => say!("script.kind.between"),
-        Val::Func(_) | Val::Lambda(_) | Val::Native(_) | Val::Bound(_) => {
+        Val::RandomRange(..) => say!("script.kind.between"),
+        Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::BoundMethod(_) => {
             say!("script.kind.function")
         }
-        Val::Asked(..) => say!("script.kind.asked"),
+        Val::RpcTargets(..) => say!("script.kind.asked"),
         Val::Busy => say!("script.kind.busy"),
-        Val::Ref(at) => match &heap[*at as usize] {
+        Val::Ref(address) => match &heap[*address as usize] {
             Obj::List(_) | Obj::Free => say!("script.kind.list"),
             Obj::Dict(_) => say!("script.kind.dict"),
             Obj::Set(_) => say!("script.kind.set"),
-            Obj::Answers(_) => say!("script.kind.answers"),
+            Obj::Replies(_) => say!("script.kind.answers"),
         },
     }
 }
 
-/// Returns the number of values nested in `val`, including itself, capped at `most`. Strings also
+/// Returns the number of values nested in `val`, including itself, capped at `limit`. Strings also
 /// count one per 16 bytes, and references are not followed.
 ///
 /// Immutable values are compared, hashed and dropped recursively, so their depth has to be limited
 /// too: nesting deeper than 20 levels returns the cap.
-pub fn weight(val: &Val, most: usize) -> usize {
-    fn add(val: &Val, depth: u8, left: &mut usize) {
+pub fn nested_size(val: &Val, limit: usize) -> usize {
+    fn charge(val: &Val, depth: u8, remaining: &mut usize) {
         let parts = match val {
-            Val::Text(text) => {
-                *left = left.saturating_sub(text.len() / 16);
+            Val::Str(string) => {
+                *remaining = remaining.saturating_sub(string.len() / 16);
                 &[]
             }
             Val::Tuple(parts) => &**parts,
-            Val::Lambda(function) => &function.1,
-            Val::Bound(method) => std::slice::from_ref(&method.0),
+            Val::Closure(function) => &function.1,
+            Val::BoundMethod(method) => std::slice::from_ref(&method.0),
             _ => &[],
         };
-        *left = if depth == 0 {
+        *remaining = if depth == 0 {
             0
         } else {
-            left.saturating_sub(1)
+            remaining.saturating_sub(1)
         };
         for part in parts {
-            if *left > 0 {
-                add(part, depth - 1, left);
+            if *remaining > 0 {
+                charge(part, depth - 1, remaining);
             }
         }
     }
-    let mut left = most;
-    add(val, 20, &mut left);
-    most - left
+    let mut remaining = limit;
+    charge(val, 20, &mut remaining);
+    limit - remaining
 }

@@ -1,117 +1,136 @@
 //! Call dispatch, and the binding of arguments to parameters.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
 use super::run::Flow;
-use super::{Checked, Frame, Machine};
-use crate::ast::Name;
+use super::{CallFrame, RuntimeResult, Vm};
+use crate::ast::Symbol;
 use crate::builtins;
-use crate::bytecode::Code;
+use crate::bytecode::CodeObject;
 use crate::value::Val;
 
-impl Machine<'_> {
+impl Vm<'_> {
     /// Calls a function value. `names` are the keywords of the trailing arguments.
-    pub(super) fn enter(&mut self, function: Val, args: Vec<Val>, names: &[Name]) -> Checked<Flow> {
-        let (code, caught) = match &function {
-            Val::Func(code) => (*code, &[][..]),
-            Val::Lambda(it) => (it.0, &it.1[..]),
-            Val::Native(it) => return builtins::call(self, *it, args, names).map(Flow::Back),
-            Val::Bound(it) => return self.method(it.0.clone(), it.1, args, names, false),
-            other => return Err(say!("script.not_a_function", what = self.kind(other))),
+    pub(super) fn call_value(
+        &mut self,
+        function: Val,
+        args: Vec<Val>,
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Flow> {
+        let (code, captured) = match &function {
+            Val::Function(code) => (*code, &[][..]),
+            Val::Closure(callee) => (callee.0, &callee.1[..]),
+            Val::Builtin(callee) => {
+                return builtins::call(self, *callee, args, keywords).map(Flow::Return);
+            }
+            Val::BoundMethod(callee) => {
+                return self.call_method(callee.0.clone(), callee.1, args, keywords, false);
+            }
+            other => return Err(say!("script.not_a_function", what = self.type_name(other))),
         };
-        let args = self.arranged(self.program.code(code), args, names)?;
-        Ok(Flow::Into(self.frame(code, args, caught)))
+        let args = self.bind_arguments(self.program.code(code), args, keywords)?;
+        Ok(Flow::Enter(self.new_frame(code, args, captured)))
     }
 
-    /// Calls a method of this node, of remote nodes, or of a built-in type. If `is_told` is set, no
+    /// Calls a method of this node, of remote nodes, or of a built-in type. If `one_way` is set, no
     /// replies are requested.
-    pub(super) fn method(
+    pub(super) fn call_method(
         &mut self,
-        of: Val,
-        name: Name,
+        receiver: Val,
+        name: Symbol,
         args: Vec<Val>,
-        names: &[Name],
-        is_told: bool,
-    ) -> Checked<Flow> {
-        let whom = match &of {
+        keywords: &[Symbol],
+        one_way: bool,
+    ) -> RuntimeResult<Flow> {
+        let targets = match &receiver {
             Val::Node(node) => std::slice::from_ref(node),
-            Val::Asked(whom, _) => whom,
-            _ => return builtins::method(self, of, name, args, names).map(Flow::Back),
+            Val::RpcTargets(targets, _) => targets,
+            _ => {
+                return builtins::call_method(self, receiver, name, args, keywords)
+                    .map(Flow::Return);
+            }
         };
         let Some(method) = self.program.method(name) else {
-            let name = self.program.name(name);
-            return Err(say!("script.has_no", what = self.kind(&of), name = name));
+            let name = self.program.resolve(name);
+            return Err(say!(
+                "script.has_no",
+                what = self.type_name(&receiver),
+                name = name
+            ));
         };
-        let args = self.arranged(self.program.code(method), args, names)?;
-        match &of {
-            Val::Node(node) if *node == self.me => Ok(Flow::Into(self.frame(method, args, &[]))),
-            Val::Asked(..) if is_told => self.tell(whom, name, args),
-            Val::Asked(_, within) => self.ask(whom, name, args, *within, false),
-            _ => self.ask(whom, name, args, None, true),
+        let args = self.bind_arguments(self.program.code(method), args, keywords)?;
+        match &receiver {
+            Val::Node(node) if *node == self.me => {
+                Ok(Flow::Enter(self.new_frame(method, args, &[])))
+            }
+            Val::RpcTargets(..) if one_way => self.send_one_way(targets, name, args),
+            Val::RpcTargets(_, timeout) => self.send_rpc(targets, name, args, *timeout, false),
+            _ => self.send_rpc(targets, name, args, None, true),
         }
     }
 
     /// Returns the arguments in parameter order, with defaults filled in.
-    pub(super) fn arranged(
+    pub(super) fn bind_arguments(
         &self,
-        code: &Code,
+        code: &CodeObject,
         mut args: Vec<Val>,
-        names: &[Name],
-    ) -> Checked<Vec<Val>> {
-        let have = args.len();
-        let named = args.split_off(have - names.len());
-        if args.len() > code.takes.len() {
-            return Err(self.takes(code, have));
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Vec<Val>> {
+        let arg_count = args.len();
+        let keyword_values = args.split_off(arg_count - keywords.len());
+        if args.len() > code.params.len() {
+            return Err(self.signature_error(code, arg_count));
         }
-        args.resize(code.takes.len(), Val::Gone);
-        for (name, val) in names.iter().zip(named) {
-            match code.takes.iter().position(|it| it == name) {
-                Some(place) if args[place] == Val::Gone => args[place] = val,
-                _ => return Err(self.takes(code, have)),
+        args.resize(code.params.len(), Val::Unbound);
+        for (name, val) in keywords.iter().zip(keyword_values) {
+            match code.params.iter().position(|param| param == name) {
+                Some(index) if args[index] == Val::Unbound => args[index] = val,
+                _ => return Err(self.signature_error(code, arg_count)),
             }
         }
-        let without_usual = code.takes.len() - code.usual.len();
-        for (place, arg) in args.iter_mut().enumerate() {
-            if *arg == Val::Gone {
-                let usual = place.checked_sub(without_usual);
-                let usual = usual.ok_or_else(|| self.takes(code, have))?;
-                *arg = code.usual[usual].clone();
+        let required_count = code.params.len() - code.defaults.len();
+        for (index, arg) in args.iter_mut().enumerate() {
+            if *arg == Val::Unbound {
+                let default_index = index.checked_sub(required_count);
+                let default_index =
+                    default_index.ok_or_else(|| self.signature_error(code, arg_count))?;
+                *arg = code.defaults[default_index].clone();
             }
         }
         Ok(args)
     }
 
     /// Returns the error for a call that does not match the function's parameters.
-    fn takes(&self, code: &Code, have: usize) -> Say {
-        let name = code.name.map_or("", |name| self.program.name(name));
-        let names: Vec<&str> = code.takes.iter().map(|it| self.program.name(*it)).collect();
-        match names.is_empty() {
+    fn signature_error(&self, code: &CodeObject, arg_count: usize) -> LocalizedMsg {
+        let name = code.name.map_or("", |name| self.program.resolve(name));
+        let params: Vec<&str> = code
+            .params
+            .iter()
+            .map(|param| self.program.resolve(*param))
+            .collect();
+        match params.is_empty() {
             true => say!("script.takes_nothing", name = name),
             false => say!(
                 "script.takes",
                 name = name,
-                want = names.len() as u32,
-                names = names.join(", "),
-                have = have as u32,
+                want = params.len() as u32,
+                names = params.join(", "),
+                have = arg_count as u32,
             ),
         }
     }
 
     /// Creates the frame for a call with the given bound arguments and captured values.
-    pub(super) fn frame(&self, code: u16, args: Vec<Val>, caught: &[Val]) -> Frame {
-        let it = self.program.code(code);
-        let mut vals = Vec::with_capacity(it.slots.len() + 4);
-        if it.method {
+    pub(super) fn new_frame(&self, code: u16, args: Vec<Val>, captured: &[Val]) -> CallFrame {
+        let function = self.program.code(code);
+        let mut vals = Vec::with_capacity(function.slots.len() + 4);
+        if function.is_method {
             vals.push(Val::Node(self.me));
         }
         vals.extend(args);
-        vals.extend_from_slice(caught);
-        vals.resize(it.slots.len(), Val::Gone);
-        Frame {
-            code,
-            next: 0,
-            vals,
-        }
+        vals.extend_from_slice(captured);
+        vals.resize(function.slots.len(), Val::Unbound);
+        CallFrame { code, pc: 0, vals }
     }
 }

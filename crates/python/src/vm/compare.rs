@@ -8,45 +8,46 @@ use std::cmp::Ordering;
 
 use quorate_core::say;
 
-use super::{Checked, Machine};
-use crate::value::{Obj, Val, int, number};
+use super::{RuntimeResult, Vm};
+use crate::value::{Obj, Val, as_float, as_int};
 
-const DEPTH_MAX: u8 = 60;
+const MAX_DEPTH: u8 = 60;
 
-impl Machine<'_> {
+impl Vm<'_> {
     /// Evaluates `a == b`.
-    pub fn same(&self, a: &Val, b: &Val) -> bool {
-        self.same_within(a, b, DEPTH_MAX)
+    pub fn values_equal(&self, a: &Val, b: &Val) -> bool {
+        self.equal_to_depth(a, b, MAX_DEPTH)
     }
 
-    fn same_within(&self, a: &Val, b: &Val, depth: u8) -> bool {
-        if !self.may_go_on() || depth == 0 {
+    fn equal_to_depth(&self, a: &Val, b: &Val, depth: u8) -> bool {
+        if !self.charge_comparison() || depth == 0 {
             return true;
         }
-        if let (Some(a), Some(b)) = (int(a), int(b)) {
+        if let (Some(a), Some(b)) = (as_int(a), as_int(b)) {
             return a == b;
         }
-        if let (Some(a), Some(b)) = (number(a), number(b)) {
+        if let (Some(a), Some(b)) = (as_float(a), as_float(b)) {
             return a == b;
         }
-        let same = |a: &Val, b: &Val| self.same_within(a, b, depth - 1);
+        let equal = |a: &Val, b: &Val| self.equal_to_depth(a, b, depth - 1);
         match (a, b) {
-            (Val::Tuple(a), Val::Tuple(b)) => pairwise(a, b, same),
+            (Val::Tuple(a), Val::Tuple(b)) => sequences_equal(a, b, equal),
             (Val::Ref(a), Val::Ref(b)) if a != b => {
                 match (&self.heap[*a as usize], &self.heap[*b as usize]) {
                     (Obj::Set(a), Obj::Set(b)) => {
-                        a.len() == b.len() && a.iter().all(|a| b.iter().any(|b| same(a, b)))
+                        a.len() == b.len() && a.iter().all(|a| b.iter().any(|b| equal(a, b)))
                     }
                     (Obj::Dict(a), Obj::Dict(b)) => {
-                        let has = |(key, val): &(Val, Val)| {
-                            b.iter().any(|it| same(key, &it.0) && same(val, &it.1))
+                        let has_entry = |(key, val): &(Val, Val)| {
+                            b.iter()
+                                .any(|item| equal(key, &item.0) && equal(val, &item.1))
                         };
-                        a.len() == b.len() && a.iter().all(has)
+                        a.len() == b.len() && a.iter().all(has_entry)
                     }
                     (Obj::Set(_) | Obj::Dict(_), _) | (_, Obj::Set(_) | Obj::Dict(_)) => false,
                     (a, b) => {
                         let items = |obj: &Obj| obj.items().unwrap_or_default().to_vec();
-                        pairwise(&items(a), &items(b), same)
+                        sequences_equal(&items(a), &items(b), equal)
                     }
                 }
             }
@@ -54,50 +55,50 @@ impl Machine<'_> {
         }
     }
 
-    pub fn has(&self, all: &[Val], val: &Val) -> bool {
-        all.iter().any(|it| self.same(it, val))
+    pub fn contains(&self, items: &[Val], val: &Val) -> bool {
+        items.iter().any(|item| self.values_equal(item, val))
     }
 
     /// Orders two values, or returns an error if their types cannot be compared.
-    pub fn order(&self, a: &Val, b: &Val) -> Checked<Ordering> {
-        self.order_within(a, b, DEPTH_MAX)
+    pub fn compare_values(&self, a: &Val, b: &Val) -> RuntimeResult<Ordering> {
+        self.compare_to_depth(a, b, MAX_DEPTH)
     }
 
-    fn order_within(&self, a: &Val, b: &Val, depth: u8) -> Checked<Ordering> {
-        if !self.may_go_on() || depth == 0 {
+    fn compare_to_depth(&self, a: &Val, b: &Val, depth: u8) -> RuntimeResult<Ordering> {
+        if !self.charge_comparison() || depth == 0 {
             return Ok(Ordering::Equal);
         }
-        if let (Some(a), Some(b)) = (int(a), int(b)) {
+        if let (Some(a), Some(b)) = (as_int(a), as_int(b)) {
             return Ok(a.cmp(&b));
         }
-        if let (Some(a), Some(b)) = (number(a), number(b)) {
+        if let (Some(a), Some(b)) = (as_float(a), as_float(b)) {
             return Ok(a.total_cmp(&b));
         }
         // Sequences are ordered lexicographically.
-        let lists = |a: &[Val], b: &[Val]| {
-            let differ = a.iter().zip(b).find(|(a, b)| !self.same(a, b));
-            match differ {
-                Some((a, b)) => self.order_within(a, b, depth - 1),
+        let compare_sequences = |a: &[Val], b: &[Val]| {
+            let first_difference = a.iter().zip(b).find(|(a, b)| !self.values_equal(a, b));
+            match first_difference {
+                Some((a, b)) => self.compare_to_depth(a, b, depth - 1),
                 None => Ok(a.len().cmp(&b.len())),
             }
         };
         match (a, b) {
-            (Val::Text(a), Val::Text(b)) => return Ok(a.cmp(b)),
+            (Val::Str(a), Val::Str(b)) => return Ok(a.cmp(b)),
             (Val::Node(a), Val::Node(b)) => return Ok(a.cmp(b)),
-            (Val::Tuple(a), Val::Tuple(b)) => return lists(a, b),
+            (Val::Tuple(a), Val::Tuple(b)) => return compare_sequences(a, b),
             (Val::Ref(a), Val::Ref(b)) => {
-                let [a, b] = [a, b].map(|at| &self.heap[*at as usize]);
+                let [a, b] = [a, b].map(|address| &self.heap[*address as usize]);
                 if let (Obj::List(a), Obj::List(b)) = (a, b) {
-                    return lists(a, b);
+                    return compare_sequences(a, b);
                 }
             }
             _ => {}
         }
-        let (a, b) = (self.kind(a), self.kind(b));
+        let (a, b) = (self.type_name(a), self.type_name(b));
         Err(say!("script.no_order", a = a, b = b))
     }
 }
 
-fn pairwise(a: &[Val], b: &[Val], same: impl Fn(&Val, &Val) -> bool) -> bool {
-    a.len() == b.len() && a.iter().zip(b).all(|(a, b)| same(a, b))
+fn sequences_equal(a: &[Val], b: &[Val], equal: impl Fn(&Val, &Val) -> bool) -> bool {
+    a.len() == b.len() && a.iter().zip(b).all(|(a, b)| equal(a, b))
 }

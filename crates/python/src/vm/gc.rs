@@ -6,88 +6,93 @@
 
 use std::rc::Rc;
 
-use super::{Machine, Timer};
+use super::{Timer, Vm};
 use crate::value::{Obj, Val};
 
-impl Machine<'_> {
+impl Vm<'_> {
     /// Compacts the heap and cancels timeouts that are no longer needed. Everything reachable from
     /// `self.disk` (address 0) becomes durable.
-    pub(super) fn sweep(&mut self) {
-        let timed = self.timed_calls();
-        let mut old = std::mem::take(&mut self.heap);
-        let mut mover = Mover::new(old.len(), |at| std::mem::take(&mut old[at as usize]));
-        mover.place(0);
-        mover.follow(0);
-        self.on_disk = mover.new.len();
-        self.memory.each(&mut |val| mover.go(val));
-        mover.follow(self.on_disk);
-        self.heap = mover.new;
-        self.cancel_timers(&timed);
+    pub(super) fn collect_garbage(&mut self) {
+        let call_ids = self.calls_with_timeout();
+        let mut old_heap = std::mem::take(&mut self.heap);
+        let mut copier = HeapCopier::new(old_heap.len(), |address| {
+            std::mem::take(&mut old_heap[address as usize])
+        });
+        copier.forward(0);
+        copier.scan_from(0);
+        self.durable_len = copier.new.len();
+        self.memory.for_each_root(&mut |val| copier.relocate(val));
+        copier.scan_from(self.durable_len);
+        self.heap = copier.new;
+        self.cancel_timers(&call_ids);
     }
 
     /// Returns the ids of the RPCs that have a pending timeout.
-    pub(super) fn timed_calls(&self) -> Vec<u32> {
-        let timed = self.heap.iter().filter_map(|obj| match obj {
-            Obj::Answers(answers) if answers.timed => Some(answers.call),
+    pub(super) fn calls_with_timeout(&self) -> Vec<u32> {
+        let call_ids = self.heap.iter().filter_map(|obj| match obj {
+            Obj::Replies(replies) if replies.has_timeout => Some(replies.call_id),
             _ => None,
         });
-        timed.collect()
+        call_ids.collect()
     }
 
-    /// Cancels the timeouts of those calls in `timed` that have completed or been collected.
-    fn cancel_timers(&mut self, timed: &[u32]) {
+    /// Cancels the timeouts of those calls in `has_timeout` that have completed or been collected.
+    fn cancel_timers(&mut self, call_ids: &[u32]) {
         for obj in &mut self.heap {
-            if let Obj::Answers(answers) = obj {
-                answers.timed &= answers.open != 0;
+            if let Obj::Replies(replies) = obj {
+                replies.has_timeout &= replies.pending != 0;
             }
         }
-        let still = self.timed_calls();
-        for call in timed.iter().filter(|call| !still.contains(call)) {
-            self.cancel(Timer::Call(*call));
+        let remaining = self.calls_with_timeout();
+        for call_id in call_ids
+            .iter()
+            .filter(|call_id| !remaining.contains(call_id))
+        {
+            self.cancel_timer(Timer::Call(*call_id));
         }
     }
 }
 
 /// Copies objects to a new heap, in the order in which they are reached.
-pub(super) struct Mover<F> {
+pub(super) struct HeapCopier<F> {
     /// Fetches the object at an old address.
-    get: F,
+    fetch: F,
     /// The new address for each old one.
-    places: Vec<Option<u32>>,
+    forwarding: Vec<Option<u32>>,
     pub new: Vec<Obj>,
 }
 
-impl<F: FnMut(u32) -> Obj> Mover<F> {
-    pub fn new(count: usize, get: F) -> Mover<F> {
-        Mover {
-            get,
-            places: vec![None; count],
+impl<F: FnMut(u32) -> Obj> HeapCopier<F> {
+    pub fn new(count: usize, fetch: F) -> HeapCopier<F> {
+        HeapCopier {
+            fetch,
+            forwarding: vec![None; count],
             new: Vec::new(),
         }
     }
 
     /// Returns the object's new address, copying it on the first visit.
-    fn place(&mut self, old: u32) -> u32 {
-        if let Some(place) = self.places[old as usize] {
-            return place;
+    fn forward(&mut self, old_address: u32) -> u32 {
+        if let Some(new_address) = self.forwarding[old_address as usize] {
+            return new_address;
         }
-        let place = self.new.len() as u32;
-        self.places[old as usize] = Some(place);
-        self.new.push((self.get)(old));
-        place
+        let new_address = self.new.len() as u32;
+        self.forwarding[old_address as usize] = Some(new_address);
+        self.new.push((self.fetch)(old_address));
+        new_address
     }
 
     /// Copies the objects that `val` refers to and updates its references.
-    pub fn go(&mut self, val: &mut Val) {
-        each_place(val, &mut |old| self.place(old));
+    pub fn relocate(&mut self, val: &mut Val) {
+        map_refs(val, &mut |old| self.forward(old));
     }
 
     /// Copies everything reachable from the new objects at index `first` and above.
-    pub fn follow(&mut self, first: usize) {
+    pub fn scan_from(&mut self, first: usize) {
         let mut next = first;
         while next < self.new.len() {
             let mut obj = std::mem::take(&mut self.new[next]);
-            obj.each(|val| self.go(val));
+            obj.for_each_mut(|val| self.relocate(val));
             self.new[next] = obj;
             next += 1;
         }
@@ -95,33 +100,33 @@ impl<F: FnMut(u32) -> Obj> Mover<F> {
 }
 
 /// Returns whether `val` contains a heap reference.
-pub(super) fn names_place(val: &Val) -> bool {
+pub(super) fn contains_ref(val: &Val) -> bool {
     match val {
         Val::Ref(_) => true,
-        Val::Tuple(all) => all.iter().any(names_place),
-        Val::Lambda(it) => it.1.iter().any(names_place),
-        Val::Bound(it) => names_place(&it.0),
+        Val::Tuple(items) => items.iter().any(contains_ref),
+        Val::Closure(inner) => inner.1.iter().any(contains_ref),
+        Val::BoundMethod(inner) => contains_ref(&inner.0),
         _ => false,
     }
 }
 
 /// Rewrites every heap address in `val`. Shared values are copied first.
-pub(super) fn each_place(val: &mut Val, change: &mut dyn FnMut(u32) -> u32) {
-    if !names_place(val) {
+pub(super) fn map_refs(val: &mut Val, map: &mut dyn FnMut(u32) -> u32) {
+    if !contains_ref(val) {
         return;
     }
     match val {
-        Val::Ref(at) => *at = change(*at),
-        Val::Tuple(all) => {
-            let mut new = all.to_vec();
-            new.iter_mut().for_each(|it| each_place(it, change));
-            *all = new.into();
+        Val::Ref(address) => *address = map(*address),
+        Val::Tuple(items) => {
+            let mut copy = items.to_vec();
+            copy.iter_mut().for_each(|inner| map_refs(inner, map));
+            *items = copy.into();
         }
-        Val::Lambda(it) => {
-            let caught = &mut Rc::make_mut(it).1;
-            caught.iter_mut().for_each(|it| each_place(it, change));
+        Val::Closure(inner) => {
+            let captured = &mut Rc::make_mut(inner).1;
+            captured.iter_mut().for_each(|inner| map_refs(inner, map));
         }
-        Val::Bound(it) => each_place(&mut Rc::make_mut(it).0, change),
+        Val::BoundMethod(inner) => map_refs(&mut Rc::make_mut(inner).0, map),
         _ => {}
     }
 }

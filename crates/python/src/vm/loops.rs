@@ -1,47 +1,47 @@
 //! Iteration over collections, and over RPC replies as they arrive.
 
-use super::{Checked, Frame, Machine};
-use crate::value::{Answers, Obj, Val, length, step_to};
+use super::{CallFrame, RuntimeResult, Vm};
+use crate::value::{Obj, Replies, Val, length, range_item};
 
-impl Machine<'_> {
+impl Vm<'_> {
     /// Returns whether a loop has read every reply received so far while more are outstanding.
-    pub(super) fn is_next_missing(&self, frame: &Frame) -> bool {
-        let Some(answers) = self.answers_below(frame, 1) else {
+    pub(super) fn awaits_next_reply(&self, frame: &CallFrame) -> bool {
+        let Some(replies) = self.replies_at_depth(frame, 1) else {
             return false;
         };
-        let read = match frame.top(1)[0] {
-            Val::Int(read) => read as usize,
+        let position = match frame.top(1)[0] {
+            Val::Int(position) => position as usize,
             _ => 0,
         };
-        answers.open != 0 && answers.came.len() <= read
+        replies.pending != 0 && replies.received.len() <= position
     }
 
     /// Returns whether the top of the stack is a call to a single node that has not replied yet.
-    pub(super) fn is_single_missing(&self, frame: &Frame) -> bool {
-        let answers = self.answers_below(frame, 0);
-        answers.is_some_and(|it| it.single && it.open != 0)
+    pub(super) fn awaits_single_reply(&self, frame: &CallFrame) -> bool {
+        let replies = self.replies_at_depth(frame, 0);
+        replies.is_some_and(|replies| replies.is_single && replies.pending != 0)
     }
 
     /// If the top of the stack is a call to a single node, replaces it with the reply.
-    pub(super) fn take_single(&mut self, frame: &mut Frame) {
-        if let Some(answers) = self.answers_below(frame, 0)
-            && answers.single
+    pub(super) fn unwrap_single_reply(&mut self, frame: &mut CallFrame) {
+        if let Some(replies) = self.replies_at_depth(frame, 0)
+            && replies.is_single
         {
-            let answer = answers.came.first().cloned().unwrap_or_default();
+            let reply = replies.received.first().cloned().unwrap_or_default();
             frame.pop();
-            frame.push(answer);
+            frame.push(reply);
         }
     }
 
     /// Starts a loop, leaving the sequence and the position on the stack. Sets, dicts and strings
     /// are copied to a list first.
-    pub(super) fn iterate(&mut self, frame: &mut Frame, taken: bool) -> Checked<()> {
-        let of = frame.pop();
-        let stays = match &of {
+    pub(super) fn start_loop(&mut self, frame: &mut CallFrame, consume: bool) -> RuntimeResult<()> {
+        let iterable = frame.pop();
+        let is_indexable = match &iterable {
             Val::Tuple(_) | Val::Range(..) => true,
-            Val::Ref(at) => match &mut self.heap[*at as usize] {
-                Obj::Answers(answers) => {
-                    answers.taken = taken;
+            Val::Ref(address) => match &mut self.heap[*address as usize] {
+                Obj::Replies(replies) => {
+                    replies.consume = consume;
                     true
                 }
                 Obj::List(_) => true,
@@ -49,54 +49,56 @@ impl Machine<'_> {
             },
             _ => false,
         };
-        let of = match stays {
-            true => of,
+        let iterable = match is_indexable {
+            true => iterable,
             false => {
-                let all = self.items(&of)?;
-                self.new_list(all)?
+                let items = self.items(&iterable)?;
+                self.new_list(items)?
             }
         };
-        frame.push(of);
+        frame.push(iterable);
         frame.push(Val::Int(0));
         Ok(())
     }
 
     /// Pushes the loop's next item, or pops the loop state and jumps to `end`.
-    pub(super) fn next(&mut self, frame: &mut Frame, end: u32) {
-        let (Val::Int(read), of) = (frame.pop(), frame.pop()) else {
+    pub(super) fn next_item(&mut self, frame: &mut CallFrame, end: u32) {
+        let (Val::Int(position), iterable) = (frame.pop(), frame.pop()) else {
             unreachable!("a loop's position is an integer");
         };
-        let place = read as usize;
-        let (next, read) = match &of {
-            Val::Tuple(all) => (all.get(place).cloned(), read + 1),
-            Val::Range(from, _, step) => {
-                let is_there = Some(read) < length(&self.heap, &of);
-                let next = is_there.then(|| Val::Int(step_to(*from, *step, read)));
-                (next, read + 1)
+        let index = position as usize;
+        let (item, position) = match &iterable {
+            Val::Tuple(items) => (items.get(index).cloned(), position + 1),
+            Val::Range(start, _, step) => {
+                let in_range = Some(position) < length(&self.heap, &iterable);
+                let item = in_range.then(|| Val::Int(range_item(*start, *step, position)));
+                (item, position + 1)
             }
-            Val::Ref(at) => match &mut self.heap[*at as usize] {
-                Obj::Answers(it) if it.taken && !it.came.is_empty() => (Some(it.came.remove(0)), 0),
+            Val::Ref(address) => match &mut self.heap[*address as usize] {
+                Obj::Replies(replies) if replies.consume && !replies.received.is_empty() => {
+                    (Some(replies.received.remove(0)), 0)
+                }
                 obj => {
-                    let all = obj.items().unwrap_or_default();
-                    (all.get(place).cloned(), read + 1)
+                    let items = obj.items().unwrap_or_default();
+                    (items.get(index).cloned(), position + 1)
                 }
             },
-            _ => (None, read),
+            _ => (None, position),
         };
-        match next {
-            Some(next) => frame.vals.extend([of, Val::Int(read), next]),
-            None => frame.next = end,
+        match item {
+            Some(item) => frame.vals.extend([iterable, Val::Int(position), item]),
+            None => frame.pc = end,
         }
     }
 
-    /// Returns the replies that lie below `below` other values on the stack, if the value there is
+    /// Returns the replies that lie below `depth` other values on the stack, if the value there is
     /// a reply list.
-    fn answers_below<'a>(&'a self, frame: &Frame, below: usize) -> Option<&'a Answers> {
-        let Val::Ref(at) = frame.top(below + 1)[0] else {
+    fn replies_at_depth<'a>(&'a self, frame: &CallFrame, depth: usize) -> Option<&'a Replies> {
+        let Val::Ref(address) = frame.top(depth + 1)[0] else {
             return None;
         };
-        match &self.heap[at as usize] {
-            Obj::Answers(answers) => Some(answers),
+        match &self.heap[address as usize] {
+            Obj::Replies(replies) => Some(replies),
             _ => None,
         }
     }

@@ -1,111 +1,114 @@
 //! Allocation and inspection of values, and the limits on work and memory.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use super::{Checked, Effect, Machine};
-use crate::value::{self, Obj, SIZE_MAX, Shown, Val, int, step_to, text, weight};
+use super::{RuntimeResult, Vm, VmOutput};
+use crate::value::{
+    self, BoundedString, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size, range_item, str_value,
+};
 
 /// The work budget for handling one input. Comparing two values costs one unit.
-const WORK_MAX: u32 = 2_000_000;
+const MAX_WORK: u32 = 2_000_000;
 /// Work units per instruction.
-const INSTRUCTION: u32 = 40;
+const INSTRUCTION_COST: u32 = 40;
 /// Work units per value or byte copied.
-const COPY: u32 = 10;
+const COPY_COST: u32 = 10;
 
 /// The maximum number of values in a node's state.
-const MEMORY_MAX: usize = 30_000;
+const MAX_VALUES: usize = 30_000;
 
-/// The limit on the [`weight`] of an immutable value.
-const TUPLE_MAX: usize = 1_000;
+/// The limit on the [`nested_size`] of an immutable value.
+const MAX_NESTED_SIZE: usize = 1_000;
 
-impl Machine<'_> {
+impl Vm<'_> {
     /// Charges one work unit and returns whether the budget still holds.
-    pub(super) fn may_go_on(&self) -> bool {
-        self.work.set(self.work.get().saturating_add(1));
-        self.work.get() <= WORK_MAX
+    pub(super) fn charge_comparison(&self) -> bool {
+        self.work_done.set(self.work_done.get().saturating_add(1));
+        self.work_done.get() <= MAX_WORK
     }
 
-    fn work(&self, work: u32) -> Checked<()> {
-        self.work.set(self.work.get().saturating_add(work));
-        match self.work.get() <= WORK_MAX {
+    fn charge(&self, cost: u32) -> RuntimeResult<()> {
+        self.work_done
+            .set(self.work_done.get().saturating_add(cost));
+        match self.work_done.get() <= MAX_WORK {
             true => Ok(()),
             false => Err(say!("script.endless")),
         }
     }
 
-    pub(super) fn count_step(&self) -> Checked<()> {
-        self.work(INSTRUCTION)
+    pub(super) fn charge_instruction(&self) -> RuntimeResult<()> {
+        self.charge(INSTRUCTION_COST)
     }
 
     /// Charges for creating `count` values or bytes.
-    pub(crate) fn count_copies(&self, count: usize) -> Checked<()> {
-        self.work((count as u32).saturating_mul(COPY))
+    pub(crate) fn charge_copies(&self, count: usize) -> RuntimeResult<()> {
+        self.charge((count as u32).saturating_mul(COPY_COST))
     }
 
-    pub(crate) fn check_size(&self, size: usize) -> Checked<()> {
-        match size <= SIZE_MAX {
+    pub(crate) fn check_size(&self, size: usize) -> RuntimeResult<()> {
+        match size <= MAX_COLLECTION_LEN {
             true => Ok(()),
-            false => Err(say!("script.too_large", most = SIZE_MAX as u32)),
+            false => Err(say!("script.too_large", most = MAX_COLLECTION_LEN as u32)),
         }
     }
 
     /// Checks the size of a new collection or string and charges for creating it.
-    pub(crate) fn make(&self, size: usize) -> Checked<()> {
+    pub(crate) fn charge_allocation(&self, size: usize) -> RuntimeResult<()> {
         self.check_size(size)?;
-        self.count_copies(size)
+        self.charge_copies(size)
     }
 
-    pub(crate) fn add(&mut self, obj: Obj) -> Val {
+    pub(crate) fn allocate(&mut self, obj: Obj) -> Val {
         self.heap.push(obj);
         Val::Ref(self.heap.len() as u32 - 1)
     }
 
-    pub(crate) fn new_list(&mut self, all: Vec<Val>) -> Checked<Val> {
-        self.make(all.len())?;
-        Ok(self.add(Obj::List(all)))
+    pub(crate) fn new_list(&mut self, items: Vec<Val>) -> RuntimeResult<Val> {
+        self.charge_allocation(items.len())?;
+        Ok(self.allocate(Obj::List(items)))
     }
 
-    pub(crate) fn new_tuple(&self, all: Vec<Val>) -> Checked<Val> {
-        self.bounded(Val::Tuple(all.into()))
+    pub(crate) fn new_tuple(&self, items: Vec<Val>) -> RuntimeResult<Val> {
+        self.check_nested_size(Val::Tuple(items.into()))
     }
 
-    pub(crate) fn new_text(&self, letters: &str) -> Checked<Val> {
-        self.make(letters.len())?;
-        Ok(text(letters))
+    pub(crate) fn new_str(&self, string: &str) -> RuntimeResult<Val> {
+        self.charge_allocation(string.len())?;
+        Ok(str_value(string))
     }
 
     /// Charges for a compound immutable value, and returns it unless it is too large or too deep.
-    pub(crate) fn bounded(&self, val: Val) -> Checked<Val> {
-        let weight = weight(&val, TUPLE_MAX);
-        self.count_copies(weight)?;
-        match weight < TUPLE_MAX {
+    pub(crate) fn check_nested_size(&self, val: Val) -> RuntimeResult<Val> {
+        let size = nested_size(&val, MAX_NESTED_SIZE);
+        self.charge_copies(size)?;
+        match size < MAX_NESTED_SIZE {
             true => Ok(val),
             false => Err(say!("script.large_tuple")),
         }
     }
 
     /// Returns an object for modification, marking the disk as changed if the object is durable.
-    pub(crate) fn change(&mut self, at: u32) -> &mut Obj {
-        self.disk_changed |= (at as usize) < self.on_disk;
-        &mut self.heap[at as usize]
+    pub(crate) fn object_mut(&mut self, address: u32) -> &mut Obj {
+        self.disk_changed |= (address as usize) < self.durable_len;
+        &mut self.heap[address as usize]
     }
 
     /// Returns the items of an iterable: its elements, characters or dict keys.
-    pub(crate) fn items(&self, of: &Val) -> Checked<Vec<Val>> {
-        let Some(length) = value::length(&self.heap, of) else {
-            return Err(say!("script.not_several", what = self.kind(of)));
+    pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
+        let Some(length) = value::length(&self.heap, iterable) else {
+            return Err(say!("script.not_several", what = self.type_name(iterable)));
         };
-        self.make(usize::try_from(length).unwrap_or(usize::MAX))?;
-        Ok(match of {
-            Val::Text(all) => all
+        self.charge_allocation(usize::try_from(length).unwrap_or(usize::MAX))?;
+        Ok(match iterable {
+            Val::Str(items) => items
                 .chars()
-                .map(|it| text(it.encode_utf8(&mut [0; 4])))
+                .map(|ch| str_value(ch.encode_utf8(&mut [0; 4])))
                 .collect(),
-            Val::Range(from, _, step) => (0..length)
-                .map(|at| Val::Int(step_to(*from, *step, at)))
+            Val::Range(start, _, step) => (0..length)
+                .map(|index| Val::Int(range_item(*start, *step, index)))
                 .collect(),
-            Val::Tuple(all) => all.to_vec(),
+            Val::Tuple(items) => items.to_vec(),
             Val::Ref(address) => match &self.heap[*address as usize] {
                 Obj::Dict(pairs) => pairs.iter().map(|(key, _)| key.clone()).collect(),
                 obj => obj.items().unwrap_or_default().to_vec(),
@@ -114,48 +117,51 @@ impl Machine<'_> {
         })
     }
 
-    pub(crate) fn kind(&self, val: &Val) -> Say {
-        value::kind(&self.heap, val)
+    pub(crate) fn type_name(&self, val: &Val) -> LocalizedMsg {
+        value::type_name(&self.heap, val)
     }
 
-    pub(crate) fn whole(&self, val: &Val) -> Checked<i64> {
-        int(val).ok_or_else(|| say!("script.whole", what = self.kind(val)))
+    pub(crate) fn expect_int(&self, val: &Val) -> RuntimeResult<i64> {
+        as_int(val).ok_or_else(|| say!("script.whole", what = self.type_name(val)))
     }
 
     /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
-    pub(crate) fn written(&self, val: &Val, quoted: bool) -> Checked<String> {
-        let mut shown = Shown::new(&self.heap, SIZE_MAX);
-        shown.push(val, quoted);
-        self.make(shown.text.len())?;
-        Ok(shown.text)
+    pub(crate) fn stringify(&self, val: &Val, quoted: bool) -> RuntimeResult<String> {
+        let mut formatter = BoundedString::new(&self.heap, MAX_COLLECTION_LEN);
+        formatter.push(val, quoted);
+        self.charge_allocation(formatter.text.len())?;
+        Ok(formatter.text)
     }
 
     /// Emits a client response, decision or leadership claim, and records its source position.
-    pub(crate) fn effect(&mut self, effect: Effect) {
-        self.memory.spoke = Some(self.at);
-        self.effects.push(effect);
+    pub(crate) fn emit_observable(&mut self, output: VmOutput) {
+        self.memory.last_output_offset = Some(self.offset);
+        self.outputs.push(output);
     }
 
     pub(crate) fn print(&mut self, line: String) {
-        self.memory.said = Some(line.as_str().into());
-        self.effects.push(Effect::Print(line));
+        self.memory.last_printed = Some(line.as_str().into());
+        self.outputs.push(VmOutput::Print(line));
     }
 
-    /// Returns whether the node's state has reached [`MEMORY_MAX`].
-    pub(super) fn is_full(&mut self) -> bool {
-        let mut left = MEMORY_MAX;
-        let mut count = |val: &mut Val| left = left.saturating_sub(weight(val, TUPLE_MAX));
-        self.heap.iter_mut().for_each(|obj| obj.each(&mut count));
-        self.memory.each(&mut count);
-        left.saturating_sub(self.heap.len()) == 0
+    /// Returns whether the node's state has reached [`MAX_VALUES`].
+    pub(super) fn is_out_of_memory(&mut self) -> bool {
+        let mut remaining = MAX_VALUES;
+        let mut count =
+            |val: &mut Val| remaining = remaining.saturating_sub(nested_size(val, MAX_NESTED_SIZE));
+        self.heap
+            .iter_mut()
+            .for_each(|obj| obj.for_each_mut(&mut count));
+        self.memory.for_each_root(&mut count);
+        remaining.saturating_sub(self.heap.len()) == 0
     }
 
     /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too
     /// large to simulate.
-    pub(super) fn forget(&mut self) {
-        self.blame(say!("script.full"));
-        self.memory.own.clear();
-        self.memory.globals.fill(Val::Gone);
+    pub(super) fn abort_out_of_memory(&mut self) {
+        self.record_error(say!("script.full"));
+        self.memory.attributes.clear();
+        self.memory.globals.fill(Val::Unbound);
         self.heap[0] = Obj::Dict(Vec::new());
     }
 }

@@ -1,7 +1,7 @@
 //! The stack-based virtual machine (VM) that runs a program on one node.
 //!
-//! For each input, the caller creates a [`Machine`] from the node's state, delivers the input, and
-//! calls [`Machine::finish`] to get back the new state and the outputs. The VM runs until every
+//! For each input, the caller creates a [`Vm`] from the node's state, delivers the input, and
+//! calls [`Vm::finish`] to get back the new state and the outputs. The VM runs until every
 //! coroutine is blocked.
 //!
 //! A coroutine is a stack of call frames stored as plain data. One that needs an outstanding reply
@@ -21,187 +21,190 @@ pub mod tasks;
 
 use std::cell::Cell;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 
-use crate::ast::{At, Name};
+use crate::ast::{SourceOffset, Symbol};
 use crate::bytecode::Program;
 use crate::value::{Obj, Packet, Val};
-pub(crate) use run::looks_at;
-pub use state::{Armed, Disk, Effect, Fault, Frame, From, Memory, Task, Timer, Wait};
+pub(crate) use run::inspected_operands;
+pub use state::{
+    CallFrame, Caller, Coroutine, DurableState, PendingTimer, RuntimeError, Timer, VmOutput,
+    VolatileState, WaitState,
+};
 
 /// The result of an operation that can raise a runtime error, given as a localized message.
-pub type Checked<T> = Result<T, Say>;
+pub type RuntimeResult<T> = Result<T, LocalizedMsg>;
 
 /// The bytecode interpreter for one node, which exists while that node handles one input.
-pub struct Machine<'a> {
+pub struct Vm<'a> {
     pub(crate) program: &'a Program,
     pub(crate) me: u8,
-    pub(crate) nodes: u8,
+    pub(crate) node_count: u8,
     /// All objects, durable ones first. They are moved here out of `disk` and `memory` while the VM
     /// runs.
     pub(crate) heap: Vec<Obj>,
     /// The number of durable objects at the start of `heap`.
-    on_disk: usize,
+    durable_len: usize,
     disk_changed: bool,
-    disk: Disk,
-    memory: Memory,
-    effects: Vec<Effect>,
+    disk: DurableState,
+    memory: VolatileState,
+    outputs: Vec<VmOutput>,
     /// The work units spent on the current input. See [`memory`] for the costs.
-    work: Cell<u32>,
+    work_done: Cell<u32>,
     /// The nesting depth of callbacks from built-ins, as in `max(…, key=f)`.
-    within: u32,
+    callback_depth: u32,
     /// The source offset of the current instruction.
-    at: At,
+    offset: SourceOffset,
     /// Whether the error being propagated is a failed `assert`.
-    asserted: bool,
+    assertion_failed: bool,
 }
 
-impl<'a> Machine<'a> {
+impl<'a> Vm<'a> {
     /// Boots a node from its durable state, running the top-level code and then the start method.
-    pub fn start(program: &'a Program, me: u8, nodes: u8, disk: &mut Disk) -> Machine<'a> {
+    pub fn start(program: &'a Program, me: u8, node_count: u8, disk: &mut DurableState) -> Vm<'a> {
         if disk.heap.is_empty() {
             disk.heap.push(Obj::Dict(Vec::new()));
         }
         // RPCs that were pending before the restart will never complete.
         for obj in &mut disk.heap {
-            if let Obj::Answers(answers) = obj {
-                *obj = Obj::List(std::mem::take(&mut answers.came));
+            if let Obj::Replies(replies) = obj {
+                *obj = Obj::List(std::mem::take(&mut replies.received));
             }
         }
-        disk.starts += 1;
-        let memory = Memory {
-            globals: vec![Val::Gone; program.globals.len()],
-            ..Memory::default()
+        disk.start_count += 1;
+        let memory = VolatileState {
+            globals: vec![Val::Unbound; program.globals.len()],
+            ..VolatileState::default()
         };
-        let mut machine = Machine::resume(program, me, nodes, disk, memory);
-        machine.disk_changed = true;
+        let mut vm = Vm::resume(program, me, node_count, disk, memory);
+        vm.disk_changed = true;
         for code in [program.module, program.start].into_iter().flatten() {
-            machine.begin(code, Vec::new(), From::Nobody);
+            vm.spawn_and_run(code, Vec::new(), Caller::Startup);
         }
-        machine
+        vm
     }
 
     /// Resumes a running node. Takes the contents of `disk`, which [`Self::finish`] restores.
     pub fn resume(
         program: &'a Program,
         me: u8,
-        nodes: u8,
-        disk: &mut Disk,
-        mut memory: Memory,
-    ) -> Machine<'a> {
+        node_count: u8,
+        disk: &mut DurableState,
+        mut memory: VolatileState,
+    ) -> Vm<'a> {
         let mut disk = std::mem::take(disk);
         let mut heap = std::mem::take(&mut disk.heap);
-        let on_disk = heap.len();
+        let durable_len = heap.len();
         heap.append(&mut memory.heap);
-        Machine {
+        Vm {
             program,
             me,
-            nodes,
+            node_count,
             heap,
-            on_disk,
+            durable_len,
             disk_changed: false,
             disk,
             memory,
-            effects: Vec::new(),
-            work: Cell::new(0),
-            within: 0,
-            at: At(0),
-            asserted: false,
+            outputs: Vec::new(),
+            work_done: Cell::new(0),
+            callback_depth: 0,
+            offset: SourceOffset(0),
+            assertion_failed: false,
         }
     }
 
     /// Handles an incoming call. Calls to unknown methods are ignored.
-    pub fn call(&mut self, method: Name, with: Packet, from: From) {
+    pub fn call(&mut self, method: Symbol, payload: Packet, caller: Caller) {
         if let Some(code) = self.program.method(method) {
-            let args = self.unpack(with);
-            self.begin(code, args, from);
+            let args = self.unpack(payload);
+            self.spawn_and_run(code, args, caller);
         }
     }
 
-    fn begin(&mut self, code: u16, args: Vec<Val>, from: From) {
+    fn spawn_and_run(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
         if self.disk.stopped {
             return;
         }
-        if matches!(from, From::Client(..)) {
-            self.memory.sent = 0;
+        if matches!(caller, Caller::Client(..)) {
+            self.memory.messages_sent = 0;
         }
-        self.at = self.program.code(code).at;
-        self.spawn(code, args, from);
-        self.run_all();
+        self.offset = self.program.code(code).offset;
+        self.spawn(code, args, caller);
+        self.run_until_blocked();
     }
 
     /// Handles a reply from another node. Late and duplicate replies are ignored.
-    pub fn answer(&mut self, from: u8, call: u32, with: Packet) {
-        if self.is_open(from, call) {
-            let answer = self.unpack(with).pop().unwrap_or_default();
-            self.take_answer(from, call, answer);
-            self.run_all();
+    pub fn on_reply(&mut self, sender: u8, call_id: u32, payload: Packet) {
+        if self.expects_reply(sender, call_id) {
+            let reply = self.unpack(payload).pop().unwrap_or_default();
+            self.record_reply(sender, call_id, reply);
+            self.run_until_blocked();
         }
     }
 
     /// Handles an expired timer.
-    pub fn ring(&mut self, timer: Timer) {
-        let armed = self.memory.timers.iter().find(|it| it.timer == timer);
+    pub fn fire_timer(&mut self, timer: Timer) {
+        let armed = self.memory.timers.iter().find(|entry| entry.timer == timer);
         // The model checker may fire timers in any order, but a node's timers share one clock. If
         // another timer must expire first, re-arm this one instead of firing it.
-        if let Some(armed) = armed.filter(|it| !it.behind.is_empty()) {
-            let again = Effect::Set(timer, armed.least, armed.most);
-            return self.effects.push(again);
+        if let Some(armed) = armed.filter(|entry| !entry.fires_after.is_empty()) {
+            let rearm = VmOutput::SetTimer(timer, armed.min_ms, armed.max_ms);
+            return self.outputs.push(rearm);
         }
-        self.forget_timer(timer);
-        self.memory.sent = 0;
+        self.remove_timer(timer);
+        self.memory.messages_sent = 0;
         match timer {
-            Timer::Sleep(id) => self.wake(Wait::Sleep(id)),
-            Timer::Call(call) => self.stop_waiting(call),
+            Timer::Sleep(id) => self.wake(WaitState::Sleep(id)),
+            Timer::Call(call_id) => self.time_out_call(call_id),
         }
-        self.run_all();
+        self.run_until_blocked();
     }
 
-    fn set_timer(&mut self, timer: Timer, least: i64, most: i64) {
+    fn set_timer(&mut self, timer: Timer, min_ms: i64, max_ms: i64) {
         let timers = &mut self.memory.timers;
-        let shorter = timers.iter().filter(|it| it.most < least);
-        let behind = shorter.map(|it| it.timer).collect();
-        let place = timers.partition_point(|it| it.timer < timer);
-        let armed = Armed {
+        let shorter = timers.iter().filter(|entry| entry.max_ms < min_ms);
+        let fires_after = shorter.map(|entry| entry.timer).collect();
+        let index = timers.partition_point(|entry| entry.timer < timer);
+        let armed = PendingTimer {
             timer,
-            least,
-            most,
-            behind,
+            min_ms,
+            max_ms,
+            fires_after,
         };
-        timers.insert(place, armed);
-        self.effects.push(Effect::Set(timer, least, most));
+        timers.insert(index, armed);
+        self.outputs.push(VmOutput::SetTimer(timer, min_ms, max_ms));
     }
 
-    fn cancel(&mut self, timer: Timer) {
-        self.forget_timer(timer);
-        self.effects.push(Effect::Cancel(timer));
+    fn cancel_timer(&mut self, timer: Timer) {
+        self.remove_timer(timer);
+        self.outputs.push(VmOutput::CancelTimer(timer));
     }
 
-    fn forget_timer(&mut self, timer: Timer) {
+    fn remove_timer(&mut self, timer: Timer) {
         let timers = &mut self.memory.timers;
-        timers.retain(|it| it.timer != timer);
+        timers.retain(|entry| entry.timer != timer);
         for other in timers {
-            other.behind.retain(|it| *it != timer);
+            other.fires_after.retain(|entry| *entry != timer);
         }
     }
 
     /// Collects garbage, writes the durable state back to `disk`, and returns the volatile state
     /// and the outputs.
-    pub fn finish(mut self, disk: &mut Disk) -> (Memory, Vec<Effect>) {
-        self.sweep();
-        if self.is_full() {
-            self.forget();
+    pub fn finish(mut self, disk: &mut DurableState) -> (VolatileState, Vec<VmOutput>) {
+        self.collect_garbage();
+        if self.is_out_of_memory() {
+            self.abort_out_of_memory();
         }
         if self.disk.stopped {
-            self.stop();
-            self.sweep();
+            self.drop_coroutines();
+            self.collect_garbage();
         }
-        self.memory.heap = self.heap.split_off(self.on_disk);
+        self.memory.heap = self.heap.split_off(self.durable_len);
         self.disk.heap = self.heap;
         if self.disk_changed {
-            self.effects.insert(0, Effect::Persist);
+            self.outputs.insert(0, VmOutput::Persist);
         }
         *disk = self.disk;
-        (self.memory, self.effects)
+        (self.memory, self.outputs)
     }
 }

@@ -1,35 +1,38 @@
 //! Deep copying of values into and out of messages, so that nodes never share mutable objects.
 
-use super::gc::{Mover, each_place};
-use super::{Checked, Machine};
-use crate::value::{Obj, Packet, Val, weight};
+use super::gc::{HeapCopier, map_refs};
+use super::{RuntimeResult, Vm};
+use crate::value::{Obj, Packet, Val, nested_size};
 
-impl Machine<'_> {
-    /// Copies values and everything they reference into a packet, charging for `nodes` recipients.
-    pub(super) fn pack(&self, mut vals: Vec<Val>, nodes: usize) -> Checked<Packet> {
-        let mut mover = Mover::new(self.heap.len(), |at| match &self.heap[at as usize] {
-            // The recipient cannot wait for further replies, so send those received so far.
-            Obj::Answers(answers) => Obj::List(answers.came.clone()),
-            obj => obj.clone(),
+impl Vm<'_> {
+    /// Copies values and everything they reference into a packet, charging for `recipients` recipients.
+    pub(super) fn pack(&self, mut vals: Vec<Val>, recipients: usize) -> RuntimeResult<Packet> {
+        let mut copier = HeapCopier::new(self.heap.len(), |address| {
+            match &self.heap[address as usize] {
+                // The recipient cannot wait for further replies, so send those received so far.
+                Obj::Replies(replies) => Obj::List(replies.received.clone()),
+                obj => obj.clone(),
+            }
         });
-        vals.iter_mut().for_each(|val| mover.go(val));
-        mover.follow(0);
-        let mut heap = mover.new;
+        vals.iter_mut().for_each(|val| copier.relocate(val));
+        copier.scan_from(0);
+        let mut heap = copier.new;
         let mut size = 0;
-        let mut count = |val: &mut Val| size += weight(val, usize::MAX);
-        heap.iter_mut().for_each(|obj| obj.each(&mut count));
+        let mut count = |val: &mut Val| size += nested_size(val, usize::MAX);
+        heap.iter_mut().for_each(|obj| obj.for_each_mut(&mut count));
         vals.iter_mut().for_each(count);
-        self.count_copies(size * nodes)?;
+        self.charge_copies(size * recipients)?;
         Ok(Packet { heap, vals })
     }
 
     /// Moves a packet's objects into the heap and returns its values.
     pub(super) fn unpack(&mut self, packet: Packet) -> Vec<Val> {
         let Packet { mut heap, mut vals } = packet;
-        let first = self.heap.len() as u32;
-        let mut go = |val: &mut Val| each_place(val, &mut |at| first + at);
-        heap.iter_mut().for_each(|obj| obj.each(&mut go));
-        vals.iter_mut().for_each(go);
+        let base = self.heap.len() as u32;
+        let mut relocate = |val: &mut Val| map_refs(val, &mut |address| base + address);
+        heap.iter_mut()
+            .for_each(|obj| obj.for_each_mut(&mut relocate));
+        vals.iter_mut().for_each(relocate);
         self.heap.append(&mut heap);
         vals
     }

@@ -3,112 +3,123 @@
 use quorate_core::say;
 
 use super::run::Flow;
-use super::{Checked, Effect, From, Machine, Timer, Wait};
-use crate::ast::Name;
-use crate::value::{Answers, Obj, Val, truth};
+use super::{Caller, RuntimeResult, Timer, Vm, VmOutput, WaitState};
+use crate::ast::Symbol;
+use crate::value::{Obj, Replies, Val, is_truthy};
 
 /// The maximum number of requests that a node may send between client requests or timeouts. This
 /// stops programs whose messages multiply without bound.
-const MESSAGES_MAX: u32 = 2_000;
+const MAX_MESSAGES: u32 = 2_000;
 
-impl Machine<'_> {
-    /// Calls a method on `whom` without expecting replies, which is signaled by call id 0.
-    pub(super) fn tell(&mut self, whom: &[u8], method: Name, args: Vec<Val>) -> Checked<Flow> {
-        self.send(whom, 0, method, args)?;
-        Ok(Flow::Back(Val::None))
-    }
-
-    /// Calls a method on `whom` and returns the reply list, which fills as replies arrive. If
-    /// `single` is set, the list is later replaced by its only reply.
-    pub(super) fn ask(
+impl Vm<'_> {
+    /// Calls a method on `targets` without expecting replies, which is signaled by call id 0.
+    pub(super) fn send_one_way(
         &mut self,
-        whom: &[u8],
-        method: Name,
+        targets: &[u8],
+        method: Symbol,
         args: Vec<Val>,
-        within: Option<(i64, i64)>,
-        single: bool,
-    ) -> Checked<Flow> {
-        self.memory.calls = (self.memory.calls + 1) & 0xffff;
-        // Including the start count keeps ids distinct across restarts.
-        let call = self.disk.starts << 16 | self.memory.calls;
-        self.send(whom, call, method, args)?;
-        if let Some((least, most)) = within {
-            self.set_timer(Timer::Call(call), least, most);
-        }
-        let answers = self.add(Obj::Answers(Answers {
-            call,
-            method,
-            open: whom.iter().fold(0, |open, node| open | 1 << node),
-            yes: 0,
-            silent: 0,
-            no: 0,
-            came: Vec::new(),
-            single,
-            taken: false,
-            timed: within.is_some(),
-        }));
-        Ok(Flow::Back(answers))
+    ) -> RuntimeResult<Flow> {
+        self.send(targets, 0, method, args)?;
+        Ok(Flow::Return(Val::None))
     }
 
-    fn send(&mut self, whom: &[u8], call: u32, method: Name, args: Vec<Val>) -> Checked<()> {
-        self.memory.sent += whom.len() as u32;
-        if self.memory.sent > MESSAGES_MAX {
-            return Err(say!("script.many_messages", most = MESSAGES_MAX));
+    /// Calls a method on `targets` and returns the reply list, which fills as replies arrive. If
+    /// `is_single` is set, the list is later replaced by its only reply.
+    pub(super) fn send_rpc(
+        &mut self,
+        targets: &[u8],
+        method: Symbol,
+        args: Vec<Val>,
+        timeout: Option<(i64, i64)>,
+        is_single: bool,
+    ) -> RuntimeResult<Flow> {
+        self.memory.call_count = (self.memory.call_count + 1) & 0xffff;
+        // Including the start count keeps ids distinct across restarts.
+        let call_id = self.disk.start_count << 16 | self.memory.call_count;
+        self.send(targets, call_id, method, args)?;
+        if let Some((min_ms, max_ms)) = timeout {
+            self.set_timer(Timer::Call(call_id), min_ms, max_ms);
         }
-        let with = self.pack(args, whom.len())?;
-        for to in whom.iter().copied().filter(|to| *to != self.me) {
-            let with = with.clone();
-            self.effects.push(Effect::Call {
+        let replies = self.allocate(Obj::Replies(Replies {
+            call_id,
+            method,
+            pending: targets.iter().fold(0, |mask, node| mask | 1 << node),
+            truthy: 0,
+            returned_none: 0,
+            falsy: 0,
+            received: Vec::new(),
+            is_single,
+            consume: false,
+            has_timeout: timeout.is_some(),
+        }));
+        Ok(Flow::Return(replies))
+    }
+
+    fn send(
+        &mut self,
+        targets: &[u8],
+        call_id: u32,
+        method: Symbol,
+        args: Vec<Val>,
+    ) -> RuntimeResult<()> {
+        self.memory.messages_sent += targets.len() as u32;
+        if self.memory.messages_sent > MAX_MESSAGES {
+            return Err(say!("script.many_messages", most = MAX_MESSAGES));
+        }
+        let payload = self.pack(args, targets.len())?;
+        for to in targets.iter().copied().filter(|to| *to != self.me) {
+            let payload = payload.clone();
+            self.outputs.push(VmOutput::Call {
                 to,
-                call,
+                call_id,
                 method,
-                with,
+                payload,
             });
         }
         let code = self.program.method(method);
-        if let Some(code) = code.filter(|_| whom.contains(&self.me)) {
-            let args = self.unpack(with);
-            self.spawn(code, args, From::Me(call));
+        if let Some(code) = code.filter(|_| targets.contains(&self.me)) {
+            let args = self.unpack(payload);
+            self.spawn(code, args, Caller::Local(call_id));
         }
         Ok(())
     }
 
     /// Returns the heap address of the call's replies, if a reply from this node is still awaited.
-    fn open_answers(&mut self, from: u8, call: u32) -> Option<u32> {
-        let is_open = |obj: &Obj| matches!(obj, Obj::Answers(it) if it.call == call && it.open >> from & 1 == 1);
-        let place = self.heap.iter().position(is_open)?;
-        Some(place as u32)
+    fn find_pending(&mut self, sender: u8, call_id: u32) -> Option<u32> {
+        let is_pending = |obj: &Obj| matches!(obj, Obj::Replies(replies) if replies.call_id == call_id && replies.pending >> sender & 1 == 1);
+        let address = self.heap.iter().position(is_pending)?;
+        Some(address as u32)
     }
 
-    pub(super) fn is_open(&mut self, from: u8, call: u32) -> bool {
-        self.open_answers(from, call).is_some()
+    pub(super) fn expects_reply(&mut self, sender: u8, call_id: u32) -> bool {
+        self.find_pending(sender, call_id).is_some()
     }
 
-    pub(super) fn take_answer(&mut self, from: u8, call: u32, answer: Val) {
-        let is_yes = truth(&self.heap, &answer);
-        let place = self.open_answers(from, call);
-        if let Some(Obj::Answers(answers)) = place.map(|place| self.change(place)) {
-            let node = 1 << from;
-            answers.open &= !node;
-            match answer {
-                _ if is_yes => answers.yes |= node,
-                Val::None => answers.silent |= node,
-                _ => answers.no |= node,
+    pub(super) fn record_reply(&mut self, sender: u8, call_id: u32, reply: Val) {
+        let truthy = is_truthy(&self.heap, &reply);
+        let address = self.find_pending(sender, call_id);
+        if let Some(Obj::Replies(replies)) = address.map(|address| self.object_mut(address)) {
+            let node_bit = 1 << sender;
+            replies.pending &= !node_bit;
+            match reply {
+                _ if truthy => replies.truthy |= node_bit,
+                Val::None => replies.returned_none |= node_bit,
+                _ => replies.falsy |= node_bit,
             }
-            answers.came.push(answer);
+            replies.received.push(reply);
         }
-        self.wake(Wait::Answers);
+        self.wake(WaitState::Replies);
     }
 
     /// Handles a call's timeout by giving up on its outstanding replies.
-    pub(super) fn stop_waiting(&mut self, call: u32) {
-        for place in 0..self.heap.len() as u32 {
-            let is_it = matches!(&self.heap[place as usize], Obj::Answers(it) if it.call == call);
-            if is_it && let Obj::Answers(answers) = self.change(place) {
-                answers.open = 0;
-                answers.timed = false;
+    pub(super) fn time_out_call(&mut self, call_id: u32) {
+        for address in 0..self.heap.len() as u32 {
+            let is_match = matches!(&self.heap[address as usize], Obj::Replies(replies) if replies.call_id == call_id);
+            if is_match && let Obj::Replies(replies) = self.object_mut(address) {
+                replies.pending = 0;
+                replies.has_timeout = false;
             }
         }
-        self.wake(Wait::Answers);
+        self.wake(WaitState::Replies);
     }
 }

@@ -3,145 +3,148 @@
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 
-use crate::ast::{At, Name};
+use crate::ast::{SourceOffset, Symbol};
 use crate::value::{Obj, Packet, Val};
 
 /// A runtime error or a failed assertion.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Fault {
-    pub at: At,
-    pub why: Say,
+pub struct RuntimeError {
+    pub offset: SourceOffset,
+    pub message: LocalizedMsg,
     /// Whether this is a failed `assert`, which indicates a violated property and does not stop the
     /// node.
-    pub asserted: bool,
+    pub is_assertion: bool,
 }
 
 /// Durable state, which survives a crash.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Disk {
+pub struct DurableState {
     /// The durable objects. The first one is the dict that programs access as `self.disk`.
     pub heap: Vec<Obj>,
     /// The first error that occurred.
-    pub fault: Option<Fault>,
+    pub error: Option<RuntimeError>,
     /// Whether a runtime error has permanently stopped the node.
     pub stopped: bool,
     /// The number of times the node has started. It is part of each call id, so that replies to
     /// calls made before a crash are not mistaken for new ones.
-    pub starts: u32,
+    pub start_count: u32,
 }
 
-/// Volatile state, lost in a crash. Equality and hashing ignore `sent`, `said` and `spoke`.
+/// Volatile state, lost in a crash. Equality and hashing ignore `messages_sent`, `last_printed` and `last_output_offset`.
 #[derive(Clone, Debug, Default)]
-pub struct Memory {
+pub struct VolatileState {
     /// The volatile objects. Their addresses follow those of the durable ones.
     pub heap: Vec<Obj>,
     /// The attributes of `self`, sorted by symbol.
-    pub own: Vec<(Name, Val)>,
+    pub attributes: Vec<(Symbol, Val)>,
     pub globals: Vec<Val>,
-    pub tasks: Vec<Task>,
+    pub coroutines: Vec<Coroutine>,
     /// The pending timers, sorted by id.
-    pub timers: Vec<Armed>,
+    pub timers: Vec<PendingTimer>,
     /// The number of RPCs made since the node started, modulo 2^16.
-    pub calls: u32,
+    pub call_count: u32,
     /// The number of requests sent since the last client request or timeout. Only used to enforce a
     /// limit.
-    pub sent: u32,
+    pub messages_sent: u32,
     /// The last line printed, for display.
-    pub said: Option<Rc<str>>,
+    pub last_printed: Option<Rc<str>>,
     /// The source position of the last client response, `decide` or `lead`, for display.
-    pub spoke: Option<At>,
+    pub last_output_offset: Option<SourceOffset>,
 }
 
-impl Memory {
+impl VolatileState {
     /// Visits every value outside the heap, which are the roots for garbage collection.
-    pub(super) fn each(&mut self, change: &mut impl FnMut(&mut Val)) {
-        self.own.iter_mut().for_each(|(_, val)| change(val));
-        self.globals.iter_mut().for_each(&mut *change);
-        let frames = self.tasks.iter_mut().flat_map(|task| &mut task.frames);
-        frames.for_each(|frame| frame.vals.iter_mut().for_each(&mut *change));
+    pub(super) fn for_each_root(&mut self, visit: &mut impl FnMut(&mut Val)) {
+        self.attributes.iter_mut().for_each(|(_, val)| visit(val));
+        self.globals.iter_mut().for_each(&mut *visit);
+        let frames = self
+            .coroutines
+            .iter_mut()
+            .flat_map(|coroutine| &mut coroutine.frames);
+        frames.for_each(|frame| frame.vals.iter_mut().for_each(&mut *visit));
     }
 
-    fn parts(&self) -> impl PartialEq + Hash {
+    fn identity(&self) -> impl PartialEq + Hash {
         (
             &self.heap,
-            &self.own,
+            &self.attributes,
             &self.globals,
-            &self.tasks,
+            &self.coroutines,
             &self.timers,
-            self.calls,
+            self.call_count,
         )
     }
 }
 
-impl PartialEq for Memory {
-    fn eq(&self, other: &Memory) -> bool {
-        self.parts() == other.parts()
+impl PartialEq for VolatileState {
+    fn eq(&self, other: &VolatileState) -> bool {
+        self.identity() == other.identity()
     }
 }
 
-impl Eq for Memory {}
+impl Eq for VolatileState {}
 
-impl Hash for Memory {
+impl Hash for VolatileState {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
-        self.parts().hash(hasher);
+        self.identity().hash(hasher);
     }
 }
 
 /// A pending timer, with the range of its duration in milliseconds.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Armed {
+pub struct PendingTimer {
     pub timer: Timer,
-    pub least: i64,
-    pub most: i64,
+    pub min_ms: i64,
+    pub max_ms: i64,
     /// The timers that must fire before this one, because they were set earlier and are shorter.
-    pub behind: Vec<Timer>,
+    pub fires_after: Vec<Timer>,
 }
 
 /// A method invocation in progress.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Task {
-    pub from: From,
+pub struct Coroutine {
+    pub caller: Caller,
     /// The call stack, innermost frame last.
-    pub frames: Vec<Frame>,
-    pub wait: Wait,
+    pub frames: Vec<CallFrame>,
+    pub wait: WaitState,
 }
 
 /// The recipient of a method's return value.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum From {
+pub enum Caller {
     /// A client and its request id.
     Client(u8, u32),
     /// Another node and its call id, which is 0 for a one-way call.
     Node(u8, u32),
     /// This node, through an RPC to itself with the given call id.
-    Me(u32),
+    Local(u32),
     /// The invocation is part of startup, and its result is discarded.
-    Nobody,
+    Startup,
 }
 
 /// The scheduling state of a coroutine.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Wait {
+pub enum WaitState {
     Ready,
-    Answers,
+    Replies,
     /// Waiting for the sleep timer with this id.
     Sleep(u16),
 }
 
 /// The activation record of a function call.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Frame {
+pub struct CallFrame {
     pub code: u16,
     /// The index of the next instruction. While blocked on replies, this is the instruction to
     /// retry.
-    pub next: u32,
+    pub pc: u32,
     /// The local variable slots, followed by the operand stack.
     pub vals: Vec<Val>,
 }
 
-impl Frame {
+impl CallFrame {
     pub(super) fn push(&mut self, val: Val) {
         self.vals.push(val);
     }
@@ -172,20 +175,20 @@ pub enum Timer {
 
 /// An action that the VM asks its host to perform.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Effect {
+pub enum VmOutput {
     /// The durable state has changed. Always the first output, so the write precedes any message
     /// that depends on it.
     Persist,
     Call {
         to: u8,
-        call: u32,
-        method: Name,
-        with: Packet,
+        call_id: u32,
+        method: Symbol,
+        payload: Packet,
     },
-    Answer {
+    Reply {
         to: u8,
-        call: u32,
-        with: Packet,
+        call_id: u32,
+        payload: Packet,
     },
     Respond {
         client: u8,
@@ -193,11 +196,11 @@ pub enum Effect {
         val: Val,
     },
     /// Sets a timer, with its minimum and maximum duration in milliseconds.
-    Set(Timer, i64, i64),
-    Cancel(Timer),
+    SetTimer(Timer, i64, i64),
+    CancelTimer(Timer),
     Print(String),
     /// `decide(subject, value)`: all decisions on the same subject must agree.
-    Same(String, String),
+    Decide(String, String),
     /// `lead(term)`: no other node may ever lead in this term.
     Lead(u32),
 }

@@ -2,161 +2,174 @@
 
 use std::rc::Rc;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
 use super::run::Flow;
-use super::{Checked, Frame, Machine, Timer, Wait};
-use crate::ast::Name;
+use super::{CallFrame, RuntimeResult, Timer, Vm, WaitState};
+use crate::ast::Symbol;
 use crate::builtins::{format, has_method, index, nodes, operators, sets};
-use crate::bytecode::{DISK, ID, Op};
-use crate::value::{Obj, Val, truth};
+use crate::bytecode::{DISK, ID, Instruction};
+use crate::value::{Obj, Val, is_truthy};
 
-impl Machine<'_> {
-    pub(super) fn step(&mut self, op: Op, frame: &mut Frame) -> Checked<Flow> {
+impl Vm<'_> {
+    pub(super) fn step(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<Flow> {
         match op {
-            Op::Constant(place) => frame.push(self.program.consts[usize::from(place)].clone()),
-            Op::Load(slot) => frame.push(known(&frame.vals[usize::from(slot)])?),
-            Op::Store(slot) => frame.vals[usize::from(slot)] = frame.pop(),
-            Op::LoadGlobal(place) => {
-                frame.push(known(&self.memory.globals[usize::from(place)])?);
+            Instruction::LoadConst(index) => {
+                frame.push(self.program.consts[usize::from(index)].clone())
             }
-            Op::StoreGlobal(place) => self.memory.globals[usize::from(place)] = frame.pop(),
-            Op::Nodes => frame.push(Val::Tuple((0..self.nodes).map(Val::Node).collect())),
-            Op::Others => {
-                let others = (0..self.nodes).filter(|node| *node != self.me);
+            Instruction::Load(slot) => frame.push(read_variable(&frame.vals[usize::from(slot)])?),
+            Instruction::Store(slot) => frame.vals[usize::from(slot)] = frame.pop(),
+            Instruction::LoadGlobal(index) => {
+                frame.push(read_variable(&self.memory.globals[usize::from(index)])?);
+            }
+            Instruction::StoreGlobal(index) => {
+                self.memory.globals[usize::from(index)] = frame.pop()
+            }
+            Instruction::LoadNodes => {
+                frame.push(Val::Tuple((0..self.node_count).map(Val::Node).collect()))
+            }
+            Instruction::LoadOthers => {
+                let others = (0..self.node_count).filter(|node| *node != self.me);
                 frame.push(Val::Tuple(others.map(Val::Node).collect()));
             }
-            Op::Majority => frame.push(Val::Int(i64::from(self.nodes / 2 + 1))),
-            Op::Jump(to) => frame.next = to,
-            Op::JumpIfNot(to) => {
-                if !truth(&self.heap, &frame.pop()) {
-                    frame.next = to;
+            Instruction::LoadMajority => frame.push(Val::Int(i64::from(self.node_count / 2 + 1))),
+            Instruction::Jump(target) => frame.pc = target,
+            Instruction::JumpIfFalse(target) => {
+                if !is_truthy(&self.heap, &frame.pop()) {
+                    frame.pc = target;
                 }
             }
-            Op::JumpOrPop { if_is, to } => {
-                if truth(&self.heap, &frame.top(1)[0]) == if_is {
-                    frame.next = to;
+            Instruction::JumpOrPop { jump_if, target } => {
+                if is_truthy(&self.heap, &frame.top(1)[0]) == jump_if {
+                    frame.pc = target;
                 } else {
                     frame.pop();
                 }
             }
-            Op::Copy(count) => {
-                let again = frame.top(count.into()).to_vec();
-                frame.vals.extend(again);
+            Instruction::Duplicate(count) => {
+                let copies = frame.top(count.into()).to_vec();
+                frame.vals.extend(copies);
             }
-            Op::Pop(count) => drop(frame.pop_many(count)),
-            Op::Sink(below) => {
+            Instruction::Pop(count) => drop(frame.pop_many(count)),
+            Instruction::Rotate(depth) => {
                 let val = frame.pop();
-                let place = frame.vals.len() - usize::from(below);
-                frame.vals.insert(place, val);
+                let index = frame.vals.len() - usize::from(depth);
+                frame.vals.insert(index, val);
             }
-            Op::Iterate { taken } => self.iterate(frame, taken)?,
-            Op::Next(end) => self.next(frame, end),
-            Op::Await => self.take_single(frame),
-            Op::Sleep => return self.sleep(frame),
-            Op::Return => return Ok(Flow::Back(frame.pop())),
-            Op::Failed(has_words) => return Err(self.failed(frame, has_words)?),
-            Op::Call(args, names) => {
+            Instruction::StartLoop { consume } => self.start_loop(frame, consume)?,
+            Instruction::NextItem(end) => self.next_item(frame, end),
+            Instruction::Await => self.unwrap_single_reply(frame),
+            Instruction::Sleep => return self.sleep(frame),
+            Instruction::Return => return Ok(Flow::Return(frame.pop())),
+            Instruction::AssertFailed(has_message) => {
+                return Err(self.assertion_error(frame, has_message)?);
+            }
+            Instruction::Call(args, keywords) => {
                 let args = frame.pop_many(args);
-                let names = &self.program.keywords[usize::from(names)];
-                let flow = self.enter(frame.pop(), args, names)?;
-                return Ok(on_with(frame, flow));
+                let keywords = &self.program.keywords[usize::from(keywords)];
+                let flow = self.call_value(frame.pop(), args, keywords)?;
+                return Ok(push_result(frame, flow));
             }
-            Op::Method(name, args, names) | Op::Tell(name, args, names) => {
+            Instruction::CallMethod(name, args, keywords)
+            | Instruction::CallOneWay(name, args, keywords) => {
                 let args = frame.pop_many(args);
-                let names = &self.program.keywords[usize::from(names)];
-                let is_told = matches!(op, Op::Tell(..));
-                let flow = self.method(frame.pop(), name, args, names, is_told)?;
-                return Ok(on_with(frame, flow));
+                let keywords = &self.program.keywords[usize::from(keywords)];
+                let one_way = matches!(op, Instruction::CallOneWay(..));
+                let flow = self.call_method(frame.pop(), name, args, keywords, one_way)?;
+                return Ok(push_result(frame, flow));
             }
-            _ => self.work_out(op, frame)?,
+            _ => self.step_value_op(op, frame)?,
         }
-        Ok(Flow::On)
+        Ok(Flow::Continue)
     }
 
     /// Executes the instructions that compute, build or modify values.
-    fn work_out(&mut self, op: Op, frame: &mut Frame) -> Checked<()> {
+    fn step_value_op(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<()> {
         let val = match op {
-            Op::Attribute(name) => self.attribute(frame.pop(), name)?,
-            Op::SetAttribute(name) => {
-                let of = frame.pop();
-                return self.set_attribute(&of, name, frame.pop());
+            Instruction::GetAttribute(name) => self.get_attribute(frame.pop(), name)?,
+            Instruction::SetAttribute(name) => {
+                let object = frame.pop();
+                return self.set_attribute(&object, name, frame.pop());
             }
-            Op::Index => {
-                let at = frame.pop();
-                index::get(self, &frame.pop(), &at)?
+            Instruction::GetIndex => {
+                let subscript = frame.pop();
+                index::get(self, &frame.pop(), &subscript)?
             }
-            Op::SetIndex => {
-                let at = frame.pop();
-                let of = frame.pop();
-                return index::set(self, &of, at, frame.pop());
+            Instruction::SetIndex => {
+                let subscript = frame.pop();
+                let object = frame.pop();
+                return index::set(self, &object, subscript, frame.pop());
             }
-            Op::DeleteIndex => {
-                let at = frame.pop();
-                return index::delete(self, &frame.pop(), &at);
+            Instruction::DeleteIndex => {
+                let subscript = frame.pop();
+                return index::delete(self, &frame.pop(), &subscript);
             }
-            Op::Slice => {
+            Instruction::Slice => {
                 let parts = frame.pop_many(3);
                 index::slice(self, &frame.pop(), &parts)?
             }
-            Op::Calculate(operator) => {
+            Instruction::Binary(operator) => {
                 let b = frame.pop();
-                operators::calculate(self, operator, &frame.pop(), &b)?
+                operators::binary_op(self, operator, &frame.pop(), &b)?
             }
-            Op::Update(operator) => {
+            Instruction::InPlace(operator) => {
                 let b = frame.pop();
-                operators::update(self, operator, frame.pop(), &b)?
+                operators::in_place_op(self, operator, frame.pop(), &b)?
             }
-            Op::Compare(comparison) => {
+            Instruction::Compare(comparison) => {
                 let b = frame.pop();
                 Val::Bool(operators::compare(self, comparison, &frame.pop(), &b)?)
             }
-            Op::Not => Val::Bool(!truth(&self.heap, &frame.pop())),
-            Op::Negative => operators::negative(self, &frame.pop())?,
-            Op::List(count) => self.new_list(frame.pop_many(count))?,
-            Op::Tuple(count) => self.new_tuple(frame.pop_many(count))?,
-            Op::Set(count) => sets::new(self, frame.pop_many(count))?,
-            Op::Dict(count) => {
-                let dict = self.add(Obj::Dict(Vec::new()));
+            Instruction::Not => Val::Bool(!is_truthy(&self.heap, &frame.pop())),
+            Instruction::Negate => operators::negate(self, &frame.pop())?,
+            Instruction::BuildList(count) => self.new_list(frame.pop_many(count))?,
+            Instruction::BuildTuple(count) => self.new_tuple(frame.pop_many(count))?,
+            Instruction::BuildSet(count) => sets::new(self, frame.pop_many(count))?,
+            Instruction::BuildDict(count) => {
+                let dict = self.allocate(Obj::Dict(Vec::new()));
                 for pair in frame.pop_many(2 * count).chunks_exact(2) {
                     index::set(self, &dict, pair[0].clone(), pair[1].clone())?;
                 }
                 dict
             }
-            Op::Append(below) => {
+            Instruction::Append(depth) => {
                 let val = frame.pop();
-                let to = frame.top(usize::from(below) + 1)[0].clone();
-                return sets::append(self, &to, val);
+                let collection = frame.top(usize::from(depth) + 1)[0].clone();
+                return sets::append(self, &collection, val);
             }
-            Op::AppendPair(below) => {
+            Instruction::InsertPair(depth) => {
                 let val = frame.pop();
                 let key = frame.pop();
-                let to = frame.top(usize::from(below) + 1)[0].clone();
-                return index::set(self, &to, key, val);
+                let collection = frame.top(usize::from(depth) + 1)[0].clone();
+                return index::set(self, &collection, key, val);
             }
-            Op::Unpack(count) => {
-                let all = self.items(&frame.pop())?;
-                if all.len() != usize::from(count) {
-                    let have = all.len() as u32;
-                    return Err(say!("script.unpack", want = u32::from(count), have = have));
+            Instruction::Unpack(count) => {
+                let items = self.items(&frame.pop())?;
+                if items.len() != usize::from(count) {
+                    let actual = items.len() as u32;
+                    return Err(say!(
+                        "script.unpack",
+                        want = u32::from(count),
+                        have = actual
+                    ));
                 }
-                frame.vals.extend(all.into_iter().rev());
+                frame.vals.extend(items.into_iter().rev());
                 return Ok(());
             }
-            Op::Format(how) => {
-                let how = self.program.consts[usize::from(how)].clone();
-                format::formatted(self, &frame.pop(), &how)?
+            Instruction::Format(spec) => {
+                let spec = self.program.consts[usize::from(spec)].clone();
+                format::format_value(self, &frame.pop(), &spec)?
             }
-            Op::Join(count) => {
+            Instruction::Concat(count) => {
                 let mut joined = String::new();
                 for part in frame.pop_many(count) {
-                    joined.push_str(&self.written(&part, false)?);
+                    joined.push_str(&self.stringify(&part, false)?);
                 }
-                self.new_text(&joined)?
+                self.new_str(&joined)?
             }
-            Op::Lambda(code, count) => {
-                self.bounded(Val::Lambda(Rc::new((code, frame.pop_many(count)))))?
+            Instruction::MakeClosure(code, count) => {
+                self.check_nested_size(Val::Closure(Rc::new((code, frame.pop_many(count)))))?
             }
             _ => unreachable!("{op:?} is handled by the caller"),
         };
@@ -164,91 +177,109 @@ impl Machine<'_> {
         Ok(())
     }
 
-    fn attribute(&mut self, of: Val, name: Name) -> Checked<Val> {
-        let word = self.program.name(name);
-        match of {
+    fn get_attribute(&mut self, object: Val, name: Symbol) -> RuntimeResult<Val> {
+        let name_str = self.program.resolve(name);
+        match object {
             Val::Node(node) if name == ID => Ok(Val::Int(i64::from(node) + 1)),
-            Val::Node(node) if node != self.me => Err(say!("script.others_memory", name = word)),
+            Val::Node(node) if node != self.me => {
+                Err(say!("script.others_memory", name = name_str))
+            }
             Val::Node(_) if name == DISK => Ok(Val::Ref(0)),
             Val::Node(_) => {
-                let own = &self.memory.own;
-                if let Ok(place) = own.binary_search_by_key(&name, |(name, _)| *name) {
-                    return Ok(own[place].1.clone());
+                let attributes = &self.memory.attributes;
+                if let Ok(index) = attributes.binary_search_by_key(&name, |(name, _)| *name) {
+                    return Ok(attributes[index].1.clone());
                 }
                 match self.program.method(name) {
-                    Some(_) => Ok(Val::Bound(Rc::new((of, name)))),
-                    None => Err(say!("script.not_set", name = word)),
+                    Some(_) => Ok(Val::BoundMethod(Rc::new((object, name)))),
+                    None => Err(say!("script.not_set", name = name_str)),
                 }
             }
-            Val::Asked(..) => self.bounded(Val::Bound(Rc::new((of, name)))),
-            _ if has_method(self, &of, name) => self.bounded(Val::Bound(Rc::new((of, name)))),
-            _ => Err(say!("script.has_no", what = self.kind(&of), name = word)),
+            Val::RpcTargets(..) => {
+                self.check_nested_size(Val::BoundMethod(Rc::new((object, name))))
+            }
+            _ if has_method(self, &object, name) => {
+                self.check_nested_size(Val::BoundMethod(Rc::new((object, name))))
+            }
+            _ => Err(say!(
+                "script.has_no",
+                what = self.type_name(&object),
+                name = name_str
+            )),
         }
     }
 
-    fn set_attribute(&mut self, of: &Val, name: Name, val: Val) -> Checked<()> {
-        if *of != Val::Node(self.me) {
-            let name = self.program.name(name);
-            return Err(match of {
+    fn set_attribute(&mut self, object: &Val, name: Symbol, val: Val) -> RuntimeResult<()> {
+        if *object != Val::Node(self.me) {
+            let name = self.program.resolve(name);
+            return Err(match object {
                 Val::Node(_) => say!("script.others_memory", name = name),
-                _ => say!("script.no_attributes", what = self.kind(of)),
+                _ => say!("script.no_attributes", what = self.type_name(object)),
             });
         }
-        let own = &mut self.memory.own;
-        match own.binary_search_by_key(&name, |(name, _)| *name) {
-            Ok(place) => own[place].1 = val,
-            Err(place) => own.insert(place, (name, val)),
+        let attributes = &mut self.memory.attributes;
+        match attributes.binary_search_by_key(&name, |(name, _)| *name) {
+            Ok(index) => attributes[index].1 = val,
+            Err(index) => attributes.insert(index, (name, val)),
         }
         Ok(())
     }
 
-    fn sleep(&mut self, frame: &mut Frame) -> Checked<Flow> {
-        let (least, most) = nodes::time(self, &frame.pop())?;
-        let tasks = &self.memory.tasks;
-        let is_free = |id: &u16| tasks.iter().all(|task| task.wait != Wait::Sleep(*id));
+    fn sleep(&mut self, frame: &mut CallFrame) -> RuntimeResult<Flow> {
+        let (min_ms, max_ms) = nodes::delay_range(self, &frame.pop())?;
+        let coroutines = &self.memory.coroutines;
+        let is_free = |id: &u16| {
+            coroutines
+                .iter()
+                .all(|coroutine| coroutine.wait != WaitState::Sleep(*id))
+        };
         let id = (0..u16::MAX)
             .find(is_free)
             .expect("there are fewer coroutines than timer ids");
-        if self.within > 0 {
+        if self.callback_depth > 0 {
             return Err(say!("script.cannot_wait"));
         }
-        self.set_timer(Timer::Sleep(id), least, most);
+        self.set_timer(Timer::Sleep(id), min_ms, max_ms);
         frame.push(Val::None);
-        Ok(Flow::Waits(Wait::Sleep(id)))
+        Ok(Flow::Blocked(WaitState::Sleep(id)))
     }
 
     /// Returns the error for a failed `assert`: its message if it has one, and otherwise the source
     /// text of its condition.
-    fn failed(&mut self, frame: &mut Frame, has_words: bool) -> Checked<Say> {
-        if has_words {
-            let words = self.written(&frame.pop(), false)?;
-            self.asserted = true;
-            return Ok(say!("script.said", what = words));
+    fn assertion_error(
+        &mut self,
+        frame: &mut CallFrame,
+        has_message: bool,
+    ) -> RuntimeResult<LocalizedMsg> {
+        if has_message {
+            let message = self.stringify(&frame.pop(), false)?;
+            self.assertion_failed = true;
+            return Ok(say!("script.said", what = message));
         }
-        let rest = &self.program.text[self.at.0 as usize..];
+        let rest = &self.program.source[self.offset.0 as usize..];
         let line = rest.lines().next().unwrap_or_default();
         let line = line.split('#').next().unwrap_or_default();
         let condition = line.trim_start_matches("assert").trim();
-        self.asserted = true;
+        self.assertion_failed = true;
         Ok(say!("script.not_so", what = condition))
     }
 }
 
 /// Pushes the result of a call that completed immediately. Any other control flow is passed on.
-fn on_with(frame: &mut Frame, flow: Flow) -> Flow {
+fn push_result(frame: &mut CallFrame, flow: Flow) -> Flow {
     match flow {
-        Flow::Back(val) => {
+        Flow::Return(val) => {
             frame.push(val);
-            Flow::On
+            Flow::Continue
         }
         _ => flow,
     }
 }
 
 /// Returns a variable's value, or an error if it is unbound.
-fn known(val: &Val) -> Checked<Val> {
+fn read_variable(val: &Val) -> RuntimeResult<Val> {
     match val {
-        Val::Gone => Err(say!("script.no_value")),
+        Val::Unbound => Err(say!("script.no_value")),
         _ => Ok(val.clone()),
     }
 }

@@ -1,126 +1,134 @@
 //! Creation, scheduling and completion of coroutines.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use super::gc::names_place;
-use super::run::Came;
-use super::{Effect, Fault, From, Machine, Task, Timer, Wait};
-use crate::value::{Packet, Val, shown, text};
+use super::gc::contains_ref;
+use super::run::RunOutcome;
+use super::{Caller, Coroutine, RuntimeError, Timer, Vm, VmOutput, WaitState};
+use crate::value::{Packet, Val, display_string, str_value};
 
 /// The maximum number of coroutines on a node.
-const TASKS_MAX: usize = 200;
+const MAX_COROUTINES: usize = 200;
 
-impl Machine<'_> {
-    pub(super) fn spawn(&mut self, code: u16, args: Vec<Val>, from: From) {
-        if self.memory.tasks.len() >= TASKS_MAX {
-            return self.blame(say!("script.many_tasks", most = TASKS_MAX as u32));
+impl Vm<'_> {
+    pub(super) fn spawn(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
+        if self.memory.coroutines.len() >= MAX_COROUTINES {
+            return self.record_error(say!("script.many_tasks", most = MAX_COROUTINES as u32));
         }
-        match self.arranged(self.program.code(code), args, &[]) {
-            Ok(args) => self.memory.tasks.push(Task {
-                from,
-                frames: vec![self.frame(code, args, &[])],
-                wait: Wait::Ready,
+        match self.bind_arguments(self.program.code(code), args, &[]) {
+            Ok(args) => self.memory.coroutines.push(Coroutine {
+                caller,
+                frames: vec![self.new_frame(code, args, &[])],
+                wait: WaitState::Ready,
             }),
-            Err(why) => self.blame(why),
+            Err(message) => self.record_error(message),
         }
     }
 
     /// Records an error. Only the first is kept, since later ones may be its consequences. Any
     /// error other than a failed `assert` stops the node.
-    pub(super) fn blame(&mut self, why: Say) {
-        let asserted = std::mem::take(&mut self.asserted);
-        let at = self.at;
-        self.disk.stopped |= !asserted;
-        self.disk.fault.get_or_insert(Fault { at, why, asserted });
+    pub(super) fn record_error(&mut self, message: LocalizedMsg) {
+        let is_assertion = std::mem::take(&mut self.assertion_failed);
+        let offset = self.offset;
+        self.disk.stopped |= !is_assertion;
+        self.disk.error.get_or_insert(RuntimeError {
+            offset,
+            message,
+            is_assertion,
+        });
         self.disk_changed = true;
     }
 
     /// Drops all coroutines and cancels their sleep timers.
-    pub(super) fn stop(&mut self) {
-        for task in std::mem::take(&mut self.memory.tasks) {
-            if let Wait::Sleep(id) = task.wait {
-                self.cancel(Timer::Sleep(id));
+    pub(super) fn drop_coroutines(&mut self) {
+        for coroutine in std::mem::take(&mut self.memory.coroutines) {
+            if let WaitState::Sleep(id) = coroutine.wait {
+                self.cancel_timer(Timer::Sleep(id));
             }
         }
     }
 
-    pub(super) fn wake(&mut self, wait: Wait) {
-        for task in &mut self.memory.tasks {
-            if task.wait == wait {
-                task.wait = Wait::Ready;
+    pub(super) fn wake(&mut self, wait: WaitState) {
+        for coroutine in &mut self.memory.coroutines {
+            if coroutine.wait == wait {
+                coroutine.wait = WaitState::Ready;
             }
         }
     }
 
     /// Runs ready coroutines, oldest first, until all have finished or blocked.
-    pub(super) fn run_all(&mut self) {
-        let is_ready = |task: &Task| task.wait == Wait::Ready;
-        while let Some(place) = self.memory.tasks.iter().position(is_ready)
+    pub(super) fn run_until_blocked(&mut self) {
+        let is_ready = |coroutine: &Coroutine| coroutine.wait == WaitState::Ready;
+        while let Some(index) = self.memory.coroutines.iter().position(is_ready)
             && !self.disk.stopped
         {
-            let mut frames = std::mem::take(&mut self.memory.tasks[place].frames);
+            let mut frames = std::mem::take(&mut self.memory.coroutines[index].frames);
             match self.run(&mut frames) {
-                Ok(Came::Waits(wait)) => {
-                    self.drop_what_is_not_read(&mut frames);
-                    let task = &mut self.memory.tasks[place];
-                    task.frames = frames;
-                    task.wait = wait;
+                Ok(RunOutcome::Blocked(wait)) => {
+                    self.clear_dead_slots(&mut frames);
+                    let coroutine = &mut self.memory.coroutines[index];
+                    coroutine.frames = frames;
+                    coroutine.wait = wait;
                 }
-                Ok(Came::Done(val)) => {
-                    let from = self.memory.tasks.remove(place).from;
-                    self.hand_back(from, val);
+                Ok(RunOutcome::Returned(val)) => {
+                    let caller = self.memory.coroutines.remove(index).caller;
+                    self.deliver_result(caller, val);
                 }
-                Err(why) => {
-                    self.memory.tasks.remove(place);
-                    self.blame(why);
+                Err(message) => {
+                    self.memory.coroutines.remove(index);
+                    self.record_error(message);
                 }
             }
         }
     }
 
     /// Clears dead local variables, which would otherwise make equivalent states compare unequal.
-    fn drop_what_is_not_read(&self, frames: &mut [super::Frame]) {
+    fn clear_dead_slots(&self, frames: &mut [super::CallFrame]) {
         for frame in frames {
             let code = self.program.code(frame.code);
-            let live = code.live[frame.next as usize];
+            let live = code.live_slots[frame.pc as usize];
             for slot in 0..code.slots.len().min(64) {
                 if live >> slot & 1 == 0 {
-                    frame.vals[slot] = Val::Gone;
+                    frame.vals[slot] = Val::Unbound;
                 }
             }
         }
     }
 
-    fn hand_back(&mut self, from: From, val: Val) {
-        match from {
-            From::Nobody | From::Node(_, 0) | From::Me(0) => {}
-            From::Client(client, request) => {
+    fn deliver_result(&mut self, caller: Caller, val: Val) {
+        match caller {
+            Caller::Startup | Caller::Node(_, 0) | Caller::Local(0) => {}
+            Caller::Client(client, request) => {
                 // Clients have no heap, so a value that contains references is sent as a string.
-                let val = match names_place(&val) {
-                    true => text(&shown(&self.heap, &val)),
+                let val = match contains_ref(&val) {
+                    true => str_value(&display_string(&self.heap, &val)),
                     false => val,
                 };
-                self.effect(Effect::Respond {
+                self.emit_observable(VmOutput::Respond {
                     client,
                     request,
                     val,
                 });
             }
             // The result is copied even if the node called itself.
-            From::Me(call) | From::Node(_, call) => match self.pack(vec![val], 1) {
-                Ok(with) => self.send_answer(from, call, with),
-                Err(why) => self.blame(why),
+            Caller::Local(call_id) | Caller::Node(_, call_id) => match self.pack(vec![val], 1) {
+                Ok(payload) => self.send_reply(caller, call_id, payload),
+                Err(message) => self.record_error(message),
             },
         }
     }
 
-    fn send_answer(&mut self, from: From, call: u32, with: Packet) {
-        if let From::Node(to, _) = from {
-            return self.effects.push(Effect::Answer { to, call, with });
+    fn send_reply(&mut self, caller: Caller, call_id: u32, payload: Packet) {
+        if let Caller::Node(to, _) = caller {
+            return self.outputs.push(VmOutput::Reply {
+                to,
+                call_id,
+                payload,
+            });
         }
-        if let Some(answer) = self.unpack(with).pop() {
-            self.take_answer(self.me, call, answer);
+        if let Some(reply) = self.unpack(payload).pop() {
+            self.record_reply(self.me, call_id, reply);
         }
     }
 }

@@ -8,25 +8,22 @@ use std::fs;
 use std::path::Path;
 
 #[test]
-fn programs_do_the_same_as_in_python() {
+fn output_matches_cpython() {
     for name in ["numbers", "texts", "lists", "dicts_and_sets", "functions"] {
         let path = Path::new(env!("CARGO_MANIFEST_DIR"))
             .join("tests/cpython")
             .join(name);
-        let read =
-            |ending| fs::read_to_string(path.with_extension(ending)).expect("the fixture exists");
+        let read = |extension| {
+            fs::read_to_string(path.with_extension(extension)).expect("the fixture exists")
+        };
         let program = format!("{}\nclass Node:\n    def start(self): pass\n", read("py"));
         let cluster = Cluster::start(&program, 1);
-        let mut printed: String = cluster
-            .heard
-            .iter()
-            .map(|line| format!("{line}\n"))
-            .collect();
-        if let Some((line, _)) = cluster.fault(1) {
+        let mut printed: String = cluster.log.iter().map(|line| format!("{line}\n")).collect();
+        if let Some((line, _)) = cluster.first_error(1) {
             printed.push_str(&format!("stops in line {line}\n"));
         }
-        for (ours, theirs) in printed.lines().zip(read("txt").lines()) {
-            assert_eq!(ours, theirs, "in {name}.py");
+        for (actual, expected) in printed.lines().zip(read("txt").lines()) {
+            assert_eq!(actual, expected, "in {name}.py");
         }
         assert_eq!(printed, read("txt"), "in {name}.py");
     }

@@ -4,12 +4,12 @@
 use quorate_core::i18n::{Lang, render};
 
 use super::Cluster;
-use super::faults::fault;
+use super::faults::first_error;
 
 const DOCS: &str = include_str!("../../../../docs/python-protocols.md");
 
 #[test]
-fn its_programs_run() {
+fn documented_examples_run() {
     let blocks = DOCS.split("```").skip(1).step_by(2);
     let programs: Vec<&str> = blocks
         .filter_map(|block| block.strip_prefix("python\n"))
@@ -18,15 +18,15 @@ fn its_programs_run() {
     for program in programs {
         let mut cluster = Cluster::start(program, 3);
         cluster.run_until(5_000);
-        assert_eq!(cluster.fault(1), None, "{program}");
+        assert_eq!(cluster.first_error(1), None, "{program}");
         if program.contains("lead(") {
-            assert_eq!(cluster.heard, ["1 leads 1"], "one election is enough");
+            assert_eq!(cluster.log, ["1 leads 1"], "one election is enough");
         }
     }
 }
 
 #[test]
-fn it_quotes_what_the_page_says() {
+fn documented_error_messages_match() {
     let (_, table) = DOCS
         .split_once("| the page says |")
         .expect("the document has a table of error messages");
@@ -34,11 +34,11 @@ fn it_quotes_what_the_page_says() {
         .lines()
         .filter_map(|line| line.strip_prefix("| `")?.strip_suffix(" |"));
     let mut count = 0;
-    for (code, says) in rows.filter_map(|row| row.split_once("` | ")) {
+    for (code, expected) in rows.filter_map(|row| row.split_once("` | ")) {
         let program = format!("class Node:\n    def start(self):\n        {code}\n");
-        let (_, why, _) =
-            fault(&program).unwrap_or_else(|| panic!("expected an error from {code}"));
-        assert_eq!(render(&why, Lang::En), says);
+        let (_, message, _) =
+            first_error(&program).unwrap_or_else(|| panic!("expected an error from {code}"));
+        assert_eq!(render(&message, Lang::En), expected);
         count += 1;
     }
     assert!(count > 5, "too few table rows found");

@@ -4,15 +4,15 @@ use std::collections::BTreeSet;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
-use quorate_core::localized::{Arg, Say};
-use quorate_python::bytecode::place;
+use quorate_core::localized::{LocalizedMsg, MsgArg};
+use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
 
 use super::Cluster;
 
 /// A program, the expected line and the expected message key. A snippet without a class becomes the
 /// body of the `start` method.
-const FAULTS: &[(&str, usize, &str)] = &[
+const ERROR_CASES: &[(&str, usize, &str)] = &[
     // Class structure
     ("x = 1", 1, "no_class"),
     ("class Node: pass", 1, "no_class"),
@@ -169,31 +169,35 @@ const FAULTS: &[(&str, usize, &str)] = &[
 
 /// Compiles and starts a program. Returns the first error's line, its message, and whether it is a
 /// failed `assert`.
-pub fn fault(text: &str) -> Option<(usize, Say, bool)> {
-    if let Err(wrong) = compile(text) {
-        return Some((place(text, wrong.at.0).0, wrong.why, false));
+pub fn first_error(source: &str) -> Option<(usize, LocalizedMsg, bool)> {
+    if let Err(error) = compile(source) {
+        return Some((line_column(source, error.offset.0).0, error.message, false));
     }
-    let cluster = Cluster::start(text, 3);
-    let fault = cluster.disks[0].fault.clone()?;
-    Some((place(text, fault.at.0).0, fault.why, fault.asserted))
+    let cluster = Cluster::start(source, 3);
+    let error = cluster.disks[0].error.clone()?;
+    Some((
+        line_column(source, error.offset.0).0,
+        error.message,
+        error.is_assertion,
+    ))
 }
 
-fn keys(say: &Say, found: &mut BTreeSet<&str>) {
-    found.insert(say.key.name());
-    for (_, arg) in &say.args {
-        if let Arg::Say(inner) = arg {
-            keys(inner, found);
+fn collect_keys(message: &LocalizedMsg, found: &mut BTreeSet<&str>) {
+    found.insert(message.key.name());
+    for (_, arg) in &message.args {
+        if let MsgArg::Message(inner) = arg {
+            collect_keys(inner, found);
         }
     }
 }
 
 #[test]
-fn each_fault_is_told_where_it_is() {
+fn every_error_is_reported_at_its_line() {
     let mut found = BTreeSet::from(["script.long"]);
-    let mut wrong = Vec::new();
-    for (program, line, key) in FAULTS {
-        let is_whole = program.contains("class ") || *key == "no_class";
-        let (text, before) = match is_whole {
+    let mut failures = Vec::new();
+    for (program, line, key) in ERROR_CASES {
+        let is_full_program = program.contains("class ") || *key == "no_class";
+        let (source, line_offset) = match is_full_program {
             true => ((*program).to_owned(), 0),
             false => {
                 let body = program.replace('\n', "\n        ");
@@ -204,38 +208,38 @@ fn each_fault_is_told_where_it_is() {
             }
         };
         let key = format!("script.{key}");
-        let Some((at, why, asserted)) = fault(&text) else {
-            wrong.push(format!(
+        let Some((actual_line, message, is_assertion)) = first_error(&source) else {
+            failures.push(format!(
                 "{program:?}: expected {key}, but there was no error"
             ));
             continue;
         };
-        if at != line + before
-            || why.key.name() != key
-            || asserted != (key == "script.said" || key == "script.not_so")
+        if actual_line != line + line_offset
+            || message.key.name() != key
+            || is_assertion != (key == "script.said" || key == "script.not_so")
         {
-            let at = at as i64 - before as i64;
-            wrong.push(format!(
-                "{program:?}: {} in line {at}, not {key} in line {line}",
-                why.key
+            let actual_line = actual_line as i64 - line_offset as i64;
+            failures.push(format!(
+                "{program:?}: {} in line {actual_line}, not {key} in line {line}",
+                message.key
             ));
         }
-        keys(&why, &mut found);
+        collect_keys(&message, &mut found);
     }
     let known = TextKey::all()
         .map(TextKey::name)
         .filter(|key| key.starts_with("script."));
     let missing = known.filter(|key| !found.contains(key) && !key.starts_with("script.kind."));
-    wrong.extend(missing.map(|key| format!("no test case triggers {key}")));
-    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+    failures.extend(missing.map(|key| format!("no test case triggers {key}")));
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 #[test]
-fn a_program_has_a_length() {
+fn length_limit_counts_characters() {
     let comment = "多".repeat(20_000 - 36);
     let program = format!("class Node:\n def start(self): pass\n#{comment}");
     assert_eq!(program.chars().count(), 20_000);
     assert!(compile(&program).is_ok());
-    let wrong = compile(&format!("{program}多")).unwrap_err();
-    assert_eq!(wrong.why.key, key!("script.long"));
+    let error = compile(&format!("{program}多")).unwrap_err();
+    assert_eq!(error.message.key, key!("script.long"));
 }

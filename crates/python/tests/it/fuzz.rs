@@ -6,40 +6,42 @@
 use std::fmt::Write as _;
 
 use quorate_python::compiler::compile;
-use quorate_python::value::{Val, text};
+use quorate_python::value::{Val, str_value};
 use quorate_test_support::tier;
 
 use super::Cluster;
 
-const STACK: usize = 1 << 20;
+const STACK_BYTES: usize = 1 << 20;
 
 /// A deterministic linear congruential generator.
-struct Chance(u64);
+struct Lcg(u64);
 
-impl Chance {
-    fn below(&mut self, most: usize) -> usize {
+impl Lcg {
+    fn below(&mut self, bound: usize) -> usize {
         self.0 = self
             .0
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 33) as usize % most
+        (self.0 >> 33) as usize % bound
     }
 
-    fn piece(&mut self) -> &'static str {
-        let pieces: Vec<&str> = PIECES.split('·').collect();
-        pieces[self.below(pieces.len())]
+    fn fragment(&mut self) -> &'static str {
+        let fragments: Vec<&str> = FRAGMENTS.split('·').collect();
+        fragments[self.below(fragments.len())]
     }
 }
 
 /// Valid and invalid source fragments, separated by `·`.
-const PIECES: &str = "self·.disk·[key]· = ·value·key·nodes·others·ask(·)·(·[·]·{·}·:·,·\n·\n    ·\n        \
+const FRAGMENTS: &str = "self·.disk·[key]· = ·value·key·nodes·others·ask(·)·(·[·]·{·}·:·,·\n·\n    ·\n        \
     ·\n            ·for · in ·if ·else·while ·True·return ·not · and · or · + · * · - ·-· ** · // · % · == · < · is \
     ·lambda x: ·0·1·7.5·'text'·f'{x} {·\"·x·y·.append(·.get(·.store(·sleep(·max(·sorted(·range(·assert ·def f(self):\
     ·class Node:·break·print(·+=·|·&·len(·9223372036854775807·“·：·\\·#·é·多·\t·random(·within=·, ·decide(·lead(·str(\
     ·[::-1]·*2·set(";
 
-fn on_a_small_stack(work: impl FnOnce() + Send + 'static) {
-    let thread = std::thread::Builder::new().stack_size(STACK).spawn(work);
+fn run_with_small_stack(work: impl FnOnce() + Send + 'static) {
+    let thread = std::thread::Builder::new()
+        .stack_size(STACK_BYTES)
+        .spawn(work);
     thread
         .expect("the thread can be spawned")
         .join()
@@ -47,70 +49,70 @@ fn on_a_small_stack(work: impl FnOnce() + Send + 'static) {
 }
 
 /// Compiles a program and runs it if that succeeds. Returns whether it compiled.
-fn try_out(program: &str) -> bool {
+fn compile_and_run(program: &str) -> bool {
     if compile(program).is_err() {
         return false;
     }
     let mut cluster = Cluster::start(program, 3);
     if cluster.program.method_named("write").is_some() {
-        cluster.call(1, "write", vec![text("x"), Val::Int(4)]);
+        cluster.call(1, "write", vec![str_value("x"), Val::Int(4)]);
     }
     true
 }
 
 #[test]
-fn random_programs_do_no_harm() {
-    let mut chance = Chance(tier::base_seed() + 1);
+fn random_programs_do_not_panic() {
+    let mut rng = Lcg(tier::base_seed() + 1);
     let count = tier::scaled(8_000, 40_000);
-    on_a_small_stack(move || {
-        let mut running = 0;
+    run_with_small_stack(move || {
+        let mut compiled = 0;
         for _ in 0..count {
             let mut program =
                 "class Node:\n    def write(self, key, value):\n        x = y = [1]\n        "
                     .to_owned();
-            for _ in 0..1 + chance.below(12) {
-                program.push_str(chance.piece());
+            for _ in 0..1 + rng.below(12) {
+                program.push_str(rng.fragment());
             }
-            running += u32::from(try_out(&program));
+            compiled += u32::from(compile_and_run(&program));
         }
-        println!("{running} of {count} programs ran");
-        assert!(running > count / 60, "only {running} programs compiled");
+        println!("{compiled} of {count} programs ran");
+        assert!(compiled > count / 60, "only {compiled} programs compiled");
     });
 }
 
 #[test]
-fn damaged_programs_do_no_harm() {
-    let mut chance = Chance(tier::base_seed() + 2);
+fn mutated_programs_do_not_panic() {
+    let mut rng = Lcg(tier::base_seed() + 2);
     let count = tier::scaled(4_000, 20_000);
-    on_a_small_stack(move || {
-        let mut running = 0;
+    run_with_small_stack(move || {
+        let mut compiled = 0;
         for _ in 0..count {
-            let mut letters: Vec<char> = super::language::WRITE.chars().collect();
-            for _ in 0..1 + chance.below(3) {
-                let (from, to) = (chance.below(letters.len()), chance.below(letters.len()));
-                let length = chance.below(12).min(letters.len() - from);
-                let piece: Vec<char> = match chance.below(3) {
+            let mut chars: Vec<char> = super::language::MAJORITY_WRITE.chars().collect();
+            for _ in 0..1 + rng.below(3) {
+                let (from, to) = (rng.below(chars.len()), rng.below(chars.len()));
+                let length = rng.below(12).min(chars.len() - from);
+                let replacement: Vec<char> = match rng.below(3) {
                     0 => Vec::new(),
-                    1 => letters[from..from + length].to_vec(),
-                    _ => chance.piece().chars().collect(),
+                    1 => chars[from..from + length].to_vec(),
+                    _ => rng.fragment().chars().collect(),
                 };
-                let end = (to + chance.below(6)).min(letters.len());
-                letters.splice(to..end, piece);
+                let end = (to + rng.below(6)).min(chars.len());
+                chars.splice(to..end, replacement);
             }
-            running += u32::from(try_out(&letters.iter().collect::<String>()));
+            compiled += u32::from(compile_and_run(&chars.iter().collect::<String>()));
         }
-        println!("{running} of {count} programs ran");
-        assert!(running > count / 40, "only {running} programs compiled");
+        println!("{compiled} of {count} programs ran");
+        assert!(compiled > count / 40, "only {compiled} programs compiled");
     });
 }
 
 #[test]
-fn greedy_programs_are_stopped() {
-    let repeat = |begin: &str, piece: &str, end: &str| {
-        let times = (19_000 - begin.len() - end.len()) / piece.len();
-        format!("{begin}{}{end}", piece.repeat(times))
+fn resource_limits_stop_extreme_programs() {
+    let repeat = |prefix: &str, fragment: &str, suffix: &str| {
+        let times = (19_000 - prefix.len() - suffix.len()) / fragment.len();
+        format!("{prefix}{}{suffix}", fragment.repeat(times))
     };
-    let write = "class Node:\n def write(self, key, value):\n";
+    let header = "class Node:\n def write(self, key, value):\n";
     let mut programs: Vec<String> = [
         "(",
         "[",
@@ -127,16 +129,16 @@ fn greedy_programs_are_stopped() {
         "x<",
         "x and ",
     ]
-    .map(|piece| repeat(&format!("{write}  x = "), piece, "1"))
+    .map(|fragment| repeat(&format!("{header}  x = "), fragment, "1"))
     .to_vec();
-    programs.push(repeat(&format!("{write}  x = x"), "()", ""));
-    programs.push(repeat(&format!("{write}  x = 1\n"), "  if x: x = 2\n", ""));
+    programs.push(repeat(&format!("{header}  x = x"), "()", ""));
+    programs.push(repeat(&format!("{header}  x = 1\n"), "  if x: x = 2\n", ""));
     programs.push(repeat(
-        &format!("{write}  if 0: pass\n"),
+        &format!("{header}  if 0: pass\n"),
         "  elif 0: pass\n",
         "",
     ));
-    let mut nested = write.to_owned();
+    let mut nested = header.to_owned();
     for depth in 2..100 {
         writeln!(nested, "{}if value:", " ".repeat(depth))
             .expect("writing to a string cannot fail");
@@ -144,13 +146,13 @@ fn greedy_programs_are_stopped() {
     programs.push(nested);
     // Nest an operator chain and attribute accesses inside every parenthesis.
     let chain = "+x".repeat(200);
-    let links = ".x".repeat(9);
+    let attributes = ".x".repeat(9);
     programs.push(format!(
-        "{write}  x = {}x{}",
+        "{header}  x = {}x{}",
         "(".repeat(38),
-        format!("{chain}){links}").repeat(38)
+        format!("{chain}){attributes}").repeat(38)
     ));
-    let greedy = [
+    let expensive_bodies = [
         "x = ()\n  while 1: x = (x, x)",
         "x = []\n  while 1: x = [x, x]",
         "x = []\n  while 1: x.append(x)",
@@ -178,10 +180,10 @@ fn greedy_programs_are_stopped() {
         "x = {i: i for i in range(9999)}",
         "while 1: sorted(range(9999))",
     ];
-    programs.extend(greedy.map(|body| format!("{write}  {body}")));
-    on_a_small_stack(move || {
+    programs.extend(expensive_bodies.map(|body| format!("{header}  {body}")));
+    run_with_small_stack(move || {
         for program in &programs {
-            try_out(program);
+            compile_and_run(program);
         }
     });
 }

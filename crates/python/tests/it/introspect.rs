@@ -1,8 +1,8 @@
 //! Tests of quorum inference and of the views of a running program.
 
-use quorate_python::introspect::Asking;
-use quorate_python::value::{Packet, Val, text};
-use quorate_python::vm::{Disk, Effect, From, Machine, Memory, Wait};
+use quorate_python::introspect::PendingRpc;
+use quorate_python::value::{Packet, Val, str_value};
+use quorate_python::vm::{Caller, DurableState, Vm, VmOutput, VolatileState, WaitState};
 
 use super::Cluster;
 
@@ -10,7 +10,7 @@ const NODES: u8 = 5;
 
 /// Method bodies that wait for replies, each with the number of replies needed before any remote
 /// node has replied. `None` if that cannot be inferred.
-const LOOPS: &[(&str, Option<u32>)] = &[
+const QUORUM_CASES: &[(&str, Option<u32>)] = &[
     (
         "
 for count, answer in enumerate(ask(others).ok(), start=1):
@@ -182,89 +182,97 @@ for answer in ask(others).ok():
 ];
 
 /// The first node of a cluster, driven manually.
-struct Node {
+struct TestNode {
     cluster: Cluster,
-    disk: Disk,
-    memory: Memory,
+    disk: DurableState,
+    memory: VolatileState,
     /// The id of the last RPC that it sent.
-    call: Option<u32>,
+    call_id: Option<u32>,
 }
 
-impl Node {
-    fn does(&mut self, work: impl FnOnce(&mut Machine<'_>)) {
+impl TestNode {
+    fn step(&mut self, work: impl FnOnce(&mut Vm<'_>)) {
         let memory = std::mem::take(&mut self.memory);
         let program = &self.cluster.program;
-        let mut machine = Machine::resume(program, 0, NODES, &mut self.disk, memory);
-        work(&mut machine);
-        let (memory, effects) = machine.finish(&mut self.disk);
+        let mut vm = Vm::resume(program, 0, NODES, &mut self.disk, memory);
+        work(&mut vm);
+        let (memory, outputs) = vm.finish(&mut self.disk);
         self.memory = memory;
-        for effect in effects {
-            if let Effect::Call { call, .. } = effect {
-                self.call = Some(call);
+        for output in outputs {
+            if let VmOutput::Call { call_id, .. } = output {
+                self.call_id = Some(call_id);
             }
         }
     }
 
-    fn asking(&self) -> Option<Asking<'_>> {
-        let asking = self
+    fn pending_rpc(&self) -> Option<PendingRpc<'_>> {
+        let pending = self
             .memory
-            .asking(&self.cluster.program, &self.disk, 0, NODES);
-        asking.into_iter().next()
+            .pending_rpcs(&self.cluster.program, &self.disk, 0, NODES);
+        pending.into_iter().next()
     }
 
     fn missing(&self) -> Option<u32> {
-        self.asking()?.missing
+        self.pending_rpc()?.missing
     }
 }
 
 /// Returns a node that has just been called with `body` as its `write` method.
-fn waiting(body: &str) -> Node {
+fn waiting_node(body: &str) -> TestNode {
     let body = body.trim().replace('\n', "\n        ");
     let program = format!(
         "class Node:\n    def write(self, key):\n        {body}\n    def ok(self): return True\n"
     );
     let cluster = Cluster::start(&program, NODES);
-    let mut node = Node {
+    let mut node = TestNode {
         disk: cluster.disks[0].clone(),
         memory: cluster.memories[0].clone(),
         cluster,
-        call: None,
+        call_id: None,
     };
     let method = node
         .cluster
         .program
-        .named("write")
+        .symbol("write")
         .expect("the program defines write");
-    let with = Packet {
+    let payload = Packet {
         heap: Vec::new(),
-        vals: vec![text("x")],
+        vals: vec![str_value("x")],
     };
-    node.does(|machine| machine.call(method, with, From::Client(0, 0)));
+    node.step(|vm| vm.call(method, payload, Caller::Client(0, 0)));
     node
 }
 
 #[test]
-fn it_takes_as_many_answers_as_is_said() {
-    for (body, expected) in LOOPS {
-        let mut node = waiting(body);
+fn inferred_quorum_matches_replies_needed() {
+    for (body, expected) in QUORUM_CASES {
+        let mut node = waiting_node(body);
         assert_eq!(node.missing(), *expected, "{body}");
-        let call = node.call.expect("an RPC was sent");
+        let call_id = node.call_id.expect("an RPC was sent");
         // Each reply reduces the count by one, and the method finishes when it reaches zero.
-        for (from, left) in (1..NODES).zip((0..expected.unwrap_or(0)).rev()) {
+        for (sender, remaining) in (1..NODES).zip((0..expected.unwrap_or(0)).rev()) {
             let vals = vec![Val::Bool(true)];
             let heap = Vec::new();
-            node.does(|machine| machine.answer(from, call, Packet { heap, vals }));
-            let waits = !node.memory.tasks.is_empty();
-            assert_eq!(waits, left > 0, "{body}: {left} replies remaining");
-            assert_eq!(node.missing(), (left > 0).then_some(left), "{body}");
+            node.step(|vm| vm.on_reply(sender, call_id, Packet { heap, vals }));
+            let is_waiting = !node.memory.coroutines.is_empty();
+            assert_eq!(
+                is_waiting,
+                remaining > 0,
+                "{body}: {remaining} replies remaining"
+            );
+            assert_eq!(
+                node.missing(),
+                (remaining > 0).then_some(remaining),
+                "{body}"
+            );
         }
-        assert_eq!(node.disk.fault, None, "{body}");
+        assert_eq!(node.disk.error, None, "{body}");
     }
 }
 
 #[test]
-fn methods_under_way_are_told() {
-    let node = waiting(
+fn coroutine_view_shows_line_and_locals() {
+    let node = waiting_node(
         "
 votes = 1
 for answer in ask(others).ok():
@@ -272,45 +280,47 @@ for answer in ask(others).ok():
 sleep(100)
 print(key, votes)",
     );
-    let under_way = node.memory.under_way(&node.cluster.program, &node.disk);
-    let [write] = &under_way[..] else {
-        panic!("expected one coroutine: {under_way:?}");
+    let coroutines = node
+        .memory
+        .coroutine_views(&node.cluster.program, &node.disk);
+    let [write] = &coroutines[..] else {
+        panic!("expected one coroutine: {coroutines:?}");
     };
     assert_eq!(
         (write.method, write.line, write.wait),
-        ("write", 4, Wait::Answers)
+        ("write", 4, WaitState::Replies)
     );
-    let names = [("key", "x"), ("votes", "1")].map(|(name, val)| (name, val.to_owned()));
-    assert_eq!(write.names, names);
+    let locals = [("key", "x"), ("votes", "1")].map(|(name, val)| (name, val.to_owned()));
+    assert_eq!(write.locals, locals);
 }
 
 #[test]
-fn printing_makes_no_other_state() {
-    let [silent, loud] = ["pass", "print(key)"].map(waiting);
-    assert_ne!(silent.memory.said, loud.memory.said);
-    assert_eq!(silent.memory, loud.memory);
+fn printing_does_not_affect_state_equality() {
+    let [silent, printing] = ["pass", "print(key)"].map(waiting_node);
+    assert_ne!(silent.memory.last_printed, printing.memory.last_printed);
+    assert_eq!(silent.memory, printing.memory);
 }
 
 /// The UI must show a reply as a vote exactly if the program counts it, including a reply of
 /// `None`.
 #[test]
-fn the_answers_that_count_are_shown_as_such() {
-    for (body, expected) in LOOPS {
-        for answer in [Val::None, Val::Bool(true)] {
-            let mut node = waiting(body);
-            let call = node.call.expect("an RPC was sent");
-            let vals = vec![answer.clone()];
+fn reply_filter_matches_program_behavior() {
+    for (body, expected) in QUORUM_CASES {
+        for reply in [Val::None, Val::Bool(true)] {
+            let mut node = waiting_node(body);
+            let call_id = node.call_id.expect("an RPC was sent");
+            let vals = vec![reply.clone()];
             let heap = Vec::new();
-            node.does(|machine| machine.answer(1, call, Packet { heap, vals }));
-            let (Some(before), Some(left)) = (expected, node.missing()) else {
+            node.step(|vm| vm.on_reply(1, call_id, Packet { heap, vals }));
+            let (Some(before), Some(remaining)) = (expected, node.missing()) else {
                 continue;
             };
-            let counts = node.asking().expect("an RPC is pending").counts;
-            let is_true = answer == Val::Bool(true);
+            let filter = node.pending_rpc().expect("an RPC is pending").filter;
+            let is_truthy = reply == Val::Bool(true);
             assert_eq!(
-                counts.has(&answer, is_true),
-                left < *before,
-                "{body}: {answer:?}"
+                filter.accepts(&reply, is_truthy),
+                remaining < *before,
+                "{body}: {reply:?}"
             );
         }
     }

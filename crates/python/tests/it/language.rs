@@ -1,10 +1,10 @@
 //! Tests of the extensions to standard Python.
 
-use quorate_python::value::{Val, text};
+use quorate_python::value::{Val, str_value};
 
 use super::Cluster;
 
-pub const WRITE: &str = "
+pub const MAJORITY_WRITE: &str = "
 class Node:
     def write(self, key, value):
         have = 0
@@ -21,26 +21,26 @@ class Node:
         return True
 ";
 
-fn write() -> Vec<Val> {
-    vec![text("x"), Val::Int(4)]
+fn write_args() -> Vec<Val> {
+    vec![str_value("x"), Val::Int(4)]
 }
 
 #[test]
-fn a_majority_is_enough() {
-    let mut cluster = Cluster::start(WRITE, 3);
+fn write_completes_only_with_a_majority() {
+    let mut cluster = Cluster::start(MAJORITY_WRITE, 3);
     cluster.down = vec![1];
     cluster
-        .call(1, "write", write())
-        .call(3, "read", vec![text("x")]);
-    assert_eq!(cluster.heard, ["True", "4"]);
+        .call(1, "write", write_args())
+        .call(3, "read", vec![str_value("x")]);
+    assert_eq!(cluster.log, ["True", "4"]);
     cluster.down = vec![1, 2];
-    cluster.call(1, "write", write());
-    assert_eq!(cluster.heard.len(), 2, "node 1 alone is not a majority");
+    cluster.call(1, "write", write_args());
+    assert_eq!(cluster.log.len(), 2, "node 1 alone is not a majority");
 }
 
 /// Covers idioms that new users tried after reading only a short introduction.
 #[test]
-fn natural_guesses_work() {
+fn replies_can_be_used_as_a_list() {
     let program = "
 class Node:
     def start(self):
@@ -56,20 +56,20 @@ class Node:
         return len(votes) >= majority
 ";
     let mut cluster = Cluster::start(program, 3);
-    cluster.call(1, "write", write());
-    let heard = ["tea 3 2 tea True", "drink: tea", "1 leads 3", "True"];
-    assert_eq!(cluster.heard, heard);
-    cluster.heard.clear();
+    cluster.call(1, "write", write_args());
+    let expected = ["tea 3 2 tea True", "drink: tea", "1 leads 3", "True"];
+    assert_eq!(cluster.log, expected);
+    cluster.log.clear();
     cluster.down = vec![2];
-    cluster.call(2, "write", write());
+    cluster.call(2, "write", write_args());
     assert_eq!(
-        cluster.heard[0], "tea 2 1 coffee True",
+        cluster.log[0], "tea 2 1 coffee True",
         "the call continues after the 500 ms timeout"
     );
 }
 
 #[test]
-fn chinese_punctuation_is_understood() {
+fn full_width_punctuation_is_accepted() {
     let program = "
 class Node：
 　　def write（self，键，value）：
@@ -80,6 +80,6 @@ class Node：
 　　　　return 【票数】[0] == 1
 ";
     let mut cluster = Cluster::start(program, 1);
-    cluster.call(1, "write", write());
-    assert_eq!(cluster.heard, ["好的， 1：x", "True"]);
+    cluster.call(1, "write", write_args());
+    assert_eq!(cluster.log, ["好的， 1：x", "True"]);
 }

@@ -5,300 +5,316 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocols::view_model::blocktree::{BlockFace, BlockName, Site};
-use quorate_run::view_model::blocktree::ShownBlock;
+use quorate_protocols::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use quorate_run::view_model::blocktree::VisibleBlock;
 
 /// Offset of the outermost lane.
-pub const LANE_MAX: f64 = 1.6;
+pub const MAX_LANE: f64 = 1.6;
 /// Lane of a private chain.
-const SECRET: f64 = 1.15;
+const PRIVATE_LANE: f64 = 1.15;
 /// Lane of the trunk while a private chain exists.
-const PUBLIC: f64 = -0.5;
+const PUBLIC_LANE: f64 = -0.5;
 /// Minimum offset between blocks of the same height.
-const APART: f64 = 0.85;
+const MIN_LANE_GAP: f64 = 0.85;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Branch {
+pub enum ChainBranch {
     /// A common ancestor of all tips.
     Trunk,
     /// One of several competing branches, numbered in lane order.
-    Open(usize),
+    Competing(usize),
     /// A branch that no node builds on any more.
-    Dead,
+    Abandoned,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lane {
     pub row: f64,
-    pub branch: Branch,
+    pub branch: ChainBranch,
 }
 
 /// Nodes that build on the same branch and are in the same network component.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Crowd {
+pub struct MinerGroup {
     pub nodes: NodeSet,
     /// The block in front of which the group is drawn.
-    pub end: BlockName,
+    pub tip: BlockId,
     pub lane: Lane,
-    pub is_secret: bool,
+    pub is_private: bool,
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Lanes {
-    pub blocks: BTreeMap<BlockName, Lane>,
+pub struct LaneAssignment {
+    pub blocks: BTreeMap<BlockId, Lane>,
     /// Sorted by lane.
-    pub crowds: Vec<Crowd>,
+    pub groups: Vec<MinerGroup>,
     /// The greatest block height.
-    pub top: u32,
+    pub max_height: u32,
 }
 
 /// A block with its tree links, given as indices.
-struct Knot<'a> {
-    block: &'a BlockFace,
-    before: Option<usize>,
-    next: Vec<usize>,
+struct TreeNode<'a> {
+    block: &'a BlockView,
+    parent: Option<usize>,
+    children: Vec<usize>,
     /// Indices of the tips that are this block or its descendants.
-    ends: std::ops::Range<usize>,
+    tips: std::ops::Range<usize>,
 }
 
-impl Lanes {
-    /// Computes the lanes. In `blocks`, every parent must precede its children. `sites` has one
+impl LaneAssignment {
+    /// Computes the lanes. In `blocks`, every parent must precede its children. `node_tips` has one
     /// entry per node.
-    pub fn new(blocks: &[&ShownBlock], sites: &[Site], islands: &[NodeSet]) -> Lanes {
-        let mut knots = knots(blocks);
-        let is_end = |name: BlockName| sites.iter().any(|site| site.end == name);
-        let secret = |name: BlockName| {
-            let mut there = sites.iter().filter(|site| site.end == name).peekable();
-            there.peek().is_some() && there.all(|site| site.is_secret)
+    pub fn new(
+        blocks: &[&VisibleBlock],
+        node_tips: &[ChainTip],
+        components: &[NodeSet],
+    ) -> LaneAssignment {
+        let mut tree = build_tree(blocks);
+        let is_tip = |id: BlockId| node_tips.iter().any(|node_tip| node_tip.block == id);
+        let is_private = |id: BlockId| {
+            let mut matching = node_tips
+                .iter()
+                .filter(|node_tip| node_tip.block == id)
+                .peekable();
+            matching.peek().is_some() && matching.all(|node_tip| node_tip.is_secret)
         };
-        let mut ends = Vec::new();
-        for root in 0..knots.len() {
-            if knots[root].before.is_none() {
-                find_ends(&mut knots, root, &is_end, &secret, &mut ends);
+        let mut tips = Vec::new();
+        for root in 0..tree.len() {
+            if tree[root].parent.is_none() {
+                collect_tips(&mut tree, root, &is_tip, &is_private, &mut tips);
             }
         }
-        let weight = |end: &usize| (knots[*end].block.justified, knots[*end].block.height);
-        let weights: Vec<_> = ends.iter().map(weight).collect();
-        let secrets: Vec<bool> = ends
+        let weight = |tip: &usize| (tree[*tip].block.justified, tree[*tip].block.height);
+        let weights: Vec<_> = tips.iter().map(weight).collect();
+        let private: Vec<bool> = tips
             .iter()
-            .map(|end| secret(knots[*end].block.name))
+            .map(|tip| is_private(tree[*tip].block.id))
             .collect();
-        let has_secret = sites.iter().any(|site| site.is_secret);
-        let trunk = if has_secret { PUBLIC } else { 0.0 };
-        let rows = rows(&weights, &secrets, trunk);
-        let mut lanes = Lanes {
-            top: blocks
+        let has_private_chain = node_tips.iter().any(|node_tip| node_tip.is_secret);
+        let trunk = if has_private_chain { PUBLIC_LANE } else { 0.0 };
+        let rows = tip_rows(&weights, &private, trunk);
+        let mut lanes = LaneAssignment {
+            max_height: blocks
                 .iter()
                 .map(|shown| shown.block.height)
                 .max()
                 .unwrap_or(0),
-            ..Lanes::default()
+            ..LaneAssignment::default()
         };
-        for knot in &knots {
-            let own = &knot.ends;
-            let lane = match own.len() {
+        for entry in &tree {
+            let own_tips = &entry.tips;
+            let lane = match own_tips.len() {
                 0 => continue,
-                all if all == ends.len() => Lane {
+                count if count == tips.len() => Lane {
                     row: trunk,
-                    branch: Branch::Trunk,
+                    branch: ChainBranch::Trunk,
                 },
                 some => Lane {
-                    row: rows[own.clone()].iter().sum::<f64>() / some as f64,
-                    branch: Branch::Open(own.start),
+                    row: rows[own_tips.clone()].iter().sum::<f64>() / some as f64,
+                    branch: ChainBranch::Competing(own_tips.start),
                 },
             };
-            lanes.blocks.insert(knot.block.name, lane);
+            lanes.blocks.insert(entry.block.id, lane);
         }
-        for at in 0..knots.len() {
-            let knot = &knots[at];
-            let is_root = |before: usize| {
-                let first = knots[before].next[0];
-                !knots[before].ends.is_empty() || first != at
+        for index in 0..tree.len() {
+            let entry = &tree[index];
+            let is_root = |parent: usize| {
+                let first = tree[parent].children[0];
+                !tree[parent].tips.is_empty() || first != index
             };
-            if knot.ends.is_empty() && knot.before.is_none_or(is_root) {
-                lanes.lay_dead(&knots, at);
+            if entry.tips.is_empty() && entry.parent.is_none_or(is_root) {
+                lanes.place_abandoned(&tree, index);
             }
         }
-        lanes.crowds = crowds(&knots, &ends, &rows, sites, islands, &lanes.blocks);
+        lanes.groups = group_nodes(&tree, &tips, &rows, node_tips, components, &lanes.blocks);
         lanes
     }
 
     /// Puts an abandoned branch in the nearest free lane beside its parent.
-    fn lay_dead(&mut self, knots: &[Knot<'_>], root: usize) {
-        let mut row = vec![root];
-        while let Some(next) = row.last().and_then(|last| knots[*last].next.first()) {
-            row.push(*next);
+    fn place_abandoned(&mut self, tree: &[TreeNode<'_>], root: usize) {
+        let mut chain = vec![root];
+        while let Some(child) = chain.last().and_then(|last| tree[*last].children.first()) {
+            chain.push(*child);
         }
-        let before = knots[root].before;
-        let beside = before.map_or(0.0, |before| {
-            let lane = self.blocks.get(&knots[before].block.name);
+        let parent = tree[root].parent;
+        let parent_row = parent.map_or(0.0, |parent| {
+            let lane = self.blocks.get(&tree[parent].block.id);
             lane.map_or(0.0, |lane| lane.row)
         });
         // The first child always goes to the negative side, so it stays there whichever branch
         // wins.
-        let siblings = before.map_or(&[][..], |before| &knots[before].next);
+        let siblings = parent.map_or(&[][..], |parent| &tree[parent].children);
         let side = if siblings.first() == Some(&root) {
             -1.0
         } else {
             1.0
         };
-        let taken = |at: f64| {
-            row.iter().any(|knot| {
-                let height = knots[*knot].block.height;
-                let level = knots.iter().filter(|other| other.block.height == height);
-                let mut lanes = level.filter_map(|other| self.blocks.get(&other.block.name));
-                lanes.any(|lane| (lane.row - at).abs() < APART)
+        let is_occupied = |index: f64| {
+            chain.iter().any(|entry| {
+                let height = tree[*entry].block.height;
+                let same_height = tree.iter().filter(|other| other.block.height == height);
+                let mut lanes = same_height.filter_map(|other| self.blocks.get(&other.block.id));
+                lanes.any(|lane| (lane.row - index).abs() < MIN_LANE_GAP)
             })
         };
-        let places = [1.0, 1.3, 1.6].map(|far| [beside + side * far, beside - side * far]);
-        let mut places = places.into_iter().flatten();
-        let free = places.find(|at| at.abs() <= LANE_MAX && !taken(*at));
+        let candidates = [1.0, 1.3, 1.6]
+            .map(|distance| [parent_row + side * distance, parent_row - side * distance]);
+        let mut candidates = candidates.into_iter().flatten();
+        let free_row = candidates.find(|index| index.abs() <= MAX_LANE && !is_occupied(*index));
         // A branch without a free lane is not drawn.
-        let Some(free) = free else { return };
-        for knot in row {
+        let Some(free_row) = free_row else { return };
+        for entry in chain {
             let lane = Lane {
-                row: free,
-                branch: Branch::Dead,
+                row: free_row,
+                branch: ChainBranch::Abandoned,
             };
-            self.blocks.insert(knots[knot].block.name, lane);
+            self.blocks.insert(tree[entry].block.id, lane);
         }
     }
 }
 
-fn knots<'a>(blocks: &[&'a ShownBlock]) -> Vec<Knot<'a>> {
-    let mut places = BTreeMap::new();
-    let mut knots: Vec<Knot<'a>> = Vec::with_capacity(blocks.len());
-    for (at, shown) in blocks.iter().enumerate() {
+fn build_tree<'a>(blocks: &[&'a VisibleBlock]) -> Vec<TreeNode<'a>> {
+    let mut index_by_id = BTreeMap::new();
+    let mut tree: Vec<TreeNode<'a>> = Vec::with_capacity(blocks.len());
+    for (index, shown) in blocks.iter().enumerate() {
         let block = &shown.block;
-        let before = block.before.and_then(|before| places.get(&before).copied());
-        places.insert(block.name, at);
-        knots.push(Knot {
+        let parent = block
+            .parent
+            .and_then(|parent| index_by_id.get(&parent).copied());
+        index_by_id.insert(block.id, index);
+        tree.push(TreeNode {
             block,
-            before,
-            next: Vec::new(),
-            ends: 0..0,
+            parent,
+            children: Vec::new(),
+            tips: 0..0,
         });
-        if let Some(before) = before {
-            let next: &mut Vec<usize> = &mut knots[before].next;
-            next.push(at);
+        if let Some(parent) = parent {
+            let children: &mut Vec<usize> = &mut tree[parent].children;
+            children.push(index);
             // A stable order keeps the blocks of one network component on the same side.
-            next.sort_by_key(|at| {
-                let ShownBlock { part, block, .. } = blocks[*at];
-                (*part, block.miner, block.name)
+            children.sort_by_key(|index| {
+                let VisibleBlock {
+                    component, block, ..
+                } = blocks[*index];
+                (*component, block.miner, block.id)
             });
         }
     }
-    knots
+    tree
 }
 
-/// Collects the tips of the subtree at `at` in lane order, private tips last. A block with a public
+/// Collects the tips of the subtree at `index` in lane order, private tips last. A block with a public
 /// tip among its descendants is not itself a tip.
-fn find_ends(
-    knots: &mut [Knot<'_>],
-    at: usize,
-    is_end: &dyn Fn(BlockName) -> bool,
-    is_secret: &dyn Fn(BlockName) -> bool,
-    ends: &mut Vec<usize>,
+fn collect_tips(
+    tree: &mut [TreeNode<'_>],
+    index: usize,
+    is_tip: &dyn Fn(BlockId) -> bool,
+    is_private: &dyn Fn(BlockId) -> bool,
+    tips: &mut Vec<usize>,
 ) {
-    let start = ends.len();
-    let mut next = knots[at].next.clone();
-    next.sort_by_key(|next| is_secret(last(knots, *next)));
-    for next in next {
-        find_ends(knots, next, is_end, is_secret, ends);
+    let start = tips.len();
+    let mut children = tree[index].children.clone();
+    children.sort_by_key(|children| is_private(first_leaf(tree, *children)));
+    for children in children {
+        collect_tips(tree, children, is_tip, is_private, tips);
     }
     // If all descendant tips are private, honest nodes still build on this block.
-    let mut further = ends[start..].iter();
-    if is_end(knots[at].block.name) && further.all(|end| is_secret(knots[*end].block.name)) {
-        ends.insert(start, at);
-        let further = knots.iter_mut().filter(|knot| !knot.ends.is_empty());
-        for knot in further.filter(|knot| knot.ends.start >= start) {
-            knot.ends = knot.ends.start + 1..knot.ends.end + 1;
+    let mut descendants = tips[start..].iter();
+    if is_tip(tree[index].block.id) && descendants.all(|tip| is_private(tree[*tip].block.id)) {
+        tips.insert(start, index);
+        let descendants = tree.iter_mut().filter(|entry| !entry.tips.is_empty());
+        for entry in descendants.filter(|entry| entry.tips.start >= start) {
+            entry.tips = entry.tips.start + 1..entry.tips.end + 1;
         }
     }
-    knots[at].ends = start..ends.len();
+    tree[index].tips = start..tips.len();
 }
 
 /// Follows first children down to a leaf.
-fn last(knots: &[Knot<'_>], mut at: usize) -> BlockName {
-    while let Some(next) = knots[at].next.first() {
-        at = *next;
+fn first_leaf(tree: &[TreeNode<'_>], mut index: usize) -> BlockId {
+    while let Some(child) = tree[index].children.first() {
+        index = *child;
     }
-    knots[at].block.name
+    tree[index].block.id
 }
 
 /// Returns the lane of each tip. Of two public tips, the heavier one is closer to the center line.
-fn rows(weights: &[(u32, u32)], secrets: &[bool], trunk: f64) -> Vec<f64> {
-    match (weights, secrets) {
+fn tip_rows(weights: &[(u32, u32)], private: &[bool], trunk: f64) -> Vec<f64> {
+    match (weights, private) {
         ([_], _) => vec![trunk],
-        ([_, _], [_, true]) => vec![trunk, SECRET],
-        ([one, other], _) => {
-            let row = |own, other| match Ord::cmp(own, other) {
+        ([_, _], [_, true]) => vec![trunk, PRIVATE_LANE],
+        ([first, second], _) => {
+            let row = |own, second| match Ord::cmp(own, second) {
                 std::cmp::Ordering::Greater => 0.55,
                 std::cmp::Ordering::Equal => 0.75,
                 std::cmp::Ordering::Less => 1.0,
             };
-            vec![-row(one, other), row(other, one)]
+            vec![-row(first, second), row(second, first)]
         }
         _ => {
             let count = weights.len();
-            let apart = (2.0 * LANE_MAX / (count.max(2) - 1) as f64).min(1.15);
-            let first = -apart * (count.max(1) - 1) as f64 / 2.0;
-            (0..count).map(|at| first + apart * at as f64).collect()
+            let spacing = (2.0 * MAX_LANE / (count.max(2) - 1) as f64).min(1.15);
+            let first = -spacing * (count.max(1) - 1) as f64 / 2.0;
+            (0..count)
+                .map(|index| first + spacing * index as f64)
+                .collect()
         }
     }
 }
 
-fn crowds(
-    knots: &[Knot<'_>],
-    ends: &[usize],
+fn group_nodes(
+    tree: &[TreeNode<'_>],
+    tips: &[usize],
     rows: &[f64],
-    sites: &[Site],
-    islands: &[NodeSet],
-    lanes: &BTreeMap<BlockName, Lane>,
-) -> Vec<Crowd> {
-    let mut crowds: Vec<(usize, Crowd)> = Vec::new();
-    for (node, site) in sites.iter().enumerate() {
+    node_tips: &[ChainTip],
+    components: &[NodeSet],
+    lanes: &BTreeMap<BlockId, Lane>,
+) -> Vec<MinerGroup> {
+    let mut groups: Vec<(usize, MinerGroup)> = Vec::new();
+    for (node, node_tip) in node_tips.iter().enumerate() {
         let node = NodeId(node as u8);
-        let knot = knots.iter().find(|knot| knot.block.name == site.end);
+        let entry = tree.iter().find(|entry| entry.block.id == node_tip.block);
         // A node whose tip is too old to be shown is placed at the oldest visible block.
-        let Some(knot) = knot.or(knots.first()) else {
+        let Some(entry) = entry.or(tree.first()) else {
             continue;
         };
         // A lagging node joins the group at the tip of its branch.
-        let end = match knot.ends.len() {
-            1 => knots[ends[knot.ends.start]].block.name,
-            _ => knot.block.name,
+        let tip = match entry.tips.len() {
+            1 => tree[tips[entry.tips.start]].block.id,
+            _ => entry.block.id,
         };
-        let mut lane = lanes[&end];
-        if let (1, Branch::Open(_)) = (knot.ends.len(), lane.branch) {
-            lane.row = rows[knot.ends.start];
+        let mut lane = lanes[&tip];
+        if let (1, ChainBranch::Competing(_)) = (entry.tips.len(), lane.branch) {
+            lane.row = rows[entry.tips.start];
         }
-        if site.is_secret {
-            lane.row = SECRET;
+        if node_tip.is_secret {
+            lane.row = PRIVATE_LANE;
         }
-        let island = islands.iter().position(|island| island.contains(node));
-        let island = island.unwrap_or(islands.len());
-        let known = crowds
-            .iter_mut()
-            .find(|(at, crowd)| (*at, crowd.end, crowd.is_secret) == (island, end, site.is_secret));
-        match known {
-            Some((_, crowd)) => {
-                crowd.nodes.insert(node);
+        let component = components
+            .iter()
+            .position(|component| component.contains(node));
+        let component = component.unwrap_or(components.len());
+        let existing = groups.iter_mut().find(|(index, group)| {
+            (*index, group.tip, group.is_private) == (component, tip, node_tip.is_secret)
+        });
+        match existing {
+            Some((_, group)) => {
+                group.nodes.insert(node);
             }
-            None => crowds.push((
-                island,
-                Crowd {
+            None => groups.push((
+                component,
+                MinerGroup {
                     nodes: NodeSet::EMPTY.with(node),
-                    end,
+                    tip,
                     lane,
-                    is_secret: site.is_secret,
+                    is_private: node_tip.is_secret,
                 },
             )),
         }
     }
-    crowds.sort_by(|(_, one), (_, other)| {
-        let rows = one.lane.row.total_cmp(&other.lane.row);
-        rows.then(one.nodes.iter().next().cmp(&other.nodes.iter().next()))
+    groups.sort_by(|(_, a), (_, b)| {
+        let rows = a.lane.row.total_cmp(&b.lane.row);
+        rows.then(a.nodes.iter().next().cmp(&b.nodes.iter().next()))
     });
-    crowds.into_iter().map(|(_, crowd)| crowd).collect()
+    groups.into_iter().map(|(_, group)| group).collect()
 }

@@ -1,354 +1,448 @@
 //! Draws the layers of a space-time diagram: lifelines, fault bands, arrows, markers and labels.
 
-use quorate_core::i18n::{headline, render, span};
-use quorate_core::ids::{Micros, Peer};
-use quorate_core::localized::Say;
-use quorate_run::view_model::spacetime::{Relation, Sort, Spot, Way, peer_words};
-use quorate_run::view_model::{Band, Mark, MarkKind, Reign};
+use quorate_core::i18n::{format_duration, render, render_capitalized};
+use quorate_core::ids::{Endpoint, Micros};
+use quorate_core::localized::LocalizedMsg;
+use quorate_run::view_model::spacetime::{
+    CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge, peer_label,
+};
+use quorate_run::view_model::{FaultInterval, LeaderTerm, MarkerKind, TimelineMarker};
 
-use super::{Drawn, Sheet, Wanted};
-use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, FOOT, Lines, Size};
-use crate::geometry::{Point, Rect, at};
-use crate::layout::labels::Room;
-use crate::picture::{Anchor, Ink, Picture, TextStyle};
-use crate::text_metrics::width;
+use super::{DiagramOptions, DiagramSpec, MessageArrow};
+use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, DiagramSize, FOOTER_HEIGHT, Lifelines};
+use crate::geometry::{Point, Rect, point};
+use crate::layout::labels::LabelPlacer;
+use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
+use crate::text_metrics::text_width;
 
 /// With more arrows than this, they are drawn thin and without heads.
-const HEADS_MAX: usize = 400;
+const MAX_ARROWHEADS: usize = 400;
 /// With more events than this, only those related to the selection are drawn.
-const DOTS_MAX: usize = 1_500;
-const WORDED_MAX: usize = 120;
+const MAX_EVENT_DOTS: usize = 1_500;
+const MAX_LABELS: usize = 120;
 /// The lifeline spacing needed to fit labels between the lines.
-pub const WORDY_PITCH: f64 = 24.0;
-const WORDS: f64 = 12.0;
+pub const MIN_PITCH_FOR_LABELS: f64 = 24.0;
+const FONT_SIZE: f64 = 12.0;
 /// A sender's background messages share one count while they are at most this many units apart.
-const FOLD_GAP: f64 = 30.0;
+const MAX_COLLAPSE_GAP: f64 = 30.0;
 
-pub struct Drawing<'a> {
-    pub pen: &'a mut Picture,
-    pub room: Room,
-    pub lines: Lines,
-    pub sheet: &'a Sheet,
-    pub wanted: Wanted<'a>,
+pub struct DiagramPainter<'a> {
+    pub picture: &'a mut Picture,
+    pub placer: LabelPlacer,
+    pub lifelines: Lifelines,
+    pub spec: &'a DiagramSpec,
+    pub options: DiagramOptions<'a>,
 }
 
-impl Drawing<'_> {
+impl DiagramPainter<'_> {
     /// Draws text unless it would overlap something already placed. Returns whether it was drawn.
-    fn write(&mut self, foot: Point, text: &str, style: TextStyle) -> bool {
-        let wide = width(text, style.size) + 6.0;
+    fn try_draw_text(&mut self, baseline: Point, text: &str, style: TextStyle) -> bool {
+        let width = text_width(text, style.size) + 6.0;
         let x = match style.anchor {
-            Anchor::Start => foot.x - 3.0,
-            Anchor::Middle => foot.x - wide / 2.0,
-            Anchor::End => foot.x - wide + 3.0,
+            Anchor::Start => baseline.x - 3.0,
+            Anchor::Middle => baseline.x - width / 2.0,
+            Anchor::End => baseline.x - width + 3.0,
         };
-        let block = Rect {
+        let rect = Rect {
             x,
-            y: foot.y - style.size * 0.85,
-            w: wide,
+            y: baseline.y - style.size * 0.85,
+            w: width,
             h: style.size,
         };
-        let free = self.room.take(block);
+        let free = self.placer.try_reserve(rect);
         if free {
-            self.pen.text(foot, text, style);
+            self.picture.text(baseline, text, style);
         }
         free
     }
 
     /// Draws the lifelines, their names and the time axis.
-    pub fn grid(&mut self) {
-        let (lines, lang) = (self.lines, self.wanted.lang);
-        let named = lines.named();
+    pub fn draw_grid(&mut self) {
+        let (lifelines, lang) = (self.lifelines, self.options.lang);
+        let named = lifelines.labeled_peers();
         // Skip unnamed lines when they are so dense that they would merge into a gray block.
-        for peer in lines.peers() {
-            if lines.is_airy() || named.contains(&peer) {
-                let y = lines.y(peer);
-                self.pen
-                    .line(at(lines.left, y), at(lines.right, y), Ink::Line, 1.0, false);
+        for peer in lifelines.peers() {
+            if lifelines.are_distinguishable() || named.contains(&peer) {
+                let y = lifelines.y(peer);
+                self.picture.line(
+                    point(lifelines.left, y),
+                    point(lifelines.right, y),
+                    ColorToken::Border,
+                    1.0,
+                    false,
+                );
             }
         }
         for peer in named {
-            let ink = match peer {
-                Peer::Node(_) => Ink::Soft,
-                Peer::Client(_) => Ink::Client,
+            let color = match peer {
+                Endpoint::Node(_) => ColorToken::Muted,
+                Endpoint::Client(_) => ColorToken::Client,
             };
-            let name = match self.sheet.size {
-                Size::Large if lines.left > 70.0 => headline(&peer_words(peer), lang),
-                _ => peer.short(),
+            let name = match self.spec.size {
+                DiagramSize::Large if lifelines.left > 70.0 => {
+                    render_capitalized(&peer_label(peer), lang)
+                }
+                _ => peer.short_label(),
             };
-            let beside = at(lines.left - 12.0, lines.y(peer) + 4.0);
-            self.pen
-                .text(beside, &name, TextStyle::new(WORDS, Anchor::End, ink));
-        }
-        let (wide, high) = self.sheet.room;
-        let most = ((lines.right - lines.left) / 80.0).max(2.0) as usize;
-        for tick in self.sheet.window.ticks(most) {
-            let x = lines.x(self.sheet.window, tick);
-            let top = high - FOOT + 1.0;
-            self.pen
-                .line(at(x, top), at(x, top + 4.0), Ink::Line, 1.0, false);
-        }
-        for tick in self.sheet.window.ticks(most) {
-            let name = span(tick, lang);
-            // Keep the first and last tick labels inside the picture.
-            let half = width(&name, WORDS) / 2.0 + 5.0;
-            let x = lines.x(self.sheet.window, tick);
-            let foot = at(x.clamp(half, (wide - half).max(half)), high - 5.0);
-            self.write(
-                foot,
+            let name_position = point(lifelines.left - 12.0, lifelines.y(peer) + 4.0);
+            self.picture.text(
+                name_position,
                 &name,
-                TextStyle::new(WORDS, Anchor::Middle, Ink::Soft),
+                TextStyle::new(FONT_SIZE, Anchor::End, color),
+            );
+        }
+        let (width, height) = self.spec.dimensions;
+        let max_ticks = ((lifelines.right - lifelines.left) / 80.0).max(2.0) as usize;
+        for tick in self.spec.window.ticks(max_ticks) {
+            let x = lifelines.x(self.spec.window, tick);
+            let top = height - FOOTER_HEIGHT + 1.0;
+            self.picture.line(
+                point(x, top),
+                point(x, top + 4.0),
+                ColorToken::Border,
+                1.0,
+                false,
+            );
+        }
+        for tick in self.spec.window.ticks(max_ticks) {
+            let name = format_duration(tick, lang);
+            // Keep the first and last tick labels inside the picture.
+            let half = text_width(&name, FONT_SIZE) / 2.0 + 5.0;
+            let x = lifelines.x(self.spec.window, tick);
+            let baseline = point(x.clamp(half, (width - half).max(half)), height - 5.0);
+            self.try_draw_text(
+                baseline,
+                &name,
+                TextStyle::new(FONT_SIZE, Anchor::Middle, ColorToken::Muted),
             );
         }
     }
 
     /// Returns the visible x range of a time interval, which is open-ended if `to` is `None`.
-    fn stretch(&self, from: Micros, to: Option<Micros>) -> Option<(f64, f64)> {
-        let x = |when| self.lines.x(self.sheet.window, when);
-        let from = x(from).max(self.lines.left);
-        let to = to.map_or(self.lines.right, x).min(self.lines.right);
+    fn x_range(&self, from: Micros, to: Option<Micros>) -> Option<(f64, f64)> {
+        let x = |when| self.lifelines.x(self.spec.window, when);
+        let from = x(from).max(self.lifelines.left);
+        let to = to.map_or(self.lifelines.right, x).min(self.lifelines.right);
         (to > from).then_some((from, to))
     }
 
     /// Draws the intervals during which a fault was active.
-    pub fn bands(&mut self, bands: &[Band]) {
+    pub fn draw_fault_bands(&mut self, bands: &[FaultInterval]) {
         for band in bands {
-            let Some((from, to)) = self.stretch(band.from, band.to) else {
+            let Some((from, to)) = self.x_range(band.from, band.to) else {
                 continue;
             };
             let (y, h) = match band.peer {
-                Some(peer) => (self.lines.y(peer), 2.0 * self.lines.mark_size()),
+                Some(peer) => (self.lifelines.y(peer), 2.0 * self.lifelines.marker_radius()),
                 None => (BAND_TOP + BAND_HEIGHT / 2.0, BAND_HEIGHT),
             };
-            let block = Rect::around(at(f64::midpoint(from, to), y), to - from, h);
-            self.pen.rect(block, 0.0, Ink::NoSoft, Ink::None);
+            let rect = Rect::from_center(point(f64::midpoint(from, to), y), to - from, h);
+            self.picture
+                .rect(rect, 0.0, ColorToken::DangerSoft, ColorToken::None);
             if band.peer.is_some() {
-                self.pen.line(at(from, y), at(to, y), Ink::No, 1.0, true);
+                self.picture
+                    .line(point(from, y), point(to, y), ColorToken::Danger, 1.0, true);
             } else {
-                let words = headline(&band.what, self.wanted.lang);
-                let style = TextStyle::new(WORDS, Anchor::Start, Ink::No);
-                self.write(at(from + 12.0, BAND_TOP - 3.5), &words, style);
+                let text = render_capitalized(&band.description, self.options.lang);
+                let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
+                self.try_draw_text(point(from + 12.0, BAND_TOP - 3.5), &text, style);
             }
         }
     }
 
     /// Colors a node's lifeline by term while it is the leader.
-    pub fn reigns(&mut self, reigns: &[Reign]) {
-        for reign in reigns {
-            if let Some((from, to)) = self.stretch(reign.from, reign.to) {
-                let y = self.lines.y(Peer::Node(reign.leader));
-                let wide = (self.lines.mark_size() * 0.6).min(2.5);
-                self.pen
-                    .line(at(from, y), at(to, y), Ink::term(reign.term), wide, false);
+    pub fn draw_leaderships(&mut self, leaderships: &[LeaderTerm]) {
+        for leadership in leaderships {
+            if let Some((from, to)) = self.x_range(leadership.from, leadership.to) {
+                let y = self.lifelines.y(Endpoint::Node(leadership.leader));
+                let width = (self.lifelines.marker_radius() * 0.6).min(2.5);
+                self.picture.line(
+                    point(from, y),
+                    point(to, y),
+                    ColorToken::for_term(leadership.term),
+                    width,
+                    false,
+                );
             }
         }
     }
 
     /// Draws collapsed background messages as counts on their senders' lifelines.
-    pub fn folds(&mut self, ways: &[Way]) {
-        let quiet = ways.iter().filter(|way| way.arrow.background);
-        let sent = quiet.map(|way| {
-            let x = self.lines.x(self.sheet.window, way.arrow.sent);
-            (way.arrow.from, x)
+    pub fn draw_collapsed_runs(&mut self, messages: &[MessageEdge]) {
+        let background = messages.iter().filter(|message| message.arrow.background);
+        let sent = background.map(|message| {
+            let x = self.lifelines.x(self.spec.window, message.arrow.sent_at);
+            (message.arrow.from, x)
         });
-        for fold in folds(sent.filter(|(_, x)| *x >= self.lines.left)) {
-            let y = self.lines.y(fold.peer) + 5.0;
-            let to = fold.to.max(fold.from + 2.0);
-            self.pen
-                .line(at(fold.from, y), at(to, y), Ink::Dead, 2.0, false);
-            if self.lines.pitch() >= WORDY_PITCH {
-                let words = format!("×{}", fold.count);
-                let style = TextStyle::new(WORDS, Anchor::Start, Ink::Soft);
-                self.write(at(to + 4.0, y + 8.0), &words, style);
+        for collapsed in collapse_runs(sent.filter(|(_, x)| *x >= self.lifelines.left)) {
+            let y = self.lifelines.y(collapsed.peer) + 5.0;
+            let to = collapsed.to.max(collapsed.from + 2.0);
+            self.picture.line(
+                point(collapsed.from, y),
+                point(to, y),
+                ColorToken::Inactive,
+                2.0,
+                false,
+            );
+            if self.lifelines.pitch() >= MIN_PITCH_FOR_LABELS {
+                let text = format!("×{}", collapsed.count);
+                let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Muted);
+                self.try_draw_text(point(to + 4.0, y + 8.0), &text, style);
             }
         }
     }
 
-    pub fn ways(&mut self, ways: &[Drawn]) {
-        let crowd = ways.len() > HEADS_MAX;
+    pub fn draw_arrows(&mut self, arrows: &[MessageArrow]) {
+        let is_crowded = arrows.len() > MAX_ARROWHEADS;
         // Sorting by weight and color puts thin lines at the back and lets equal lines merge into
         // one shape.
-        let mut strokes: Vec<(u8, Ink, &Drawn)> = ways
+        let mut strokes: Vec<(u8, ColorToken, &MessageArrow)> = arrows
             .iter()
-            .map(|drawn| match self.wanted.of_way(&drawn.way) {
-                Some(Relation::Apart) => (0, Ink::Line, drawn),
-                Some(Relation::After) => (3, Ink::Yes, drawn),
-                Some(_) => (2, Ink::Accent, drawn),
-                None => {
-                    let thin = crowd || drawn.way.arrow.background;
-                    (u8::from(!thin), drawn.ink(), drawn)
-                }
-            })
+            .map(
+                |arrow| match self.options.message_relation(&arrow.message) {
+                    Some(CausalRelation::Concurrent) => (0, ColorToken::Border, arrow),
+                    Some(CausalRelation::After) => (3, ColorToken::Success, arrow),
+                    Some(_) => (2, ColorToken::Accent, arrow),
+                    None => {
+                        let thin = is_crowded || arrow.message.arrow.background;
+                        (u8::from(!thin), arrow.color(), arrow)
+                    }
+                },
+            )
             .collect();
-        strokes.sort_by_key(|(weight, ink, _)| (*weight, *ink));
-        for (weight, ink, drawn) in &strokes {
-            let wide = [0.9, 1.6, 2.2, 2.2][usize::from(*weight)];
+        strokes.sort_by_key(|(weight, color, _)| (*weight, *color));
+        for (weight, color, arrow) in &strokes {
+            let width = [0.9, 1.6, 2.2, 2.2][usize::from(*weight)];
             // Messages after the selected event are dashed, so that color is not the only cue.
-            self.pen
-                .line(drawn.from, drawn.to, *ink, wide, *weight == 3);
+            self.picture
+                .line(arrow.from, arrow.to, *color, width, *weight == 3);
         }
-        let small = self.sheet.size == Size::Small;
+        let small = self.spec.size == DiagramSize::Small;
         let bold = |weight: u8| weight > 0;
-        for (_, _, drawn) in strokes
+        for (_, _, arrow) in strokes
             .iter()
-            .filter(|(_, _, drawn)| drawn.ends && drawn.way.arrow.lost)
+            .filter(|(_, _, arrow)| arrow.end_visible && arrow.message.arrow.lost)
         {
-            self.pen
-                .cross(drawn.to, if small { 3.2 } else { 4.0 }, Ink::No);
-            self.room.keep_free(Rect::around(drawn.to, 9.0, 9.0));
+            self.picture
+                .cross(arrow.to, if small { 3.2 } else { 4.0 }, ColorToken::Danger);
+            self.placer.reserve(Rect::from_center(arrow.to, 9.0, 9.0));
         }
-        for (weight, ink, drawn) in strokes {
-            if bold(weight) && drawn.ends && !drawn.way.arrow.lost {
-                self.pen
-                    .head(drawn.from, drawn.to, if small { 6.0 } else { 7.0 }, ink);
+        for (weight, color, arrow) in strokes {
+            if bold(weight) && arrow.end_visible && !arrow.message.arrow.lost {
+                self.picture
+                    .arrowhead(arrow.from, arrow.to, if small { 6.0 } else { 7.0 }, color);
             }
         }
     }
 
-    pub fn events(&mut self, events: &[(Point, Spot)]) {
-        let crowd = events.len() > DOTS_MAX || self.lines.mark_size() <= 3.0;
-        for (place, spot) in events {
-            let place = *place;
-            match (self.wanted.of(spot.peer, spot.step), spot.sort) {
-                (None | Some(Relation::Apart), _) if crowd => {}
-                (Some(Relation::Chosen), _) => {
-                    self.pen.circle(place, 6.5, Ink::Paper, Ink::Accent, 2.5);
+    pub fn draw_events(&mut self, events: &[(Point, DiagramEvent)]) {
+        let is_crowded = events.len() > MAX_EVENT_DOTS || self.lifelines.marker_radius() <= 3.0;
+        for (position, event) in events {
+            let position = *position;
+            match (
+                self.options.event_relation(event.peer, event.step),
+                event.kind,
+            ) {
+                (None | Some(CausalRelation::Concurrent), _) if is_crowded => {}
+                (Some(CausalRelation::Selected), _) => {
+                    self.picture.circle(
+                        position,
+                        6.5,
+                        ColorToken::Background,
+                        ColorToken::Accent,
+                        2.5,
+                    );
                 }
-                (Some(Relation::After), _) => {
-                    self.pen.circle(place, 3.6, Ink::Paper, Ink::Yes, 1.6);
+                (Some(CausalRelation::After), _) => {
+                    self.picture.circle(
+                        position,
+                        3.6,
+                        ColorToken::Background,
+                        ColorToken::Success,
+                        1.6,
+                    );
                 }
-                (Some(Relation::Before), _) => {
-                    self.pen.circle(place, 3.8, Ink::Accent, Ink::None, 0.0);
+                (Some(CausalRelation::Before), _) => {
+                    self.picture
+                        .circle(position, 3.8, ColorToken::Accent, ColorToken::None, 0.0);
                 }
                 // A timer firing is a tick across the lifeline.
-                (_, Sort::Rang) => {
-                    let half = at(0.0, 5.0);
-                    self.pen
-                        .line(place.minus(half), place.plus(half), Ink::Soft, 1.6, false);
+                (_, DiagramEventKind::TimerFired) => {
+                    let half = point(0.0, 5.0);
+                    self.picture.line(
+                        position.minus(half),
+                        position.plus(half),
+                        ColorToken::Muted,
+                        1.6,
+                        false,
+                    );
                 }
-                _ => self.pen.circle(place, 2.2, Ink::Soft, Ink::None, 0.0),
+                _ => self
+                    .picture
+                    .circle(position, 2.2, ColorToken::Muted, ColorToken::None, 0.0),
             }
         }
     }
 
     /// Draws a marker. Each kind has a distinct shape.
-    pub fn mark(&mut self, place: Point, mark: &Mark) {
-        let r = match mark.peer {
-            Some(_) if self.sheet.size != Size::Thin => self.lines.mark_size(),
+    pub fn draw_marker(&mut self, position: Point, marker: &TimelineMarker) {
+        let r = match marker.peer {
+            Some(_) if self.spec.size != DiagramSize::SingleLine => self.lifelines.marker_radius(),
             _ => 5.0,
         };
         // Markers concurrent with the selected event are grayed out.
-        let event = mark.moment.step.saturating_sub(1);
-        let apart = mark.peer.and_then(|peer| self.wanted.of(peer, event)) == Some(Relation::Apart);
-        let ink = |ink| if apart { Ink::Line } else { ink };
-        let pen = &mut *self.pen;
-        let strokes = |pen: &mut Picture, ink, lines: &[[f64; 4]]| {
-            for [x, y, to_x, to_y] in lines {
-                let corner = |x: f64, y: f64| place.plus(at(x * r * 0.85, y * r * 0.85));
-                pen.line(
+        let event = marker.position.step.saturating_sub(1);
+        let is_concurrent = marker
+            .peer
+            .and_then(|peer| self.options.event_relation(peer, event))
+            == Some(CausalRelation::Concurrent);
+        let color = |color| {
+            if is_concurrent {
+                ColorToken::Border
+            } else {
+                color
+            }
+        };
+        let picture = &mut *self.picture;
+        let strokes = |picture: &mut Picture, color, segments: &[[f64; 4]]| {
+            for [x, y, to_x, to_y] in segments {
+                let corner = |x: f64, y: f64| position.plus(point(x * r * 0.85, y * r * 0.85));
+                picture.line(
                     corner(*x, *y),
                     corner(*to_x, *to_y),
-                    ink,
+                    color,
                     (r * 0.5).max(1.6),
                     false,
                 );
             }
         };
-        match mark.kind {
-            MarkKind::Killed => pen.cross(place, r * 0.85, ink(Ink::No)),
-            MarkKind::GaveUp => {
-                pen.circle(place, r * 0.85, Ink::Paper, ink(Ink::No), 1.8);
-                strokes(pen, ink(Ink::No), &[[-0.7, 0.7, 0.7, -0.7]]);
+        match marker.kind {
+            MarkerKind::Killed => picture.cross(position, r * 0.85, color(ColorToken::Danger)),
+            MarkerKind::GaveUp => {
+                picture.circle(
+                    position,
+                    r * 0.85,
+                    ColorToken::Background,
+                    color(ColorToken::Danger),
+                    1.8,
+                );
+                strokes(
+                    picture,
+                    color(ColorToken::Danger),
+                    &[[-0.7, 0.7, 0.7, -0.7]],
+                );
             }
-            MarkKind::Paused => {
+            MarkerKind::Paused => {
                 let bars = [[-0.5, -1.0, -0.5, 1.0], [0.5, -1.0, 0.5, 1.0]];
-                strokes(pen, ink(Ink::Wait), &bars);
+                strokes(picture, color(ColorToken::Pending), &bars);
             }
             // A lightning bolt.
-            MarkKind::Fault => {
-                let flash = [
+            MarkerKind::Fault => {
+                let bolt = [
                     [0.35, -1.2, -0.55, 0.15],
                     [-0.55, 0.15, 0.5, 0.0],
                     [0.5, 0.0, -0.35, 1.2],
                 ];
-                strokes(pen, ink(Ink::No), &flash);
+                strokes(picture, color(ColorToken::Danger), &bolt);
             }
-            MarkKind::Healed => {
+            MarkerKind::Healed => {
                 strokes(
-                    pen,
-                    ink(Ink::Yes),
+                    picture,
+                    color(ColorToken::Success),
                     &[[-1.0, 0.0, 1.0, 0.0], [0.0, -1.0, 0.0, 1.0]],
                 );
             }
-            MarkKind::Answered => pen.circle(place, r * 0.9, ink(Ink::Client), Ink::Paper, 1.0),
-            MarkKind::Resumed => pen.regular(place, r * 1.15, 3, 0.0, ink(Ink::Wait)),
-            MarkKind::Restarted => pen.regular(place, r * 1.15, 3, -0.25, ink(Ink::Yes)),
-            MarkKind::Asked => pen.regular(place, r * 1.15, 3, 0.25, ink(Ink::Client)),
-            MarkKind::Decided => pen.regular(place, r * 1.25, 4, 0.0, ink(Ink::Yes)),
-            MarkKind::Ordered => pen.regular(place, r, 5, -0.25, ink(Ink::Accent)),
-            MarkKind::Broke => pen.regular(place, r * 1.3, 8, 0.0625, ink(Ink::No)),
-            MarkKind::Leads => pen.star(place, r * 1.35, ink(Ink::Accent)),
+            MarkerKind::Answered => picture.circle(
+                position,
+                r * 0.9,
+                color(ColorToken::Client),
+                ColorToken::Background,
+                1.0,
+            ),
+            MarkerKind::Resumed => {
+                picture.regular_polygon(position, r * 1.15, 3, 0.0, color(ColorToken::Pending))
+            }
+            MarkerKind::Restarted => {
+                picture.regular_polygon(position, r * 1.15, 3, -0.25, color(ColorToken::Success))
+            }
+            MarkerKind::Requested => {
+                picture.regular_polygon(position, r * 1.15, 3, 0.25, color(ColorToken::Client))
+            }
+            MarkerKind::Decided => {
+                picture.regular_polygon(position, r * 1.25, 4, 0.0, color(ColorToken::Success))
+            }
+            MarkerKind::AdminCommand => {
+                picture.regular_polygon(position, r, 5, -0.25, color(ColorToken::Accent))
+            }
+            MarkerKind::Violation => {
+                picture.regular_polygon(position, r * 1.3, 8, 0.0625, color(ColorToken::Danger))
+            }
+            MarkerKind::Elected => picture.star(position, r * 1.35, color(ColorToken::Accent)),
         }
     }
 
     /// Labels the arrows where there is space.
-    pub fn words(&mut self, ways: &[Drawn], labels: &[Say]) {
-        let told = ways.iter().filter(|drawn| {
-            !drawn.way.arrow.background && self.wanted.of_way(&drawn.way) != Some(Relation::Apart)
+    pub fn draw_labels(&mut self, arrows: &[MessageArrow], labels: &[LocalizedMsg]) {
+        let candidates = arrows.iter().filter(|arrow| {
+            !arrow.message.arrow.background
+                && self.options.message_relation(&arrow.message) != Some(CausalRelation::Concurrent)
         });
         let bounds = Rect {
-            x: self.lines.left,
+            x: self.lifelines.left,
             y: BAND_TOP + BAND_HEIGHT,
-            w: self.lines.right - self.lines.left,
-            h: self.sheet.room.1 - FOOT - BAND_TOP - BAND_HEIGHT,
+            w: self.lifelines.right - self.lifelines.left,
+            h: self.spec.dimensions.1 - FOOTER_HEIGHT - BAND_TOP - BAND_HEIGHT,
         };
-        let mut said = Vec::new();
-        for drawn in told {
+        let mut labeled = Vec::new();
+        for arrow in candidates {
             // A broadcast is labeled only once.
-            let way = &drawn.way;
-            let alike = (way.arrow.from, way.arrow.sent, way.label);
-            if said.len() >= WORDED_MAX || said.contains(&alike) {
+            let message = &arrow.message;
+            let broadcast_key = (message.arrow.from, message.arrow.sent_at, message.label);
+            if labeled.len() >= MAX_LABELS || labeled.contains(&broadcast_key) {
                 continue;
             }
-            let Some(label) = labels.get(usize::from(way.label)) else {
+            let Some(label) = labels.get(usize::from(message.label)) else {
                 continue;
             };
-            let words = render(label, self.wanted.lang);
-            let wide = width(&words, WORDS) + 4.0;
+            let text = render(label, self.options.lang);
+            let width = text_width(&text, FONT_SIZE) + 4.0;
             // Try the midpoint, then closer to the head, where a sender's arrows are farthest
             // apart.
-            let places = [0.5, 0.72, 0.3].map(|part| drawn.from.lerp(drawn.to, part));
-            let free = places
-                .into_iter()
-                .find_map(|place| self.room.place(place, wide, WORDS + 3.0, bounds));
-            if let Some(block) = free {
-                said.push(alike);
-                let style = TextStyle::new(WORDS, Anchor::Start, drawn.ink());
-                self.pen
-                    .text(at(block.x + 2.0, block.y + WORDS - 1.0), &words, style);
+            let anchors = [0.5, 0.72, 0.3].map(|fraction| arrow.from.lerp(arrow.to, fraction));
+            let free = anchors.into_iter().find_map(|position| {
+                self.placer
+                    .place_near(position, width, FONT_SIZE + 3.0, bounds)
+            });
+            if let Some(rect) = free {
+                labeled.push(broadcast_key);
+                let style = TextStyle::new(FONT_SIZE, Anchor::Start, arrow.color());
+                self.picture
+                    .text(point(rect.x + 2.0, rect.y + FONT_SIZE - 1.0), &text, style);
             }
         }
     }
 
     /// Draws the single-line timeline with its labeled fault bands.
-    pub fn thin(&mut self, bands: &[Band]) {
-        let middle = self.lines.middle(0.0).y;
+    pub fn draw_single_line(&mut self, bands: &[FaultInterval]) {
+        let center_y = self.lifelines.on_single_line(0.0).y;
         for band in bands {
-            let Some((from, to)) = self.stretch(band.from, band.to) else {
+            let Some((from, to)) = self.x_range(band.from, band.to) else {
                 continue;
             };
-            let block = Rect::around(at(f64::midpoint(from, to), middle), to - from, 20.0);
-            self.pen.rect(block, 0.0, Ink::NoSoft, Ink::None);
-            let words = render(&band.what, self.wanted.lang);
-            if width(&words, WORDS) + 12.0 < to - from {
-                let style = TextStyle::new(WORDS, Anchor::Start, Ink::No);
-                self.write(at(from + 6.0, middle + 4.0), &words, style);
+            let rect = Rect::from_center(point(f64::midpoint(from, to), center_y), to - from, 20.0);
+            self.picture
+                .rect(rect, 0.0, ColorToken::DangerSoft, ColorToken::None);
+            let text = render(&band.description, self.options.lang);
+            if text_width(&text, FONT_SIZE) + 12.0 < to - from {
+                let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
+                self.try_draw_text(point(from + 6.0, center_y + 4.0), &text, style);
             }
         }
-        let ends = (self.lines.left, self.lines.right);
-        self.pen.line(
-            at(ends.0, middle),
-            at(ends.1, middle),
-            Ink::Soft,
+        let ends = (self.lifelines.left, self.lifelines.right);
+        self.picture.line(
+            point(ends.0, center_y),
+            point(ends.1, center_y),
+            ColorToken::Muted,
             1.5,
             false,
         );
@@ -357,24 +451,27 @@ impl Drawing<'_> {
 
 /// A run of background messages from one sender, with its x range.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Fold {
-    peer: Peer,
+struct CollapsedRun {
+    peer: Endpoint,
     from: f64,
     to: f64,
     count: usize,
 }
 
 /// Groups `(sender, x)` pairs, given in sending order, into runs.
-fn folds(sent: impl Iterator<Item = (Peer, f64)>) -> Vec<Fold> {
-    let mut folds: Vec<Fold> = Vec::new();
+fn collapse_runs(sent: impl Iterator<Item = (Endpoint, f64)>) -> Vec<CollapsedRun> {
+    let mut runs: Vec<CollapsedRun> = Vec::new();
     for (peer, x) in sent {
-        let last = folds.iter_mut().rev().find(|fold| fold.peer == peer);
+        let last = runs
+            .iter_mut()
+            .rev()
+            .find(|collapsed| collapsed.peer == peer);
         match last {
-            Some(fold) if x - fold.to <= FOLD_GAP => {
-                fold.to = x;
-                fold.count += 1;
+            Some(collapsed) if x - collapsed.to <= MAX_COLLAPSE_GAP => {
+                collapsed.to = x;
+                collapsed.count += 1;
             }
-            _ => folds.push(Fold {
+            _ => runs.push(CollapsedRun {
                 peer,
                 from: x,
                 to: x,
@@ -382,5 +479,5 @@ fn folds(sent: impl Iterator<Item = (Peer, f64)>) -> Vec<Fold> {
             }),
         }
     }
-    folds
+    runs
 }

@@ -7,265 +7,312 @@ pub mod spacetime;
 pub mod timescale;
 
 use quorate_core::i18n::{Lang, TextKey};
-use quorate_core::ids::Peer;
-use quorate_core::localized::Say;
-use quorate_run::view_model::spacetime::{Causes, Relation, Spacetime, Spot, Way};
-use quorate_run::view_model::{Mark, MarkKind, Timeline};
+use quorate_core::ids::Endpoint;
+use quorate_core::localized::LocalizedMsg;
+use quorate_run::view_model::spacetime::{
+    CausalCone, CausalRelation, DiagramEvent, MessageEdge, Spacetime,
+};
+use quorate_run::view_model::{MarkerKind, Timeline, TimelineMarker};
 
-use crate::geometry::{Point, Rect, at, to_segment};
-use crate::interaction::hit::Target;
-use crate::layout::labels::Room;
-use crate::picture::{Ink, Picture};
-use drawing::{Drawing, WORDY_PITCH};
-use spacetime::{Lines, Size};
-use timescale::Window;
+use crate::geometry::{Point, Rect, distance_to_segment, point};
+use crate::interaction::hit::HitTarget;
+use crate::layout::labels::LabelPlacer;
+use crate::picture::{ColorToken, Picture};
+use drawing::{DiagramPainter, MIN_PITCH_FOR_LABELS};
+use spacetime::{DiagramSize, Lifelines};
+use timescale::TimeWindow;
 
 /// The size, participants and time range of a diagram.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct Sheet {
-    pub size: Size,
+pub struct DiagramSpec {
+    pub size: DiagramSize,
     /// Width and height, in units.
-    pub room: (f64, f64),
+    pub dimensions: (f64, f64),
     pub nodes: usize,
     pub clients: usize,
-    pub window: Window,
+    pub window: TimeWindow,
 }
 
-impl Sheet {
-    pub fn lines(&self) -> Lines {
-        Lines::new(self.size, self.room, self.nodes, self.clients)
+impl DiagramSpec {
+    pub fn lifelines(&self) -> Lifelines {
+        Lifelines::new(self.size, self.dimensions, self.nodes, self.clients)
     }
 }
 
 /// Display options for a diagram.
 #[derive(Clone, Copy, Default)]
-pub struct Wanted<'a> {
+pub struct DiagramOptions<'a> {
     pub lang: Lang,
     /// Whether background messages, such as heartbeats, are shown as counts instead of arrows.
-    pub folded: bool,
+    pub collapse_background: bool,
     /// Message kinds to omit.
-    pub hidden: &'a [TextKey],
+    pub hidden_kinds: &'a [TextKey],
     /// The happens-before relation to the selected event, if any.
-    pub causes: Option<&'a Causes>,
+    pub causality: Option<&'a CausalCone>,
 }
 
-impl Wanted<'_> {
-    fn is_shown(&self, way: &Way) -> bool {
+impl DiagramOptions<'_> {
+    fn is_shown(&self, message: &MessageEdge) -> bool {
         // Messages that the selected event sent or received are never collapsed.
-        let own = |causes: &Causes| way.sent_in == causes.step || way.taken_in == Some(causes.step);
-        (!self.folded || !way.arrow.background || self.causes.is_some_and(own))
-            && !self.hidden.contains(&way.kind)
+        let touches_selection = |causality: &CausalCone| {
+            message.send_step == causality.step || message.receive_step == Some(causality.step)
+        };
+        (!self.collapse_background
+            || !message.arrow.background
+            || self.causality.is_some_and(touches_selection))
+            && !self.hidden_kinds.contains(&message.kind)
     }
 
-    fn of(&self, peer: Peer, step: u64) -> Option<Relation> {
-        self.causes.map(|causes| causes.of(peer, step))
+    fn event_relation(&self, peer: Endpoint, step: u64) -> Option<CausalRelation> {
+        self.causality
+            .map(|causality| causality.relation(peer, step))
     }
 
     /// Classifies a message as happening before, after or concurrently with the selected event.
-    fn of_way(&self, way: &Way) -> Option<Relation> {
-        let sent = self.of(way.arrow.from, way.sent_in)?;
-        let taken = way.taken_in.and_then(|step| self.of(way.arrow.to, step));
-        Some(match (sent, taken) {
-            (_, Some(Relation::Before | Relation::Chosen)) => Relation::Before,
-            (Relation::After | Relation::Chosen, _) => Relation::After,
-            _ => Relation::Apart,
+    fn message_relation(&self, message: &MessageEdge) -> Option<CausalRelation> {
+        let sent = self.event_relation(message.arrow.from, message.send_step)?;
+        let received = message
+            .receive_step
+            .and_then(|step| self.event_relation(message.arrow.to, step));
+        Some(match (sent, received) {
+            (_, Some(CausalRelation::Before | CausalRelation::Selected)) => CausalRelation::Before,
+            (CausalRelation::After | CausalRelation::Selected, _) => CausalRelation::After,
+            _ => CausalRelation::Concurrent,
         })
     }
 }
 
 /// The result of hit testing a diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Found {
-    Event(Spot),
-    Way(Way),
-    /// An index into [`Diagram::marks`].
-    Mark(usize),
+pub enum DiagramHit {
+    Event(DiagramEvent),
+    Message(MessageEdge),
+    /// An index into [`Diagram::markers`].
+    Marker(usize),
     /// The name at the start of a lifeline.
-    Line(Peer),
+    Lifeline(Endpoint),
 }
 
 /// A message arrow, clipped to the visible time range.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Drawn {
+pub struct MessageArrow {
     pub from: Point,
     pub to: Point,
-    pub way: Way,
+    pub message: MessageEdge,
     /// Whether the arrow ends within the visible range.
-    ends: bool,
+    end_visible: bool,
 }
 
 /// A drawn diagram, with the positions needed for hit testing.
 #[derive(Clone, Debug, Default)]
 pub struct Diagram {
     pub picture: Picture,
-    pub ways: Vec<Drawn>,
-    pub events: Vec<(Point, Spot)>,
-    pub marks: Vec<(Point, Mark)>,
+    pub arrows: Vec<MessageArrow>,
+    pub events: Vec<(Point, DiagramEvent)>,
+    pub markers: Vec<(Point, TimelineMarker)>,
 }
 
 impl Diagram {
     /// Draws a diagram. `labels` is the table that the messages' label indices refer to.
-    pub fn new(content: Spacetime, sheet: &Sheet, wanted: Wanted<'_>, labels: &[Say]) -> Diagram {
-        let lines = sheet.lines();
-        let x = |when| lines.x(sheet.window, when);
-        let place = |mark: &Mark| match mark.peer {
-            _ if sheet.size == Size::Thin => lines.middle(x(mark.moment.at)),
-            Some(peer) => at(x(mark.moment.at), lines.y(peer)),
+    pub fn new(
+        content: Spacetime,
+        spec: &DiagramSpec,
+        options: DiagramOptions<'_>,
+        labels: &[LocalizedMsg],
+    ) -> Diagram {
+        let lifelines = spec.lifelines();
+        let x = |when| lifelines.x(spec.window, when);
+        let marker_position = |marker: &TimelineMarker| match marker.peer {
+            _ if spec.size == DiagramSize::SingleLine => {
+                lifelines.on_single_line(x(marker.position.at))
+            }
+            Some(peer) => point(x(marker.position.at), lifelines.y(peer)),
             // Cluster-wide markers go above the lifelines, in front of their band's label.
-            None => at(x(mark.moment.at), 7.0),
+            None => point(x(marker.position.at), 7.0),
         };
         let Timeline {
-            marks,
-            bands,
-            reigns,
+            markers,
+            faults,
+            leader_terms: leaderships,
         } = content.timeline;
-        let marks = marks.into_iter();
-        let marks = marks.filter(|mark| sheet.size != Size::Thin || is_news(mark.kind));
-        let events = content.spots.into_iter();
-        let events = events.filter(|_| sheet.size == Size::Large);
-        let ways = content.ways.iter().filter(|way| wanted.is_shown(way));
+        let markers = markers.into_iter();
+        let markers = markers
+            .filter(|marker| spec.size != DiagramSize::SingleLine || is_key_marker(marker.kind));
+        let events = content.events.into_iter();
+        let events = events.filter(|_| spec.size == DiagramSize::Large);
+        let arrows = content
+            .edges
+            .iter()
+            .filter(|message| options.is_shown(message));
         let mut diagram = Diagram {
-            picture: Picture::new(sheet.room.0, sheet.room.1, ""),
-            ways: ways
-                .filter_map(|way| Drawn::new(*way, &lines, sheet.window))
+            picture: Picture::new(spec.dimensions.0, spec.dimensions.1, ""),
+            arrows: arrows
+                .filter_map(|message| MessageArrow::new(*message, &lifelines, spec.window))
                 .collect(),
             events: events
-                .map(|spot| (at(x(spot.at), lines.y(spot.peer)), spot))
+                .map(|event| (point(x(event.at), lifelines.y(event.peer)), event))
                 .collect(),
-            marks: marks.map(|mark| (place(&mark), mark)).collect(),
+            markers: markers
+                .map(|marker| (marker_position(&marker), marker))
+                .collect(),
         };
-        let mut drawing = Drawing {
-            pen: &mut diagram.picture,
-            room: Room::default(),
-            lines,
-            sheet,
-            wanted,
+        let mut painter = DiagramPainter {
+            picture: &mut diagram.picture,
+            placer: LabelPlacer::default(),
+            lifelines,
+            spec,
+            options,
         };
-        if sheet.size == Size::Thin {
-            drawing.thin(&bands);
+        if spec.size == DiagramSize::SingleLine {
+            painter.draw_single_line(&faults);
         } else {
             // Reserve space for the markers first. Labels use what is left.
-            for (place, _) in &diagram.marks {
-                drawing.room.keep_free(Rect::around(*place, 13.0, 13.0));
+            for (marker_position, _) in &diagram.markers {
+                painter
+                    .placer
+                    .reserve(Rect::from_center(*marker_position, 13.0, 13.0));
             }
-            drawing.grid();
-            drawing.bands(&bands);
-            drawing.reigns(&reigns);
-            if wanted.folded {
-                drawing.folds(&content.ways);
+            painter.draw_grid();
+            painter.draw_fault_bands(&faults);
+            painter.draw_leaderships(&leaderships);
+            if options.collapse_background {
+                painter.draw_collapsed_runs(&content.edges);
             }
-            drawing.ways(&diagram.ways);
-            drawing.events(&diagram.events);
+            painter.draw_arrows(&diagram.arrows);
+            painter.draw_events(&diagram.events);
         }
-        for (place, mark) in &diagram.marks {
-            drawing.mark(*place, mark);
+        for (marker_position, marker) in &diagram.markers {
+            painter.draw_marker(*marker_position, marker);
         }
-        if lines.pitch() >= WORDY_PITCH {
-            drawing.words(&diagram.ways, labels);
+        if lifelines.pitch() >= MIN_PITCH_FOR_LABELS {
+            painter.draw_labels(&diagram.arrows, labels);
         }
         diagram
     }
 
-    /// Returns the index of the nearest marker within `reach` of `p`.
-    pub fn mark_at(&self, p: Point, reach: f64) -> Option<usize> {
-        nearest(self.marks.iter().map(|(at, _)| at.distance(p)), reach)
+    /// Returns the index of the nearest marker within `tolerance` of `p`.
+    pub fn marker_at(&self, p: Point, tolerance: f64) -> Option<usize> {
+        nearest(
+            self.markers
+                .iter()
+                .map(|(position, _)| position.distance(p)),
+            tolerance,
+        )
     }
 
     /// Returns the object at `p`. Events take priority over markers, and markers over messages.
-    pub fn found(&self, lines: &Lines, p: Point, reach: f64) -> Option<Found> {
-        if p.x < lines.left - reach {
-            let mut peers = lines.peers();
-            let line = peers.find(|peer| (lines.y(*peer) - p.y).abs() <= 9.0);
-            return line.map(Found::Line);
+    pub fn hit_test(&self, lifelines: &Lifelines, p: Point, tolerance: f64) -> Option<DiagramHit> {
+        if p.x < lifelines.left - tolerance {
+            let mut peers = lifelines.peers();
+            let line = peers.find(|peer| (lifelines.y(*peer) - p.y).abs() <= 9.0);
+            return line.map(DiagramHit::Lifeline);
         }
-        let events = self.events.iter().map(|(at, _)| at.distance(p));
-        let ways = self.ways.iter().map(|way| to_segment(p, way.from, way.to));
-        nearest(events, reach)
-            .map(|event| Found::Event(self.events[event].1))
-            .or_else(|| self.mark_at(p, reach).map(Found::Mark))
-            .or_else(|| nearest(ways, reach * 0.8).map(|way| Found::Way(self.ways[way].way)))
+        let events = self.events.iter().map(|(position, _)| position.distance(p));
+        let arrows = self
+            .arrows
+            .iter()
+            .map(|message| distance_to_segment(p, message.from, message.to));
+        nearest(events, tolerance)
+            .map(|event| DiagramHit::Event(self.events[event].1))
+            .or_else(|| self.marker_at(p, tolerance).map(DiagramHit::Marker))
+            .or_else(|| {
+                nearest(arrows, tolerance * 0.8)
+                    .map(|message| DiagramHit::Message(self.arrows[message].message))
+            })
     }
 
-    /// Draws the highlight layer behind the diagram for the object hovered in it (`found`) or on
-    /// the stage (`lit`).
-    pub fn pointed(&self, sheet: &Sheet, found: Option<Found>, lit: Option<Target>) -> Picture {
-        let lines = sheet.lines();
-        let mut pen = Picture::new(sheet.room.0, sheet.room.1, "");
-        let peer = match (found, lit) {
-            (Some(Found::Line(peer)), _) => Some(peer),
-            (_, Some(Target::Node(node))) => Some(Peer::Node(node)),
-            (_, Some(Target::Client(client))) => Some(Peer::Client(client)),
+    /// Draws the highlight layer behind the diagram for the object hovered in it (`hit_test`) or on
+    /// the stage (`stage_hover`).
+    pub fn highlight(
+        &self,
+        spec: &DiagramSpec,
+        hit: Option<DiagramHit>,
+        stage_hover: Option<HitTarget>,
+    ) -> Picture {
+        let lifelines = spec.lifelines();
+        let mut picture = Picture::new(spec.dimensions.0, spec.dimensions.1, "");
+        let peer = match (hit, stage_hover) {
+            (Some(DiagramHit::Lifeline(peer)), _) => Some(peer),
+            (_, Some(HitTarget::Node(node))) => Some(Endpoint::Node(node)),
+            (_, Some(HitTarget::Client(client))) => Some(Endpoint::Client(client)),
             _ => None,
         };
         if let Some(peer) = peer {
-            let middle = at(sheet.room.0 / 2.0, lines.y(peer));
-            let line = Rect::around(middle, sheet.room.0 - 4.0, 20.0);
-            pen.rect(line, 4.0, Ink::DeadSoft, Ink::None);
+            let center = point(spec.dimensions.0 / 2.0, lifelines.y(peer));
+            let line = Rect::from_center(center, spec.dimensions.0 - 4.0, 20.0);
+            picture.rect(line, 4.0, ColorToken::InactiveSoft, ColorToken::None);
         }
-        let message = match (found, lit) {
-            (Some(Found::Way(way)), _) => Some(way.arrow.message),
-            (_, Some(Target::Message(no))) => Some(no),
+        let message_id = match (hit, stage_hover) {
+            (Some(DiagramHit::Message(message)), _) => Some(message.arrow.message),
+            (_, Some(HitTarget::Message(id))) => Some(id),
             _ => None,
         };
-        let mut ways = self.ways.iter();
-        if let Some(way) = ways.find(|drawn| Some(drawn.way.arrow.message) == message) {
-            pen.line(way.from, way.to, Ink::Ink, 5.0, false);
+        let mut arrows = self.arrows.iter();
+        if let Some(message) = arrows.find(|arrow| Some(arrow.message.arrow.message) == message_id)
+        {
+            picture.line(message.from, message.to, ColorToken::Foreground, 5.0, false);
         }
-        if let Some(Found::Event(spot)) = found {
-            let place = at(lines.x(sheet.window, spot.at), lines.y(spot.peer));
-            pen.circle(place, 8.0, Ink::None, Ink::Ink, 2.5);
+        if let Some(DiagramHit::Event(event)) = hit {
+            let position = point(lifelines.x(spec.window, event.at), lifelines.y(event.peer));
+            picture.circle(position, 8.0, ColorToken::None, ColorToken::Foreground, 2.5);
         }
-        pen
+        picture
     }
 }
 
-/// Returns the index of the smallest distance that is at most `reach`.
-fn nearest(far: impl Iterator<Item = f64>, reach: f64) -> Option<usize> {
-    let near = far.enumerate().filter(|(_, far)| *far <= reach);
-    near.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(i, _)| i)
+/// Returns the index of the smallest distance that is at most `tolerance`.
+fn nearest(distance: impl Iterator<Item = f64>, tolerance: f64) -> Option<usize> {
+    let in_range = distance
+        .enumerate()
+        .filter(|(_, distance)| *distance <= tolerance);
+    in_range.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(i, _)| i)
 }
 
 /// Returns whether this kind of marker is shown on the single-line timeline.
-fn is_news(kind: MarkKind) -> bool {
-    use MarkKind::{Asked, Broke, Decided, Leads};
-    matches!(kind, Asked | Decided | Broke | Leads)
+fn is_key_marker(kind: MarkerKind) -> bool {
+    use MarkerKind::{Decided, Elected, Requested, Violation};
+    matches!(kind, Requested | Decided | Violation | Elected)
 }
 
-impl Drawn {
+impl MessageArrow {
     /// Returns `None` if the arrow is entirely outside the window.
-    fn new(way: Way, lines: &Lines, window: Window) -> Option<Drawn> {
-        let (from, to) = lines.way(window, &way.arrow);
-        if to.x < lines.left || from.x > lines.right {
+    fn new(
+        message: MessageEdge,
+        lifelines: &Lifelines,
+        window: TimeWindow,
+    ) -> Option<MessageArrow> {
+        let (from, to) = lifelines.arrow_endpoints(window, &message.arrow);
+        if to.x < lifelines.left || from.x > lifelines.right {
             return None;
         }
-        let cut = |x: f64| {
+        let clip_at = |x: f64| {
             from.lerp(
                 to,
                 ((x - from.x) / (to.x - from.x).max(1e-9)).clamp(0.0, 1.0),
             )
         };
-        Some(Drawn {
-            from: if from.x < lines.left {
-                cut(lines.left)
+        Some(MessageArrow {
+            from: if from.x < lifelines.left {
+                clip_at(lifelines.left)
             } else {
                 from
             },
-            to: if to.x > lines.right {
-                cut(lines.right)
+            to: if to.x > lifelines.right {
+                clip_at(lifelines.right)
             } else {
                 to
             },
-            way,
-            ends: to.x <= lines.right,
+            message,
+            end_visible: to.x <= lifelines.right,
         })
     }
 
-    fn ink(&self) -> Ink {
-        let arrow = &self.way.arrow;
+    fn color(&self) -> ColorToken {
+        let arrow = &self.message.arrow;
         match (arrow.lost, arrow.background) {
-            (true, _) => Ink::No,
-            (_, true) => Ink::Line,
-            _ => Ink::of(arrow.tone),
+            (true, _) => ColorToken::Danger,
+            (_, true) => ColorToken::Border,
+            _ => ColorToken::from_semantic(arrow.color),
         }
     }
 }

@@ -9,108 +9,111 @@ use std::borrow::Cow;
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 use quorate_core::ids::Micros;
 
-use super::Span;
-use crate::picture::{Ink, PALE, Theme};
+use super::TimeSpan;
+use crate::picture::{ColorToken, TINT_OPACITY, Theme};
 
 /// Frame duration in centiseconds. Browsers slow down frames shorter than 2 cs.
 const FRAME_CS: u16 = 8;
 /// Duration of a pause at a notable event, long enough to read its caption.
-const STOP_CS: u16 = 220;
+const PAUSE_CS: u16 = 220;
 /// Duration of the last frame, long enough to read the outcome.
-const LAST_CS: u16 = 250;
+const LAST_FRAME_CS: u16 = 250;
 /// The palette index that lets the previous frame show through.
-const CLEAR: u8 = 255;
+const TRANSPARENT_INDEX: u8 = 255;
 /// The number of intermediate blends between the background and each color token.
-const SHADES: u16 = 5;
+const BLEND_STEPS: u16 = 5;
 /// The number of levels per channel in the color cube.
-const CUBE: u16 = 5;
+const CUBE_LEVELS: u16 = 5;
 /// Bits per channel in the key of the nearest-color cache.
-const BITS: u32 = 5;
+const CACHE_KEY_BITS: u32 = 5;
 
 /// The simulated time that a frame shows, and its duration in centiseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Shot {
+pub struct FrameTiming {
     pub at: Micros,
-    pub cs: u16,
+    pub duration_cs: u16,
 }
 
 /// Schedules evenly spaced frames that play `span` in `seconds`, plus a pause at each of `stops`.
-pub fn shots(span: Span, seconds: u32, stops: &[Micros]) -> Vec<Shot> {
+pub fn schedule_frames(span: TimeSpan, seconds: u32, stops: &[Micros]) -> Vec<FrameTiming> {
     let last = (seconds * 100 / u32::from(FRAME_CS)).max(2) - 1;
-    let long = span.to.minus(span.from).0;
-    let moving = (0..=last).map(|number| Shot {
+    let duration = span.to.saturating_sub(span.from).0;
+    let moving = (0..=last).map(|index| FrameTiming {
         at: span
             .from
-            .plus(Micros(u64::from(number) * long / u64::from(last))),
-        cs: FRAME_CS,
+            .saturating_add(Micros(u64::from(index) * duration / u64::from(last))),
+        duration_cs: FRAME_CS,
     });
-    let within = stops.iter().filter(|at| (span.from..span.to).contains(at));
-    let still = within.map(|at| Shot {
+    let stops_in_span = stops.iter().filter(|at| (span.from..span.to).contains(at));
+    let pauses = stops_in_span.map(|at| FrameTiming {
         at: *at,
-        cs: STOP_CS,
+        duration_cs: PAUSE_CS,
     });
-    let mut shots: Vec<Shot> = still.chain(moving).collect();
-    shots.sort_by_key(|shot| shot.at);
-    shots.dedup_by_key(|shot| shot.at);
-    if let Some(last) = shots.last_mut() {
-        last.cs = LAST_CS;
+    let mut frames: Vec<FrameTiming> = pauses.chain(moving).collect();
+    frames.sort_by_key(|frame| frame.at);
+    frames.dedup_by_key(|frame| frame.at);
+    if let Some(last) = frames.last_mut() {
+        last.duration_cs = LAST_FRAME_CS;
     }
-    shots
+    frames
 }
 
 /// An incremental GIF encoder.
-pub struct Film {
+pub struct GifEncoder {
     encoder: Encoder<Vec<u8>>,
     width: u16,
     height: u16,
     palette: Vec<[u8; 3]>,
     /// The nearest palette index for each quantized color seen so far.
-    nearest: Vec<Option<u8>>,
+    nearest_cache: Vec<Option<u8>>,
     /// The palette indices of the previous frame's pixels.
-    shown: Vec<u8>,
+    previous: Vec<u8>,
 }
 
-impl Film {
-    pub fn new(width: u16, height: u16, theme: Theme) -> Result<Film, EncodingError> {
+impl GifEncoder {
+    pub fn new(width: u16, height: u16, theme: Theme) -> Result<GifEncoder, EncodingError> {
         let palette = palette(theme);
         debug_assert!(
-            palette.len() <= usize::from(CLEAR),
+            palette.len() <= usize::from(TRANSPARENT_INDEX),
             "the last palette index is reserved for transparency"
         );
         let mut encoder = Encoder::new(Vec::new(), width, height, palette.as_flattened())?;
         encoder.set_repeat(Repeat::Infinite)?;
-        let mut nearest = vec![None; 1 << (3 * BITS)];
+        let mut nearest_cache = vec![None; 1 << (3 * CACHE_KEY_BITS)];
         // Pre-fill the cache so that exact colors are not displaced by similar ones with the same
         // key. The background is inserted last and wins any collision.
-        let inks = Ink::ALL.iter().rev().map(|(ink, ..)| rgb(*ink, theme));
-        for exact in sides(theme).into_iter().chain(inks) {
-            let at = palette.iter().position(|colour| *colour == exact);
-            nearest[place(exact)] = at.map(|at| at as u8);
+        let token_colors = ColorToken::ALL
+            .iter()
+            .rev()
+            .map(|(color, ..)| rgb(*color, theme));
+        for exact in partition_tints(theme).into_iter().chain(token_colors) {
+            let index = palette.iter().position(|color| *color == exact);
+            nearest_cache[cache_key(exact)] = index.map(|index| index as u8);
         }
-        Ok(Film {
+        Ok(GifEncoder {
             encoder,
             width,
             height,
             palette,
-            nearest,
-            shown: Vec::new(),
+            nearest_cache,
+            previous: Vec::new(),
         })
     }
 
-    /// Appends a frame of RGBA pixels that is shown for `cs` centiseconds.
-    pub fn add(&mut self, pixels: &[u8], cs: u16) -> Result<(), EncodingError> {
+    /// Appends a frame of RGBA pixels that is shown for `duration_cs` centiseconds.
+    pub fn add_frame(&mut self, pixels: &[u8], duration_cs: u16) -> Result<(), EncodingError> {
         debug_assert_eq!(
             pixels.len(),
             4 * usize::from(self.width) * usize::from(self.height)
         );
         let next: Vec<u8> = pixels
             .chunks_exact(4)
-            .map(|p| self.colour(p[0], p[1], p[2]))
+            .map(|p| self.palette_index(p[0], p[1], p[2]))
             .collect();
-        let mut frame = self.change(&next);
-        frame.delay = cs;
+        let mut frame = self.diff_frame(&next);
+        frame.delay = duration_cs;
         self.encoder.write_frame(&frame)?;
-        self.shown = next;
+        self.previous = next;
         Ok(())
     }
 
@@ -121,15 +124,16 @@ impl Film {
 
     /// Returns the bounding box of the changed pixels as a frame in which unchanged pixels are
     /// transparent.
-    fn change(&self, next: &[u8]) -> Frame<'static> {
-        let wide = usize::from(self.width);
-        let changed = |at: usize| self.shown.get(at) != Some(&next[at]);
-        let rows = (0..next.len() / wide).filter(|row| (0..wide).any(|x| changed(row * wide + x)));
-        let (mut top, mut bottom, mut left, mut right) = (usize::MAX, 0, wide, 0);
+    fn diff_frame(&self, next: &[u8]) -> Frame<'static> {
+        let width = usize::from(self.width);
+        let changed = |index: usize| self.previous.get(index) != Some(&next[index]);
+        let rows =
+            (0..next.len() / width).filter(|row| (0..width).any(|x| changed(row * width + x)));
+        let (mut top, mut bottom, mut left, mut right) = (usize::MAX, 0, width, 0);
         for row in rows {
             top = top.min(row);
             bottom = row;
-            for x in (0..wide).filter(|x| changed(row * wide + x)) {
+            for x in (0..width).filter(|x| changed(row * width + x)) {
                 left = left.min(x);
                 right = right.max(x);
             }
@@ -141,8 +145,12 @@ impl Film {
         let mut buffer = Vec::with_capacity((bottom - top + 1) * (right - left + 1));
         for row in top..=bottom {
             for x in left..=right {
-                let at = row * wide + x;
-                buffer.push(if changed(at) { next[at] } else { CLEAR });
+                let index = row * width + x;
+                buffer.push(if changed(index) {
+                    next[index]
+                } else {
+                    TRANSPARENT_INDEX
+                });
             }
         }
         Frame {
@@ -150,55 +158,59 @@ impl Film {
             left: left as u16,
             width: (right - left + 1) as u16,
             height: (bottom - top + 1) as u16,
-            transparent: Some(CLEAR),
+            transparent: Some(TRANSPARENT_INDEX),
             dispose: DisposalMethod::Keep,
             buffer: Cow::Owned(buffer),
             ..Frame::default()
         }
     }
 
-    fn colour(&mut self, red: u8, green: u8, blue: u8) -> u8 {
-        let place = place([red, green, blue]);
-        if let Some(known) = self.nearest[place] {
-            return known;
+    fn palette_index(&mut self, red: u8, green: u8, blue: u8) -> u8 {
+        let key = cache_key([red, green, blue]);
+        if let Some(cached) = self.nearest_cache[key] {
+            return cached;
         }
-        let off = |colour: &[u8; 3]| {
-            let by = |a: u8, b: u8| (i32::from(a) - i32::from(b)).pow(2);
-            by(colour[0], red) + by(colour[1], green) + by(colour[2], blue)
+        let squared_distance = |color: &[u8; 3]| {
+            let squared_diff = |a: u8, b: u8| (i32::from(a) - i32::from(b)).pow(2);
+            squared_diff(color[0], red)
+                + squared_diff(color[1], green)
+                + squared_diff(color[2], blue)
         };
         let nearest = self
             .palette
             .iter()
             .enumerate()
-            .min_by_key(|(_, colour)| off(colour));
-        let found = nearest.map_or(0, |(at, _)| at as u8);
-        self.nearest[place] = Some(found);
+            .min_by_key(|(_, color)| squared_distance(color));
+        let found = nearest.map_or(0, |(index, _)| index as u8);
+        self.nearest_cache[key] = Some(found);
         found
     }
 }
 
 /// Returns the index of a color in the nearest-color cache.
-fn place(colour: [u8; 3]) -> usize {
-    let part = |value: u8| usize::from(value >> (8 - BITS));
-    (part(colour[0]) << (2 * BITS)) | (part(colour[1]) << BITS) | part(colour[2])
+fn cache_key(color: [u8; 3]) -> usize {
+    let channel = |value: u8| usize::from(value >> (8 - CACHE_KEY_BITS));
+    (channel(color[0]) << (2 * CACHE_KEY_BITS))
+        | (channel(color[1]) << CACHE_KEY_BITS)
+        | channel(color[2])
 }
 
 fn palette(theme: Theme) -> Vec<[u8; 3]> {
     let mut palette = Vec::new();
-    for (ink, ..) in Ink::ALL {
-        for shade in 1..=SHADES + 1 {
-            palette.push(on_paper(
-                ink,
-                f64::from(shade) / f64::from(SHADES + 1),
+    for (color, ..) in ColorToken::ALL {
+        for shade in 1..=BLEND_STEPS + 1 {
+            palette.push(blend_with_background(
+                color,
+                f64::from(shade) / f64::from(BLEND_STEPS + 1),
                 theme,
             ));
         }
     }
-    palette.extend(sides(theme));
-    let step = |part: u16| (part * 255 / (CUBE - 1)) as u8;
-    for red in 0..CUBE {
-        for green in 0..CUBE {
-            for blue in 0..CUBE {
+    palette.extend(partition_tints(theme));
+    let step = |channel: u16| (channel * 255 / (CUBE_LEVELS - 1)) as u8;
+    for red in 0..CUBE_LEVELS {
+        for green in 0..CUBE_LEVELS {
+            for blue in 0..CUBE_LEVELS {
                 palette.push([step(red), step(green), step(blue)]);
             }
         }
@@ -207,26 +219,27 @@ fn palette(theme: Theme) -> Vec<[u8; 3]> {
 }
 
 /// Returns the tints of the two sides of a partition.
-fn sides(theme: Theme) -> [[u8; 3]; 2] {
-    [Ink::Yes, Ink::No].map(|side| on_paper(side, PALE, theme))
+fn partition_tints(theme: Theme) -> [[u8; 3]; 2] {
+    [ColorToken::Success, ColorToken::Danger]
+        .map(|tint| blend_with_background(tint, TINT_OPACITY, theme))
 }
 
 /// Alpha-blends a color over the background.
-fn on_paper(ink: Ink, opacity: f64, theme: Theme) -> [u8; 3] {
-    let (paper, ink) = (rgb(Ink::Paper, theme), rgb(ink, theme));
-    [0, 1, 2].map(|part| {
-        let (from, to) = (f64::from(paper[part]), f64::from(ink[part]));
+fn blend_with_background(color: ColorToken, opacity: f64, theme: Theme) -> [u8; 3] {
+    let (background, color) = (rgb(ColorToken::Background, theme), rgb(color, theme));
+    [0, 1, 2].map(|channel| {
+        let (from, to) = (f64::from(background[channel]), f64::from(color[channel]));
         (from + (to - from) * opacity + 0.5) as u8
     })
 }
 
-fn rgb(ink: Ink, theme: Theme) -> [u8; 3] {
-    let hex = ink.hex(theme);
-    let part = |at: usize| {
-        hex.get(at..at + 2)
+fn rgb(color: ColorToken, theme: Theme) -> [u8; 3] {
+    let hex = color.hex(theme);
+    let channel = |offset: usize| {
+        hex.get(offset..offset + 2)
             .and_then(|digits| u8::from_str_radix(digits, 16).ok())
     };
-    [1, 3, 5].map(|at| part(at).unwrap_or_default())
+    [1, 3, 5].map(|offset| channel(offset).unwrap_or_default())
 }
 
 #[cfg(test)]
@@ -234,43 +247,43 @@ mod tests {
     use super::*;
 
     /// Returns a white frame with one accent-colored pixel at index `dot`.
-    fn frame(dot: usize) -> Vec<u8> {
+    fn test_frame(dot: usize) -> Vec<u8> {
         let mut pixels = [0xff, 0xff, 0xff, 0xff].repeat(40 * 30);
         pixels[4 * dot..4 * dot + 4].copy_from_slice(&[0x2f, 0x5b, 0xd7, 0xff]);
         pixels
     }
 
     #[test]
-    fn it_stands_still_where_something_happens() {
+    fn schedule_pauses_at_stops() {
         let ms = Micros::from_millis;
-        let span = Span {
+        let span = TimeSpan {
             from: ms(0),
             to: ms(1_100),
         };
-        let shots = shots(span, 1, &[ms(150), ms(1_100), ms(9_000)]);
-        assert!(shots.is_sorted_by(|one, next| one.at < next.at));
-        let long = shots.iter().filter(|shot| shot.cs > FRAME_CS);
-        let long: Vec<Micros> = long.map(|shot| shot.at).collect();
-        assert_eq!(long, [ms(150), ms(1_100)]);
-        assert_eq!(shots.len(), 13);
+        let frames = schedule_frames(span, 1, &[ms(150), ms(1_100), ms(9_000)]);
+        assert!(frames.is_sorted_by(|previous, next| previous.at < next.at));
+        let pauses = frames.iter().filter(|frame| frame.duration_cs > FRAME_CS);
+        let pauses: Vec<Micros> = pauses.map(|frame| frame.at).collect();
+        assert_eq!(pauses, [ms(150), ms(1_100)]);
+        assert_eq!(frames.len(), 13);
     }
 
     #[test]
-    fn a_film_plays_what_was_added() {
-        let mut film = Film::new(40, 30, Theme::Light).expect("the encoder starts");
+    fn decoded_frames_match_input() {
+        let mut encoder = GifEncoder::new(40, 30, Theme::Light).expect("the encoder starts");
         let dots = [0, 41, 41, 1_199];
-        for (number, dot) in (1..).zip(dots) {
-            let added = film.add(&frame(dot), number);
+        for (index, dot) in (1..).zip(dots) {
+            let added = encoder.add_frame(&test_frame(dot), index);
             added.expect("the frame is encoded");
         }
-        let file = film.finish().expect("the GIF is finished");
+        let file = encoder.finish().expect("the GIF is finished");
         let mut options = gif::DecodeOptions::new();
         options.set_color_output(gif::ColorOutput::RGBA);
         let mut decoder = options
             .read_info(&file[..])
             .expect("the GIF header is valid");
         assert_eq!((decoder.width(), decoder.height()), (40, 30));
-        let mut shown = vec![0; 40 * 30 * 4];
+        let mut decoded = vec![0; 40 * 30 * 4];
         let mut delays = Vec::new();
         for dot in dots {
             let next = decoder
@@ -278,17 +291,24 @@ mod tests {
                 .expect("the frame decodes")
                 .expect("the frame exists");
             delays.push(next.delay);
-            for (at, pixel) in next
+            for (index, pixel) in next
                 .buffer
                 .chunks_exact(4)
                 .enumerate()
                 .filter(|(_, p)| p[3] != 0)
             {
-                let (x, y) = (at % usize::from(next.width), at / usize::from(next.width));
-                let place = (usize::from(next.top) + y) * 40 + usize::from(next.left) + x;
-                shown[4 * place..4 * place + 4].copy_from_slice(pixel);
+                let (x, y) = (
+                    index % usize::from(next.width),
+                    index / usize::from(next.width),
+                );
+                let offset = (usize::from(next.top) + y) * 40 + usize::from(next.left) + x;
+                decoded[4 * offset..4 * offset + 4].copy_from_slice(pixel);
             }
-            assert_eq!(shown, frame(dot), "token colors are reproduced exactly");
+            assert_eq!(
+                decoded,
+                test_frame(dot),
+                "token colors are reproduced exactly"
+            );
         }
         assert!(
             decoder
@@ -305,23 +325,23 @@ mod tests {
     }
 
     #[test]
-    fn both_palettes_fit_a_film() {
+    fn palettes_leave_room_for_transparency() {
         for theme in [Theme::Light, Theme::Dark] {
-            assert!(palette(theme).len() <= usize::from(CLEAR));
+            assert!(palette(theme).len() <= usize::from(TRANSPARENT_INDEX));
         }
     }
 
     #[test]
-    fn the_sides_of_a_split_keep_their_colours() {
+    fn partition_tints_are_reproduced_exactly() {
         for theme in [Theme::Light, Theme::Dark] {
-            let mut film = Film::new(1, 1, theme).expect("the encoder starts");
+            let mut encoder = GifEncoder::new(1, 1, theme).expect("the encoder starts");
             // Look up near matches first, to try to pollute the cache.
-            for [red, green, blue] in film.palette.clone() {
-                film.colour(red ^ 3, green ^ 3, blue ^ 3);
+            for [red, green, blue] in encoder.palette.clone() {
+                encoder.palette_index(red ^ 3, green ^ 3, blue ^ 3);
             }
-            for side @ [red, green, blue] in sides(theme) {
-                let shown = film.colour(red, green, blue);
-                assert_eq!(film.palette[usize::from(shown)], side);
+            for tint @ [red, green, blue] in partition_tints(theme) {
+                let decoded = encoder.palette_index(red, green, blue);
+                assert_eq!(encoder.palette[usize::from(decoded)], tint);
             }
         }
     }

@@ -1,12 +1,14 @@
 //! Exports a run as JSON.
 
-use quorate_core::i18n::{Lang, command, render};
+use quorate_core::i18n::{Lang, format_command, render};
 use quorate_run::Run;
-use quorate_run::view_model::{EventLine, Fate, MessageDetail, PromiseState, Seen};
+use quorate_run::view_model::{
+    ClientOp, DeliveryStatus, EventSummary, MessageDetail, PropertyState,
+};
 use quorate_sim::scenario::permalink;
 use serde::Serialize;
 
-use super::Span;
+use super::TimeSpan;
 
 const FORMAT_VERSION: u32 = 1;
 
@@ -69,7 +71,7 @@ struct PropertyRecord {
 
 /// Serializes the events and messages within `span`, along with the scenario link, the client
 /// history and the status of each property.
-pub fn run(run: &Run, span: Span, lang: Lang) -> String {
+pub fn run_json(run: &Run, span: TimeSpan, lang: Lang) -> String {
     let events = (run.first_step()..)
         .map_while(|step| run.event(step))
         .skip_while(|event| event.at < span.from)
@@ -85,7 +87,7 @@ pub fn run(run: &Run, span: Span, lang: Lang) -> String {
         .into_iter()
         .map(|operation| operation_record(&operation, lang));
     let properties = run
-        .promises()
+        .properties()
         .into_iter()
         .map(|state| property_record(&state, lang));
     let record = RunRecord {
@@ -102,27 +104,27 @@ pub fn run(run: &Run, span: Span, lang: Lang) -> String {
     serde_json::to_string(&record).expect("the record contains only strings and integers") + "\n"
 }
 
-fn event_record(event: &EventLine, lang: Lang) -> EventRecord {
+fn event_record(event: &EventSummary, lang: Lang) -> EventRecord {
     EventRecord {
         step: event.step,
         at_us: event.at.0,
-        what: render(&event.what, lang),
+        what: render(&event.description, lang),
     }
 }
 
 fn message_record(message: &MessageDetail, lang: Lang) -> MessageRecord {
-    let (fate, ended_us) = match message.fate {
-        Fate::UnderWay => ("under_way", None),
-        Fate::AtTheDoor => ("at_the_door", None),
-        Fate::Delivered(at) => ("delivered", Some(at.0)),
-        Fate::Lost(at, _) => ("lost", Some(at.0)),
+    let (fate, ended_us) = match message.status {
+        DeliveryStatus::InFlight => ("under_way", None),
+        DeliveryStatus::Deferred => ("at_the_door", None),
+        DeliveryStatus::Delivered(at) => ("delivered", Some(at.0)),
+        DeliveryStatus::Lost(at, _) => ("lost", Some(at.0)),
     };
     MessageRecord {
-        no: message.no.0,
-        from: message.key.from.short(),
-        to: message.key.to.short(),
-        label: render(&message.face.label, lang),
-        sent_us: message.sent.0,
+        no: message.id.0,
+        from: message.key.from.short_label(),
+        to: message.key.to.short_label(),
+        label: render(&message.view.label, lang),
+        sent_us: message.sent_at.0,
         due_us: message.due.0,
         fate,
         ended_us,
@@ -130,23 +132,23 @@ fn message_record(message: &MessageDetail, lang: Lang) -> MessageRecord {
     }
 }
 
-fn operation_record(operation: &Seen, lang: Lang) -> OperationRecord {
+fn operation_record(operation: &ClientOp, lang: Lang) -> OperationRecord {
     let (outcome, value) = operation.outcome();
     OperationRecord {
         client: operation.client.letter(),
         number: operation.number,
-        command: command(operation.command, lang),
-        call_us: operation.asked.0,
+        command: format_command(operation.command, lang),
+        call_us: operation.invoked_at.0,
         return_us: operation.answered.map(|(at, _)| at.0),
         outcome,
         value,
     }
 }
 
-fn property_record(state: &PromiseState, lang: Lang) -> PropertyRecord {
+fn property_record(state: &PropertyState, lang: Lang) -> PropertyRecord {
     PropertyRecord {
-        id: state.promise.id.as_str(),
-        status: state.standing.word(),
-        why: render(&state.why, lang),
+        id: state.property.id.as_str(),
+        status: state.status.as_str(),
+        why: render(&state.reason, lang),
     }
 }

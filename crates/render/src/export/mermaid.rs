@@ -2,177 +2,190 @@
 
 use std::fmt::Write;
 
-use quorate_core::i18n::{Lang, headline, render, t};
-use quorate_core::ids::{ClientId, Micros, NodeId, Peer};
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_core::say;
 use quorate_run::Run;
-use quorate_run::view_model::MarkKind;
+use quorate_run::view_model::MarkerKind;
 
-use super::Span;
+use super::TimeSpan;
 
 /// Longer diagrams are unreadable, and Mermaid refuses to render them.
-const LINES_MAX: usize = 400;
+const MAX_STATEMENTS: usize = 400;
 
 /// The number of collapsed background messages that must accumulate before a note reports them.
-const FOLD_MIN: u32 = 5;
+const MIN_COLLAPSED: u32 = 5;
 
-enum Line {
+enum Statement {
     Message(String),
     Note(String),
     /// A count of collapsed background messages.
-    Folded(u32),
+    Collapsed(u32),
 }
 
-/// Returns a sequence diagram of `span`. With `fold`, background messages such as heartbeats are
+/// Returns a sequence diagram of `span`. With `collapse_background`, background messages such as heartbeats are
 /// summarized in notes.
-pub fn sequence(player: &Run, span: Span, fold: bool, lang: Lang) -> String {
+pub fn sequence_diagram(
+    run: &Run,
+    span: TimeSpan,
+    collapse_background: bool,
+    lang: Lang,
+) -> String {
     let mut out = String::from("sequenceDiagram\n");
-    let stage = player.stage();
+    let stage = run.cluster_view();
     for client in 0..stage.clients.len() as u8 {
-        let who = Peer::Client(ClientId(client));
-        let name = headline(&say!("peer.client", who = ClientId(client)), lang);
-        let _ = writeln!(out, "    actor {} as {}", id(who), escaped(&name));
+        let participant = Endpoint::Client(ClientId(client));
+        let name = render_capitalized(&say!("peer.client", who = ClientId(client)), lang);
+        let _ = writeln!(
+            out,
+            "    actor {} as {}",
+            participant_id(participant),
+            escape(&name)
+        );
     }
     for node in 0..stage.nodes.len() as u8 {
-        let name = headline(&say!("peer.node", who = NodeId(node)), lang);
-        let who = id(Peer::Node(NodeId(node)));
-        let _ = writeln!(out, "    participant {who} as {}", escaped(&name));
+        let name = render_capitalized(&say!("peer.node", who = NodeId(node)), lang);
+        let participant = participant_id(Endpoint::Node(NodeId(node)));
+        let _ = writeln!(out, "    participant {participant} as {}", escape(&name));
     }
-    let mut lines = lines(player, span, fold, lang);
-    let left_out = lines.len().saturating_sub(LINES_MAX);
-    lines.truncate(LINES_MAX);
-    for line in &lines {
-        match line {
-            Line::Message(text) | Line::Note(text) => {
+    let mut body = statements(run, span, collapse_background, lang);
+    let omitted = body.len().saturating_sub(MAX_STATEMENTS);
+    body.truncate(MAX_STATEMENTS);
+    for statement in &body {
+        match statement {
+            Statement::Message(text) | Statement::Note(text) => {
                 let _ = writeln!(out, "    {text}");
             }
-            Line::Folded(count) => {
+            Statement::Collapsed(count) => {
                 let text = render(&say!("export.folded", count = *count), lang);
                 note_over_all(&mut out, stage.nodes.len(), &text);
             }
         }
     }
-    if left_out > 0 {
-        let text = render(&say!("export.left_out", count = left_out as u32), lang);
+    if omitted > 0 {
+        let text = render(&say!("export.left_out", count = omitted as u32), lang);
         note_over_all(&mut out, stage.nodes.len(), &text);
     }
     out
 }
 
 fn note_over_all(out: &mut String, nodes: usize, text: &str) {
-    let first = id(Peer::Node(NodeId(0)));
-    let last = id(Peer::Node(NodeId(nodes.saturating_sub(1) as u8)));
+    let first = participant_id(Endpoint::Node(NodeId(0)));
+    let last = participant_id(Endpoint::Node(NodeId(nodes.saturating_sub(1) as u8)));
     let over = if first == last {
         first
     } else {
         format!("{first},{last}")
     };
-    let _ = writeln!(out, "    Note over {over}: {}", escaped(text));
+    let _ = writeln!(out, "    Note over {over}: {}", escape(text));
 }
 
 /// Returns the messages and markers in `span` as statements, in chronological order.
-fn lines(player: &Run, span: Span, fold: bool, lang: Lang) -> Vec<Line> {
-    let arrows = player.arrows(span.from, span.to);
-    let marks = player.timeline(span.from, span.to).marks;
+fn statements(run: &Run, span: TimeSpan, collapse_background: bool, lang: Lang) -> Vec<Statement> {
+    let arrows = run.arrows(span.from, span.to);
+    let markers = run.timeline(span.from, span.to).markers;
     // Entries are (time, 0 for a message or 1 for a marker, index), so markers sort last at equal
     // times. A delivered message is listed at its arrival, before its effects. A lost or in-flight
     // message is listed when it was sent.
     let mut events: Vec<(Micros, u8, usize)> = Vec::new();
-    for (at, arrow) in arrows.iter().enumerate() {
+    for (index, arrow) in arrows.iter().enumerate() {
         let arrives = !arrow.lost && arrow.end <= span.to;
-        let when = if arrives { arrow.end } else { arrow.sent };
+        let when = if arrives { arrow.end } else { arrow.sent_at };
         if when >= span.from {
-            events.push((when, 0, at));
+            events.push((when, 0, index));
         }
     }
-    for (at, mark) in marks.iter().enumerate() {
-        let told = matches!(mark.kind, MarkKind::Asked | MarkKind::Answered);
-        if !told {
-            events.push((mark.moment.at, 1, at));
+    for (index, marker) in markers.iter().enumerate() {
+        let is_client_marker = matches!(marker.kind, MarkerKind::Requested | MarkerKind::Answered);
+        if !is_client_marker {
+            events.push((marker.position.at, 1, index));
         }
     }
     events.sort();
-    let mut lines = Vec::new();
-    let mut folded = 0;
-    for (_, kind, at) in events {
-        if fold && kind == 0 && arrows[at].background {
-            folded += 1;
+    let mut body = Vec::new();
+    let mut collapsed = 0;
+    for (_, kind, index) in events {
+        if collapse_background && kind == 0 && arrows[index].background {
+            collapsed += 1;
             continue;
         }
         // Smaller counts carry over to the next note.
-        if folded >= FOLD_MIN {
-            lines.push(Line::Folded(std::mem::take(&mut folded)));
+        if collapsed >= MIN_COLLAPSED {
+            body.push(Statement::Collapsed(std::mem::take(&mut collapsed)));
         }
         if kind == 1 {
-            let mark = &marks[at];
-            let text = escaped(&headline(&mark.what, lang));
-            let over = mark.peer.unwrap_or(Peer::Node(NodeId(0)));
-            lines.push(Line::Note(format!("Note over {}: {text}", id(over))));
+            let marker = &markers[index];
+            let text = escape(&render_capitalized(&marker.description, lang));
+            let over = marker.peer.unwrap_or(Endpoint::Node(NodeId(0)));
+            body.push(Statement::Note(format!(
+                "Note over {}: {text}",
+                participant_id(over)
+            )));
             continue;
         }
-        let arrow = &arrows[at];
-        let label = player
-            .message(arrow.message)
-            .map(|detail| detail.face.label);
+        let arrow = &arrows[index];
+        let label = run.message(arrow.message).map(|detail| detail.view.label);
         let label = label.map_or_else(String::new, |label| render(&label, lang));
-        let line = match (arrow.lost, arrow.end <= span.to) {
+        let arrow_syntax = match (arrow.lost, arrow.end <= span.to) {
             (true, _) => "-x",
             (false, true) => "->>",
             (false, false) => "--)",
         };
-        let (from, to) = (id(arrow.from), id(arrow.to));
-        let text = escaped(&label);
-        lines.push(Line::Message(format!("{from}{line}{to}: {text}")));
+        let (from, to) = (participant_id(arrow.from), participant_id(arrow.to));
+        let text = escape(&label);
+        body.push(Statement::Message(format!(
+            "{from}{arrow_syntax}{to}: {text}"
+        )));
     }
-    if folded > 0 {
-        lines.push(Line::Folded(folded));
+    if collapsed > 0 {
+        body.push(Statement::Collapsed(collapsed));
     }
-    lines
+    body
 }
 
 /// Returns a flowchart of the protocol's phases, with completed phases checked and active ones
 /// highlighted.
-pub fn phases(player: &Run, lang: Lang) -> String {
-    let spec = player.spec();
-    let progress = player.stage().scene.progress;
+pub fn phase_flowchart(run: &Run, lang: Lang) -> String {
+    let spec = run.spec();
+    let progress = run.cluster_view().summary.progress;
     let mut out = String::from("flowchart LR\n");
-    for (at, phase) in spec.phases.iter().enumerate() {
-        let name = escaped(t(lang, phase.name));
-        let done = progress.is_behind(at) && !progress.is_lit(at);
+    for (index, phase) in spec.phases.iter().enumerate() {
+        let name = escape(t(lang, phase.name));
+        let done = progress.is_completed(index) && !progress.is_active(index);
         let tick = if done { "✓ " } else { "" };
-        let _ = writeln!(out, "    p{at}[\"{tick}{name}\"]");
+        let _ = writeln!(out, "    p{index}[\"{tick}{name}\"]");
     }
-    for at in 1..spec.phases.len() {
-        let _ = writeln!(out, "    p{} --> p{at}", at - 1);
+    for index in 1..spec.phases.len() {
+        let _ = writeln!(out, "    p{} --> p{index}", index - 1);
     }
-    let lit = (0..spec.phases.len()).filter(|at| progress.is_lit(*at));
-    let lit: Vec<String> = lit.map(|at| format!("p{at}")).collect();
-    if !lit.is_empty() {
+    let active = (0..spec.phases.len()).filter(|index| progress.is_active(*index));
+    let active: Vec<String> = active.map(|index| format!("p{index}")).collect();
+    if !active.is_empty() {
         out.push_str("    classDef now stroke-width:3px,font-weight:bold\n");
-        let _ = writeln!(out, "    class {} now", lit.join(","));
+        let _ = writeln!(out, "    class {} now", active.join(","));
     }
     out
 }
 
 /// Returns a Mermaid identifier for a participant. A bare number would not be valid.
-fn id(peer: Peer) -> String {
+fn participant_id(peer: Endpoint) -> String {
     match peer {
-        Peer::Node(node) => format!("n{}", node.label()),
-        Peer::Client(client) => format!("client{}", client.letter()),
+        Endpoint::Node(node) => format!("n{}", node.label()),
+        Endpoint::Client(client) => format!("client{}", client.letter()),
     }
 }
 
 /// Replaces characters that would end a statement or start markup with Mermaid entity codes.
-fn escaped(text: &str) -> String {
+fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
+    for ch in text.chars() {
+        match ch {
             ';' | '#' | '<' | '>' | '"' | '%' | '{' | '}' | '[' | ']' | '|' | '&' | '`' | '$'
             | '\\' => {
-                let _ = write!(out, "#{};", u32::from(letter));
+                let _ = write!(out, "#{};", u32::from(ch));
             }
             '\n' | '\r' => out.push(' '),
-            _ => out.push(letter),
+            _ => out.push(ch),
         }
     }
     out
@@ -183,15 +196,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_mermaid_would_take_for_its_own_is_spelt_out() {
+    fn mermaid_syntax_is_escaped() {
         assert_eq!(
-            escaped("a; b #1 <x> \"y\""),
+            escape("a; b #1 <x> \"y\""),
             "a#59; b #35;1 #60;x#62; #34;y#34;"
         );
         assert_eq!(
-            escaped("a|b &lt; `c` $$d$$\\n"),
+            escape("a|b &lt; `c` $$d$$\\n"),
             "a#124;b #38;lt#59; #96;c#96; #36;#36;d#36;#36;#92;n"
         );
-        assert_eq!(escaped("x = 7，多数"), "x = 7，多数");
+        assert_eq!(escape("x = 7，多数"), "x = 7，多数");
     }
 }

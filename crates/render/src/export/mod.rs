@@ -14,13 +14,13 @@ pub mod svg;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_run::Run;
-use quorate_run::probe::advice_on;
-use quorate_sim::scenario::file::Layout;
+use quorate_run::probe::diagnose;
+use quorate_sim::scenario::file::LayoutName;
 
 use crate::picture::{Picture, Theme};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Format {
+pub enum ExportFormat {
     /// The messages, as a Mermaid `sequenceDiagram`.
     Sequence,
     /// The protocol's phases, as a Mermaid `flowchart`.
@@ -36,82 +36,86 @@ pub enum Format {
 }
 
 /// Each format with its CLI name and file extension.
-pub const FORMATS: [(Format, &str, &str); 6] = [
-    (Format::Sequence, "mermaid", "mmd"),
-    (Format::Phases, "flowchart", "mmd"),
-    (Format::Diagram, "svg", "svg"),
-    (Format::Stage, "stage", "svg"),
-    (Format::Json, "json", "json"),
-    (Format::Csv, "csv", "csv"),
+pub const FORMATS: [(ExportFormat, &str, &str); 6] = [
+    (ExportFormat::Sequence, "mermaid", "mmd"),
+    (ExportFormat::Phases, "flowchart", "mmd"),
+    (ExportFormat::Diagram, "svg", "svg"),
+    (ExportFormat::Stage, "stage", "svg"),
+    (ExportFormat::Json, "json", "json"),
+    (ExportFormat::Csv, "csv", "csv"),
 ];
 
 /// An inclusive range of simulated time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Span {
+pub struct TimeSpan {
     pub from: Micros,
     pub to: Micros,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Options {
+pub struct RenderOptions {
     /// The time range to export. The stage and phase formats use the cursor instead.
-    pub span: Span,
+    pub span: TimeSpan,
     pub lang: Lang,
     pub theme: Theme,
     /// The stage layout.
-    pub layout: Layout,
+    pub layout: LayoutName,
     /// Whether diagrams show background messages, such as heartbeats, as counts.
-    pub folded: bool,
+    pub collapse_background: bool,
     /// The time at which an unanswered quiz question is asked. The export then hides the answer.
-    pub asks: Option<Micros>,
+    pub pending_quiz_at: Option<Micros>,
 }
 
-impl Options {
+impl RenderOptions {
     /// Returns the default options, which cover the run from its start to the cursor.
-    pub fn all(player: &Run, lang: Lang) -> Options {
-        let span = Span {
+    pub fn up_to_cursor(run: &Run, lang: Lang) -> RenderOptions {
+        let span = TimeSpan {
             from: Micros::ZERO,
-            to: player.moment().at,
+            to: run.position().at,
         };
-        Options {
+        RenderOptions {
             span,
             lang,
             theme: Theme::Light,
-            layout: Layout::default(),
-            folded: true,
-            asks: None,
+            layout: LayoutName::default(),
+            collapse_background: true,
+            pending_quiz_at: None,
         }
     }
 }
 
-pub fn export(player: &Run, format: Format, options: Options) -> String {
-    let Options { span, lang, .. } = options;
+pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String {
+    let RenderOptions { span, lang, .. } = options;
     debug_assert!(span.from <= span.to, "the time span is reversed");
     match format {
-        Format::Sequence => mermaid::sequence(player, span, options.folded, lang),
-        Format::Phases => mermaid::phases(player, lang),
-        Format::Json => json::run(player, span, lang),
-        Format::Csv => csv::history(player, lang),
-        Format::Diagram | Format::Stage => picture(player, format, options)
-            .map_or_else(String::new, |picture| svg::write(&picture, options.theme)),
+        ExportFormat::Sequence => {
+            mermaid::sequence_diagram(run, span, options.collapse_background, lang)
+        }
+        ExportFormat::Phases => mermaid::phase_flowchart(run, lang),
+        ExportFormat::Json => json::run_json(run, span, lang),
+        ExportFormat::Csv => csv::history_csv(run, lang),
+        ExportFormat::Diagram | ExportFormat::Stage => export_picture(run, format, options)
+            .map_or_else(String::new, |picture| svg::to_svg(&picture, options.theme)),
     }
 }
 
 /// Returns the picture for an image format, or `None` for a text format.
-pub fn picture(player: &Run, format: Format, options: Options) -> Option<Picture> {
+pub fn export_picture(run: &Run, format: ExportFormat, options: RenderOptions) -> Option<Picture> {
     match format {
-        Format::Diagram => Some(diagram::picture(player, options)),
-        Format::Stage => {
-            let advice = advice_on(player);
+        ExportFormat::Diagram => Some(diagram::picture(run, options)),
+        ExportFormat::Stage => {
+            let diagnosis = diagnose(run);
             Some(stage::picture(
-                player,
-                &advice,
+                run,
+                &diagnosis,
                 options.layout,
                 options.lang,
-                stage::Kind::Still,
-                options.asks,
+                stage::FrameKind::Still,
+                options.pending_quiz_at,
             ))
         }
-        Format::Sequence | Format::Phases | Format::Json | Format::Csv => None,
+        ExportFormat::Sequence | ExportFormat::Phases | ExportFormat::Json | ExportFormat::Csv => {
+            None
+        }
     }
 }

@@ -4,16 +4,16 @@ use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_run::Run;
-use quorate_run::expect::untrue;
-use quorate_sim::scenario::assertions::Facts;
-use quorate_sim::scenario::file::{Expect, Layout, ScenarioFile};
+use quorate_run::expect::check_assertions_at;
+use quorate_sim::scenario::assertions::Assertions;
+use quorate_sim::scenario::file::{Expectations, LayoutName, ScenarioFile};
 
-use super::{Format, Options, Span, export, picture};
-use crate::diagram::timescale::Window;
+use super::{ExportFormat, RenderOptions, TimeSpan, export, export_picture};
+use crate::diagram::timescale::TimeWindow;
 use crate::picture::{Picture, Theme};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum What {
+pub enum ExportKind {
     /// A scenario file that can be loaded again.
     #[default]
     Scenario,
@@ -26,295 +26,306 @@ pub enum What {
     /// The run's events and messages, as JSON.
     Run,
     /// An animated GIF of the stage.
-    Film,
+    Gif,
 }
 
-impl What {
-    pub const ALL: [What; 8] = [
-        What::Scenario,
-        What::Stage,
-        What::Film,
-        What::Diagram,
-        What::Sequence,
-        What::Phases,
-        What::History,
-        What::Run,
+impl ExportKind {
+    pub const ALL: [ExportKind; 8] = [
+        ExportKind::Scenario,
+        ExportKind::Stage,
+        ExportKind::Gif,
+        ExportKind::Diagram,
+        ExportKind::Sequence,
+        ExportKind::Phases,
+        ExportKind::History,
+        ExportKind::Run,
     ];
 
     /// Returns an untranslated identifier for HTML attributes and file names.
-    pub fn word(self) -> &'static str {
+    pub fn id(self) -> &'static str {
         match self {
-            What::Scenario => "scenario",
-            What::Stage => "stage",
-            What::Diagram => "diagram",
-            What::Sequence => "sequence",
-            What::Phases => "phases",
-            What::History => "history",
-            What::Run => "run",
-            What::Film => "film",
+            ExportKind::Scenario => "scenario",
+            ExportKind::Stage => "stage",
+            ExportKind::Diagram => "diagram",
+            ExportKind::Sequence => "sequence",
+            ExportKind::Phases => "phases",
+            ExportKind::History => "history",
+            ExportKind::Run => "run",
+            ExportKind::Gif => "film",
         }
     }
 
     /// Returns the message keys of the name and the description.
-    pub fn texts(self) -> (TextKey, TextKey) {
+    pub fn text_keys(self) -> (TextKey, TextKey) {
         match self {
-            What::Scenario => (key!("export.scenario"), key!("export.scenario.for")),
-            What::Stage => (key!("export.stage"), key!("export.stage.for")),
-            What::Diagram => (key!("export.diagram"), key!("export.diagram.for")),
-            What::Sequence => (key!("export.sequence"), key!("export.sequence.for")),
-            What::Phases => (key!("export.phases"), key!("export.phases.for")),
-            What::History => (key!("export.history"), key!("export.history.for")),
-            What::Run => (key!("export.run"), key!("export.run.for")),
-            What::Film => (key!("export.film"), key!("export.film.for")),
+            ExportKind::Scenario => (key!("export.scenario"), key!("export.scenario.for")),
+            ExportKind::Stage => (key!("export.stage"), key!("export.stage.for")),
+            ExportKind::Diagram => (key!("export.diagram"), key!("export.diagram.for")),
+            ExportKind::Sequence => (key!("export.sequence"), key!("export.sequence.for")),
+            ExportKind::Phases => (key!("export.phases"), key!("export.phases.for")),
+            ExportKind::History => (key!("export.history"), key!("export.history.for")),
+            ExportKind::Run => (key!("export.run"), key!("export.run.for")),
+            ExportKind::Gif => (key!("export.film"), key!("export.film.for")),
         }
     }
 
     pub fn is_picture(self) -> bool {
-        matches!(self, What::Stage | What::Diagram | What::Film)
+        matches!(
+            self,
+            ExportKind::Stage | ExportKind::Diagram | ExportKind::Gif
+        )
     }
 
     /// Returns whether the export covers a selectable time range.
     pub fn has_span(self) -> bool {
         matches!(
             self,
-            What::Diagram | What::Sequence | What::Run | What::Film
+            ExportKind::Diagram | ExportKind::Sequence | ExportKind::Run | ExportKind::Gif
         )
     }
 
     /// Returns the file extension and the MIME type.
-    pub fn ending(self) -> (&'static str, &'static str) {
+    pub fn extension_and_mime(self) -> (&'static str, &'static str) {
         match self {
-            What::Scenario | What::Run => ("json", "application/json"),
-            What::Stage | What::Diagram => ("svg", "image/svg+xml"),
-            What::Sequence | What::Phases => ("mmd", "text/vnd.mermaid"),
-            What::History => ("csv", "text/csv"),
-            What::Film => ("gif", "image/gif"),
+            ExportKind::Scenario | ExportKind::Run => ("json", "application/json"),
+            ExportKind::Stage | ExportKind::Diagram => ("svg", "image/svg+xml"),
+            ExportKind::Sequence | ExportKind::Phases => ("mmd", "text/vnd.mermaid"),
+            ExportKind::History => ("csv", "text/csv"),
+            ExportKind::Gif => ("gif", "image/gif"),
         }
     }
 
-    fn format(self) -> Option<Format> {
+    fn format(self) -> Option<ExportFormat> {
         Some(match self {
-            What::Scenario => return None,
-            What::Stage | What::Film => Format::Stage,
-            What::Diagram => Format::Diagram,
-            What::Sequence => Format::Sequence,
-            What::Phases => Format::Phases,
-            What::History => Format::Csv,
-            What::Run => Format::Json,
+            ExportKind::Scenario => return None,
+            ExportKind::Stage | ExportKind::Gif => ExportFormat::Stage,
+            ExportKind::Diagram => ExportFormat::Diagram,
+            ExportKind::Sequence => ExportFormat::Sequence,
+            ExportKind::Phases => ExportFormat::Phases,
+            ExportKind::History => ExportFormat::Csv,
+            ExportKind::Run => ExportFormat::Json,
         })
     }
 }
 
 /// How the exported time range is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Part {
+pub enum RangeMode {
     /// From the start of the run to the cursor.
     #[default]
-    SoFar,
+    UpToCursor,
     /// The range visible in the timeline.
-    Shown,
+    Visible,
     /// The last events before the cursor.
-    Last,
+    LastEvents,
     /// An explicit start and end time.
     Between,
 }
 
-impl Part {
-    pub const ALL: [(Part, &'static str, TextKey); 4] = [
-        (Part::SoFar, "all", key!("export.part.so_far")),
-        (Part::Shown, "shown", key!("export.part.shown")),
-        (Part::Last, "last", key!("export.part.last")),
-        (Part::Between, "between", key!("export.part.between")),
+impl RangeMode {
+    pub const ALL: [(RangeMode, &'static str, TextKey); 4] = [
+        (RangeMode::UpToCursor, "all", key!("export.part.so_far")),
+        (RangeMode::Visible, "shown", key!("export.part.shown")),
+        (RangeMode::LastEvents, "last", key!("export.part.last")),
+        (RangeMode::Between, "between", key!("export.part.between")),
     ];
 }
 
 /// The user's selections in the export dialog.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Choice {
-    pub what: What,
-    pub part: Part,
-    /// The number of events for [`Part::Last`].
-    pub last: u32,
-    /// The start of the range for [`Part::Between`].
+pub struct ExportOptions {
+    pub kind: ExportKind,
+    pub range_mode: RangeMode,
+    /// The number of events for [`RangeMode::LastEvents`].
+    pub event_count: u32,
+    /// The start of the range for [`RangeMode::Between`].
     pub from_ms: u32,
     pub to_ms: u32,
-    pub folded: bool,
+    pub collapse_background: bool,
     /// The length of a GIF, excluding pauses.
     pub seconds: u32,
     /// Whether a GIF pauses at notable events and shows a caption.
-    pub tells: bool,
+    pub narrate: bool,
     /// Whether a scenario file records the outcome, so that it can be replayed as a test.
-    pub expect: bool,
+    pub include_expectations: bool,
 }
 
-impl Default for Choice {
-    fn default() -> Choice {
-        Choice {
-            what: What::default(),
-            part: Part::default(),
-            last: 50,
+impl Default for ExportOptions {
+    fn default() -> ExportOptions {
+        ExportOptions {
+            kind: ExportKind::default(),
+            range_mode: RangeMode::default(),
+            event_count: 50,
             from_ms: 0,
             to_ms: 1_000,
-            folded: true,
+            collapse_background: true,
             seconds: 8,
-            tells: true,
-            expect: true,
+            narrate: true,
+            include_expectations: true,
         }
     }
 }
 
-impl Choice {
-    /// Returns the defaults for `what`. A GIF covers the scenario from its start to `end`, if
+impl ExportOptions {
+    /// Returns the defaults for `kind`. A GIF covers the scenario from its start to `end`, if
     /// given.
-    pub fn of(what: What, end: Option<Micros>) -> Choice {
-        let choice = Choice {
-            what,
-            ..Choice::default()
+    pub fn for_kind(kind: ExportKind, end: Option<Micros>) -> ExportOptions {
+        let options = ExportOptions {
+            kind,
+            ..ExportOptions::default()
         };
-        match end.filter(|_| what == What::Film) {
-            Some(end) => Choice {
-                part: Part::Between,
+        match end.filter(|_| kind == ExportKind::Gif) {
+            Some(end) => ExportOptions {
+                range_mode: RangeMode::Between,
                 to_ms: end.0.div_ceil(1_000) as u32,
-                ..choice
+                ..options
             },
-            None => choice,
+            None => options,
         }
     }
 }
 
 /// The page state that affects an export.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Setting {
+pub struct ExportContext {
     pub lang: Lang,
     pub theme: Theme,
-    pub layout: Layout,
+    pub layout: LayoutName,
     /// The range visible in the timeline.
-    pub window: Window,
+    pub window: TimeWindow,
     /// The time at which an unanswered quiz question is asked.
-    pub asks: Option<Micros>,
+    pub pending_quiz_at: Option<Micros>,
 }
 
-impl Choice {
+impl ExportOptions {
     /// Changes the range mode. An explicit range is initialized from `span`, the previous
     /// selection.
-    pub fn of_part(self, part: Part, span: Span) -> Choice {
-        let (from_ms, to_ms) = match part {
-            Part::Between => (span.from.0 / 1_000, span.to.0.div_ceil(1_000)),
+    pub fn with_range_mode(self, range_mode: RangeMode, span: TimeSpan) -> ExportOptions {
+        let (from_ms, to_ms) = match range_mode {
+            RangeMode::Between => (span.from.0 / 1_000, span.to.0.div_ceil(1_000)),
             _ => (self.from_ms.into(), self.to_ms.into()),
         };
-        let fits = |ms: u64| u32::try_from(ms).unwrap_or(u32::MAX);
-        Choice {
-            part,
-            from_ms: fits(from_ms),
-            to_ms: fits(to_ms),
+        let saturate = |ms: u64| u32::try_from(ms).unwrap_or(u32::MAX);
+        ExportOptions {
+            range_mode,
+            from_ms: saturate(from_ms),
+            to_ms: saturate(to_ms),
             ..self
         }
     }
 
     /// Returns the selected time range, limited to what has been simulated.
-    pub fn span(&self, player: &Run, window: Window) -> Span {
-        let now = player.moment();
-        let (from, to) = match self.part {
-            Part::SoFar => (Micros::ZERO, now.at),
-            Part::Shown => (window.from, window.to.min(player.end().at)),
-            Part::Last => {
-                let first = now.step.saturating_sub(self.last.into());
-                let first = first.max(player.first_step());
-                let from = player.event(first).map_or(Micros::ZERO, |event| event.at);
+    pub fn span(&self, run: &Run, window: TimeWindow) -> TimeSpan {
+        let now = run.position();
+        let (from, to) = match self.range_mode {
+            RangeMode::UpToCursor => (Micros::ZERO, now.at),
+            RangeMode::Visible => (window.from, window.to.min(run.end().at)),
+            RangeMode::LastEvents => {
+                let first = now.step.saturating_sub(self.event_count.into());
+                let first = first.max(run.first_step());
+                let from = run.event(first).map_or(Micros::ZERO, |event| event.at);
                 (from, now.at)
             }
-            Part::Between => {
-                let time = |ms: u32| Micros::from_millis(ms.into()).min(player.end().at);
+            RangeMode::Between => {
+                let time = |ms: u32| Micros::from_millis(ms.into()).min(run.end().at);
                 (time(self.from_ms), time(self.to_ms))
             }
         };
         // The user may have entered the times in reverse order.
-        Span {
+        TimeSpan {
             from: from.min(to),
             to: from.max(to),
         }
     }
 
-    fn options(&self, player: &Run, setting: Setting) -> Options {
-        Options {
-            span: self.span(player, setting.window),
-            lang: setting.lang,
-            theme: setting.theme,
-            layout: setting.layout,
-            folded: self.folded,
-            asks: setting.asks,
+    fn render_options(&self, run: &Run, context: ExportContext) -> RenderOptions {
+        RenderOptions {
+            span: self.span(run, context.window),
+            lang: context.lang,
+            theme: context.theme,
+            layout: context.layout,
+            collapse_background: self.collapse_background,
+            pending_quiz_at: context.pending_quiz_at,
         }
     }
 
     /// Returns the export as a picture, or `None` for text formats.
-    pub fn picture(&self, player: &Run, setting: Setting) -> Option<Picture> {
-        let format = self.what.format()?;
-        picture(player, format, self.options(player, setting))
+    pub fn picture(&self, run: &Run, context: ExportContext) -> Option<Picture> {
+        let format = self.kind.format()?;
+        export_picture(run, format, self.render_options(run, context))
     }
 
-    /// Returns the export as text. `opened` is the file that the run was loaded from.
-    pub fn text(&self, player: &Run, opened: Option<&ScenarioFile>, setting: Setting) -> String {
-        match self.what.format() {
-            Some(format) => export(player, format, self.options(player, setting)),
-            None => scenario_text(player, opened, setting.layout, self.expect),
+    /// Returns the export as text. `source_file` is the file that the run was loaded from.
+    pub fn text(
+        &self,
+        run: &Run,
+        source_file: Option<&ScenarioFile>,
+        context: ExportContext,
+    ) -> String {
+        match self.kind.format() {
+            Some(format) => export(run, format, self.render_options(run, context)),
+            None => scenario_text(run, source_file, context.layout, self.include_expectations),
         }
     }
 
     /// Returns a name such as `quorate-raft-diagram.svg`.
-    pub fn file_name(&self, player: &Run, ending: &str) -> String {
-        let protocol = player.spec().id;
-        match self.what {
-            What::Scenario => format!("quorate-{protocol}.{ending}"),
-            what => format!("quorate-{protocol}-{}.{ending}", what.word()),
+    pub fn file_name(&self, run: &Run, extension: &str) -> String {
+        let protocol = run.spec().id;
+        match self.kind {
+            ExportKind::Scenario => format!("quorate-{protocol}.{extension}"),
+            kind => format!("quorate-{protocol}-{}.{extension}", kind.id()),
         }
     }
 }
 
 /// Serializes the run as a scenario file whose schedule includes the user's manual actions.
 pub fn scenario_text(
-    player: &Run,
-    opened: Option<&ScenarioFile>,
-    layout: Layout,
-    expect: bool,
+    run: &Run,
+    source_file: Option<&ScenarioFile>,
+    layout: LayoutName,
+    include_expectations: bool,
 ) -> String {
-    let mut file = ScenarioFile::of(player.scenario());
-    if let Some(opened) = opened {
-        file.title.clone_from(&opened.title);
-        file.about.clone_from(&opened.about);
-        file.captions.clone_from(&opened.captions);
-        file.question.clone_from(&opened.question);
-        file.known_failure = opened.known_failure;
+    let mut file = ScenarioFile::from_scenario(run.scenario());
+    if let Some(source_file) = source_file {
+        file.title.clone_from(&source_file.title);
+        file.description.clone_from(&source_file.description);
+        file.captions.clone_from(&source_file.captions);
+        file.question.clone_from(&source_file.question);
+        file.known_failure = source_file.known_failure;
     }
     file.layout = Some(layout);
-    file.expect = expect.then(|| expected(player, opened)).flatten();
+    file.expect = include_expectations
+        .then(|| expectations(run, source_file))
+        .flatten();
     let text = serde_json::to_string_pretty(&file);
     text.expect("a scenario is serializable") + "\n"
 }
 
 /// Returns the original file's expectations if the scenario is unchanged, and otherwise the
 /// observed outcome.
-fn expected(player: &Run, opened: Option<&ScenarioFile>) -> Option<Expect> {
-    let said = opened.and_then(|opened| Some((opened, opened.expect.as_ref()?)));
-    if let Some((opened, said)) = said
-        && opened.scenario() == player.scenario()
+fn expectations(run: &Run, source_file: Option<&ScenarioFile>) -> Option<Expectations> {
+    let original =
+        source_file.and_then(|source_file| Some((source_file, source_file.expect.as_ref()?)));
+    if let Some((source_file, original)) = original
+        && source_file.scenario() == run.scenario()
     {
-        return Some(said.clone());
+        return Some(original.clone());
     }
-    let mut expect = came_of(player)?;
-    if let Some((_, said)) = said {
-        expect.moments = still_true(player, expect.until, &said.moments);
+    let mut expect = observed_outcome(run)?;
+    if let Some((_, original)) = original {
+        expect.moments = retain_valid_assertions(run, expect.until, &original.moments);
     }
     Some(expect)
 }
 
 /// Returns the original file's assertions that still hold for this run.
-fn still_true(player: &Run, until: Micros, moments: &[Facts]) -> Vec<Facts> {
-    let Ok(mut again) = quorate_run::open(&player.scenario()) else {
+fn retain_valid_assertions(run: &Run, until: Micros, moments: &[Assertions]) -> Vec<Assertions> {
+    let Ok(mut replay) = quorate_run::open(&run.scenario()) else {
         return Vec::new();
     };
-    let moments = moments.iter().filter(|facts| {
-        let at = facts.at.unwrap_or(until);
-        at <= until && untrue(&mut again, facts, until).is_empty()
+    let moments = moments.iter().filter(|assertions| {
+        let at = assertions.at.unwrap_or(until);
+        at <= until && check_assertions_at(&mut replay, assertions, until).is_empty()
     });
     moments.cloned().collect()
 }
@@ -323,89 +334,96 @@ fn still_true(player: &Run, until: Micros, moments: &[Facts]) -> Vec<Facts> {
 ///
 /// The scenario is replayed because the cursor may lie between simultaneous events, and the
 /// schedule also includes later manual actions.
-fn came_of(player: &Run) -> Option<Expect> {
-    let until = player.moment().at;
-    let mut again = quorate_run::open(&player.scenario()).ok()?;
-    if !again.run_on(until) {
+fn observed_outcome(run: &Run) -> Option<Expectations> {
+    let until = run.position().at;
+    let mut replay = quorate_run::open(&run.scenario()).ok()?;
+    if !replay.advance_bounded(until) {
         return None;
     }
-    let promises = again.promises().into_iter();
-    let stands = |state: quorate_run::view_model::PromiseState| {
+    let properties = replay.properties().into_iter();
+    let status_entry = |state: quorate_run::view_model::PropertyState| {
         (
-            state.promise.id.to_string(),
-            state.standing.word().to_owned(),
+            state.property.id.to_string(),
+            state.status.as_str().to_owned(),
         )
     };
-    let history = again.history(usize::MAX);
+    let history = replay.history(usize::MAX);
     let answered = history
         .iter()
-        .filter(|seen| seen.answered.is_some())
+        .filter(|operation| operation.answered.is_some())
         .count();
-    Some(Expect {
+    Some(Expectations {
         until,
-        promises: promises.map(stands).collect(),
+        properties: properties.map(status_entry).collect(),
         answered: Some(answered as u32),
-        hash: Some(format!("{:016x}", again.hash())),
-        ..Expect::default()
+        hash: Some(format!("{:016x}", replay.hash())),
+        ..Expectations::default()
     })
 }
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::localized::Words;
+    use quorate_core::localized::LocalizedString;
     use quorate_sim::scenario::catalog;
-    use quorate_sim::scenario::quiz::Question;
+    use quorate_sim::scenario::quiz::Quiz;
 
     use super::*;
 
     #[test]
-    fn what_a_file_says_is_saved_with_it() {
-        let words = || Words {
+    fn saving_preserves_file_metadata() {
+        let text = || LocalizedString {
             en: "Words".to_owned(),
             zh: String::new(),
         };
-        let opened = ScenarioFile {
-            title: Some(words()),
+        let source_file = ScenarioFile {
+            title: Some(text()),
             known_failure: true,
-            question: Some(Question {
+            question: Some(Quiz {
                 ask_at: Micros::from_millis(1),
                 until: Micros::from_millis(2),
-                ask: words(),
+                prompt: text(),
                 options: Vec::new(),
-                happened: words(),
-                why: words(),
+                outcome: text(),
+                explanation: text(),
             }),
-            ..ScenarioFile::of(catalog::opening())
+            ..ScenarioFile::from_scenario(catalog::default_scenario())
         };
-        let player = quorate_run::open(&opened.scenario()).expect("the default scenario is valid");
-        let text = scenario_text(&player, Some(&opened), Layout::Logs, false);
+        let run =
+            quorate_run::open(&source_file.scenario()).expect("the default scenario is valid");
+        let text = scenario_text(&run, Some(&source_file), LayoutName::Logs, false);
         let saved: ScenarioFile = serde_json::from_str(&text).expect("the saved file parses");
-        let layout = Some(Layout::Logs);
-        assert_eq!(saved, ScenarioFile { layout, ..opened });
+        let layout = Some(LayoutName::Logs);
+        assert_eq!(
+            saved,
+            ScenarioFile {
+                layout,
+                ..source_file
+            }
+        );
     }
 
     #[test]
-    fn a_part_between_two_times_lies_in_what_has_run() {
-        let mut player =
-            quorate_run::open(&catalog::opening()).expect("the default scenario is valid");
+    fn explicit_range_is_clamped_to_simulated_time() {
+        let mut run =
+            quorate_run::open(&catalog::default_scenario()).expect("the default scenario is valid");
         let end = Micros::from_millis(400);
-        player.advance_to(end);
-        let window = Window::new(Micros::ZERO, 1_000_000);
+        run.advance_to(end);
+        let window = TimeWindow::new(Micros::ZERO, 1_000_000);
         for (from_ms, to_ms, from, to) in [
             (100, 300, 100, 300),
             (300, 100, 100, 300),
             (100, 3_600_000, 100, 400),
             (500, 600, 400, 400),
         ] {
-            let choice = Choice {
-                part: Part::Between,
+            let options = ExportOptions {
+                range_mode: RangeMode::Between,
                 from_ms,
                 to_ms,
-                ..Choice::default()
+                ..ExportOptions::default()
             };
-            let span = choice.span(&player, window);
-            let wanted = (Micros::from_millis(from), Micros::from_millis(to));
-            assert_eq!((span.from, span.to), wanted, "{from_ms} to {to_ms}");
+            let span = options.span(&run, window);
+            let expected = (Micros::from_millis(from), Micros::from_millis(to));
+            assert_eq!((span.from, span.to), expected, "{from_ms} to {to_ms}");
         }
     }
 }

@@ -1,131 +1,149 @@
 //! Exports the stage at the cursor, with the status line below it.
 
-use quorate_core::i18n::{Lang, render, span};
+use quorate_core::i18n::{Lang, format_duration, render};
 use quorate_core::ids::Micros;
 use quorate_core::say;
-use quorate_protocols::view_model::{Scene, VerdictKind};
+use quorate_protocols::view_model::{ClusterSummary, StatusKind};
 use quorate_run::Run;
-use quorate_run::probe::Advice;
-use quorate_sim::scenario::file::Layout;
+use quorate_run::probe::Diagnosis;
+use quorate_sim::scenario::file::LayoutName;
 
-use crate::geometry::{Rect, at};
-use crate::layout::{Arrangement, Plan};
-use crate::picture::{Anchor, Ink, Picture, TextStyle};
-use crate::quorum_gauge::Seating;
-use crate::stage::{self, Backdrop, Flight, Net};
-use crate::status_line::{sign, summary};
-use crate::viewport::Frame;
+use crate::geometry::{Rect, point};
+use crate::layout::{Arrangement, StageLayout};
+use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
+use crate::quorum_gauge::QuorumGauge;
+use crate::stage::{self, DrawContext, MessageLayer, NetworkView};
+use crate::status_line::{merge_status, status_symbol};
+use crate::viewport::Viewport;
 
 /// Chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
 const WIDTH: f64 = 780.0;
 const HEIGHT: f64 = 335.0;
 /// Height of the status area below the stage.
-const STRIP: f64 = 104.0;
+const STATUS_HEIGHT: f64 = 104.0;
 
 /// The viewport of the stage, excluding the status area.
-pub const FRAME: Frame = Frame {
+pub const STAGE_VIEWPORT: Viewport = Viewport {
     width: WIDTH,
     height: HEIGHT,
     scale: 1.0,
 };
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Kind<'a> {
+pub enum FrameKind<'a> {
     /// A still image, with all transitions completed.
     Still,
     /// An animation frame, with transitions in progress.
-    Film,
+    Animated,
     /// An animation frame with a caption below the stage.
-    Told(&'a str),
+    Captioned(&'a str),
 }
 
 /// Space for two lines of caption.
-const TOLD: f64 = 46.0;
+const CAPTION_HEIGHT: f64 = 46.0;
 
-/// Draws the stage and its status line. If `asks` gives the time of an unanswered quiz question,
+/// Draws the stage and its status line. If `pending_quiz_at` gives the time of an unanswered quiz question,
 /// anything that would reveal the answer is hidden.
 pub fn picture(
-    player: &Run,
-    advice: &Advice,
-    layout: Layout,
+    run: &Run,
+    diagnosis: &Diagnosis,
+    layout: LayoutName,
     lang: Lang,
-    kind: Kind,
-    asks: Option<Micros>,
+    kind: FrameKind,
+    pending_quiz_at: Option<Micros>,
 ) -> Picture {
-    let mut stage = player.stage();
-    stage.scene = summary(&stage.scene, Some(advice), &player.promises());
-    if let Some(asked) = asks {
-        hide_answer(&mut stage.scene, player.moment().at >= asked);
+    let mut stage = run.cluster_view();
+    stage.summary = merge_status(&stage.summary, Some(diagnosis), &run.properties());
+    if let Some(quiz_time) = pending_quiz_at {
+        hide_answer(&mut stage.summary, run.position().at >= quiz_time);
     }
-    let verdict = &stage.scene.verdict;
-    let (head, body) = (render(&verdict.head, lang), render(&verdict.body, lang));
-    let mut pen = Picture::new(WIDTH, HEIGHT + STRIP, &format!("{head} {body}"));
-    let arrangement = Arrangement::of(layout, stage.scene.coordinator);
-    let mut frame = FRAME;
-    if let Kind::Told(words) = kind {
-        frame.height -= TOLD;
-        let top = at(WIDTH / 2.0, frame.height + 18.0);
-        let style = TextStyle::new(16.0, Anchor::Middle, Ink::Ink).bold();
-        pen.lines(top, words, style, WIDTH - 40.0);
+    let status = &stage.summary.status;
+    let (headline, body) = (render(&status.headline, lang), render(&status.body, lang));
+    let mut picture = Picture::new(WIDTH, HEIGHT + STATUS_HEIGHT, &format!("{headline} {body}"));
+    let arrangement = Arrangement::from_layout(layout, stage.summary.coordinator);
+    let mut viewport = STAGE_VIEWPORT;
+    if let FrameKind::Captioned(text) = kind {
+        viewport.height -= CAPTION_HEIGHT;
+        let top = point(WIDTH / 2.0, viewport.height + 18.0);
+        let style = TextStyle::new(16.0, Anchor::Middle, ColorToken::Foreground).bold();
+        picture.wrapped_text(top, text, style, WIDTH - 40.0);
     }
-    let plan = Plan::of(frame, arrangement, &stage, kind == Kind::Still);
-    let net = Net::of(&stage, asks.is_none().then(|| advice.can_go_on(stage.up())));
-    let groups = stage::picture(&stage, &plan, &net, lang);
-    let mut flight = Flight::default();
-    let words: Vec<Rect> = stage::words(&groups).collect();
-    let backdrop = Backdrop {
-        plan: &plan,
-        words: &words,
+    let stage_layout =
+        StageLayout::for_cluster(viewport, arrangement, &stage, kind == FrameKind::Still);
+    let network = NetworkView::new(
+        &stage,
+        pending_quiz_at
+            .is_none()
+            .then(|| diagnosis.serving_nodes(stage.running_nodes())),
+    );
+    let groups = stage::draw_stage(&stage, &stage_layout, &network, lang);
+    let mut message_layer = MessageLayer::default();
+    let text: Vec<Rect> = stage::occupied_areas(&groups).collect();
+    let context = DrawContext {
+        layout: &stage_layout,
+        occupied: &text,
         lang,
-        calm: false,
+        reduced_motion: false,
         selected: None,
     };
-    let now = player.moment().at;
-    let areas = stage::quorum_highlight::draw(&stage.gatherings, now, backdrop);
-    let words: Vec<Rect> = words.iter().copied().chain(areas.words()).collect();
-    flight.draw(player, backdrop.over(&words));
-    let still = groups.into_iter().flat_map(|group| group.shapes);
-    let still = areas.ground.shapes.into_iter().chain(still);
-    let moving = flight.picture.shapes.into_iter();
-    pen.shapes.extend(still.chain(moving).chain(areas.counts));
+    let now = run.position().at;
+    let highlights = stage::quorum_highlight::draw(&stage.quorum_formations, now, context);
+    let text: Vec<Rect> = text
+        .iter()
+        .copied()
+        .chain(highlights.text_bounds())
+        .collect();
+    message_layer.draw(run, context.with_occupied(&text));
+    let static_shapes = groups.into_iter().flat_map(|group| group.shapes);
+    let static_shapes = highlights.regions.shapes.into_iter().chain(static_shapes);
+    let moving_shapes = message_layer.picture.shapes.into_iter();
+    picture
+        .shapes
+        .extend(static_shapes.chain(moving_shapes).chain(highlights.labels));
 
-    let strip = at(24.0, HEIGHT + 14.0);
-    if let Some(tally) = &stage.scene.tally {
-        pen.shapes.extend(Seating::new(tally).moved(strip).shapes());
+    let status_origin = point(24.0, HEIGHT + 14.0);
+    if let Some(tally) = &stage.summary.tally {
+        picture
+            .shapes
+            .extend(QuorumGauge::new(tally).translate(status_origin).shapes());
     }
-    let clock = at(WIDTH - 24.0, HEIGHT + 38.0);
-    let now = span(player.moment().at, lang);
-    pen.text(clock, &now, TextStyle::new(14.0, Anchor::End, Ink::Soft));
-    let words = strip.plus(at(176.0, 24.0));
-    let room = WIDTH - words.x - 110.0;
-    let ink = match verdict.kind {
-        VerdictKind::Broken | VerdictKind::Blocked => Ink::No,
-        VerdictKind::Committed => Ink::Yes,
-        VerdictKind::Working => Ink::Wait,
-        VerdictKind::Idle => Ink::Ink,
+    let clock = point(WIDTH - 24.0, HEIGHT + 38.0);
+    let now = format_duration(run.position().at, lang);
+    picture.text(
+        clock,
+        &now,
+        TextStyle::new(14.0, Anchor::End, ColorToken::Muted),
+    );
+    let text = status_origin.plus(point(176.0, 24.0));
+    let max_width = WIDTH - text.x - 110.0;
+    let color = match status.kind {
+        StatusKind::Broken | StatusKind::Blocked => ColorToken::Danger,
+        StatusKind::Committed => ColorToken::Success,
+        StatusKind::Working => ColorToken::Pending,
+        StatusKind::Idle => ColorToken::Foreground,
     };
-    let heading = TextStyle::new(17.0, Anchor::Start, ink).bold();
-    let head = format!("{} {head}", sign(verdict.kind));
-    let below = pen.lines(words, &head, heading, room);
-    let plain = TextStyle::new(14.0, Anchor::Start, Ink::Ink);
-    let below = pen.lines(below, &body, plain, room);
-    if let Some(more) = &verdict.more {
-        let more = render(more, lang);
-        let small = TextStyle::new(13.0, Anchor::Start, Ink::Soft);
-        pen.lines(below, &more, small, room);
+    let heading = TextStyle::new(17.0, Anchor::Start, color).bold();
+    let headline = format!("{} {headline}", status_symbol(status.kind));
+    let below = picture.wrapped_text(text, &headline, heading, max_width);
+    let plain = TextStyle::new(14.0, Anchor::Start, ColorToken::Foreground);
+    let below = picture.wrapped_text(below, &body, plain, max_width);
+    if let Some(details) = &status.detail {
+        let details = render(details, lang);
+        let small = TextStyle::new(13.0, Anchor::Start, ColorToken::Muted);
+        picture.wrapped_text(below, &details, small, max_width);
     }
-    pen
+    picture
 }
 
 /// Replaces the status with a prompt to guess, as the page does. A blocked or violated status is
 /// hidden even before the question is asked, since it would answer most questions.
-fn hide_answer(scene: &mut Scene, is_asked: bool) {
-    let verdict = &mut scene.verdict;
-    verdict.more = None;
-    if is_asked || matches!(verdict.kind, VerdictKind::Blocked | VerdictKind::Broken) {
-        verdict.kind = VerdictKind::Idle;
-        verdict.head = say!("verdict.guess");
-        verdict.body = say!("verdict.guess.then");
-        scene.tally = None;
+fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
+    let status = &mut summary.status;
+    status.detail = None;
+    if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
+        status.kind = StatusKind::Idle;
+        status.headline = say!("verdict.guess");
+        status.body = say!("verdict.guess.then");
+        summary.tally = None;
     }
 }

@@ -5,27 +5,31 @@ use std::fmt::Write;
 
 use crate::geometry::Point;
 use crate::geometry::outline::Outline;
-use crate::picture::{Ink, Paint, Picture, Shape, TextStyle, Theme};
+use crate::picture::{ColorToken, Paint, Picture, Shape, TextStyle, Theme};
 
 /// The `font-family` list, including fonts with Chinese glyphs.
 pub const FONTS: &str = "Inter, 'Segoe UI', Roboto, 'Noto Sans', 'PingFang SC', 'Microsoft YaHei', 'Noto Sans CJK SC', sans-serif";
 
-pub fn write(picture: &Picture, theme: Theme) -> String {
+pub fn to_svg(picture: &Picture, theme: Theme) -> String {
     let mut out = String::new();
-    let (width, height) = (number(picture.width), number(picture.height));
+    let (width, height) = (format_length(picture.width), format_length(picture.height));
     let _ = write!(
         out,
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" \
          height=\"{height}\" role=\"img\" font-family=\"{FONTS}\" stroke-linejoin=\"round\">\n\
          <title>{}</title>\n<rect width=\"{width}\" height=\"{height}\" fill=\"{}\"/>\n",
-        escaped(&picture.title),
-        Ink::Paper.hex(theme)
+        escape(&picture.title),
+        ColorToken::Background.hex(theme)
     );
     for shape in &picture.shapes {
         // Writing to a `String` cannot fail.
         let _ = match shape {
-            Shape::Drawn(outline, paint) => write_path(&mut out, outline, *paint, theme),
-            Shape::Text { at, text, style } => write_text(&mut out, *at, text, *style, theme),
+            Shape::Path(outline, paint) => write_path(&mut out, outline, *paint, theme),
+            Shape::Text {
+                position,
+                text,
+                style,
+            } => write_text(&mut out, *position, text, *style, theme),
         };
     }
     out.push_str("</svg>\n");
@@ -34,15 +38,15 @@ pub fn write(picture: &Picture, theme: Theme) -> String {
 
 fn write_path(out: &mut String, outline: &Outline, paint: Paint, theme: Theme) -> std::fmt::Result {
     let fill = paint.fill.hex(theme);
-    write!(out, "<path d=\"{}\" fill=\"{fill}\"", outline.path())?;
-    if paint.stroke != Ink::None {
-        let (ink, width) = (paint.stroke.hex(theme), number(paint.width));
-        write!(out, " stroke=\"{ink}\" stroke-width=\"{width}\"")?;
+    write!(out, "<path d=\"{}\" fill=\"{fill}\"", outline.svg_path())?;
+    if paint.stroke != ColorToken::None {
+        let (color, width) = (paint.stroke.hex(theme), format_length(paint.stroke_width));
+        write!(out, " stroke=\"{color}\" stroke-width=\"{width}\"")?;
     }
     if !paint.dashes.is_empty() {
         write!(out, " stroke-dasharray=\"{}\"", paint.dash_array())?;
     }
-    if paint.round {
+    if paint.round_caps {
         out.push_str(" stroke-linecap=\"round\"");
     }
     write_opacity(out, paint.opacity)?;
@@ -51,29 +55,33 @@ fn write_path(out: &mut String, outline: &Outline, paint: Paint, theme: Theme) -
 
 fn write_text(
     out: &mut String,
-    at: Point,
+    position: Point,
     text: &str,
     style: TextStyle,
     theme: Theme,
 ) -> std::fmt::Result {
-    let (x, y, size) = (number(at.x), number(at.y), number(style.size));
-    let (anchor, ink) = (style.anchor.name(), style.ink.hex(theme));
+    let (x, y, size) = (
+        format_length(position.x),
+        format_length(position.y),
+        format_length(style.size),
+    );
+    let (anchor, color) = (style.anchor.svg_name(), style.color.hex(theme));
     write!(
         out,
-        "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" text-anchor=\"{anchor}\" fill=\"{ink}\""
+        "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" text-anchor=\"{anchor}\" fill=\"{color}\""
     )?;
     if style.bold {
         out.push_str(" font-weight=\"600\"");
     }
     if style.halo > 0.0 {
-        let (paper, width) = (Ink::Paper.hex(theme), number(style.halo));
+        let (background, width) = (ColorToken::Background.hex(theme), format_length(style.halo));
         write!(
             out,
-            " paint-order=\"stroke\" stroke=\"{paper}\" stroke-width=\"{width}\""
+            " paint-order=\"stroke\" stroke=\"{background}\" stroke-width=\"{width}\""
         )?;
     }
     write_opacity(out, style.opacity)?;
-    writeln!(out, ">{}</text>", escaped(text))
+    writeln!(out, ">{}</text>", escape(text))
 }
 
 fn write_opacity(out: &mut String, opacity: f64) -> std::fmt::Result {
@@ -84,27 +92,27 @@ fn write_opacity(out: &mut String, opacity: f64) -> std::fmt::Result {
 }
 
 /// Formats a length with at most one decimal place.
-fn number(value: f64) -> String {
+fn format_length(value: f64) -> String {
     let tenths = (value * 10.0).round() as i64;
-    let (whole, rest) = (tenths / 10, (tenths % 10).abs());
-    let sign = if tenths < 0 && whole == 0 { "-" } else { "" };
-    match rest {
-        0 => format!("{sign}{whole}"),
-        rest => format!("{sign}{whole}.{rest}"),
+    let (integer, decimal) = (tenths / 10, (tenths % 10).abs());
+    let sign = if tenths < 0 && integer == 0 { "-" } else { "" };
+    match decimal {
+        0 => format!("{sign}{integer}"),
+        decimal => format!("{sign}{integer}.{decimal}"),
     }
 }
 
 /// Escapes text for use as XML element content.
-fn escaped(text: &str) -> String {
+fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
+    for ch in text.chars() {
+        match ch {
             '<' => out.push_str("&lt;"),
             '>' => out.push_str("&gt;"),
             '&' => out.push_str("&amp;"),
             // XML 1.0 cannot represent most control characters.
             control if control < ' ' => out.push(' '),
-            _ => out.push(letter),
+            _ => out.push(ch),
         }
     }
     out
@@ -115,14 +123,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_short() {
+    fn lengths_have_at_most_one_decimal() {
         for (value, text) in [(1.0, "1"), (-0.26, "-0.3"), (12.34, "12.3"), (-3.0, "-3")] {
-            assert_eq!(number(value), text);
+            assert_eq!(format_length(value), text);
         }
     }
 
     #[test]
     fn text_cannot_become_markup() {
-        assert_eq!(escaped("<b>&\u{7}"), "&lt;b&gt;&amp; ");
+        assert_eq!(escape("<b>&\u{7}"), "&lt;b&gt;&amp; ");
     }
 }

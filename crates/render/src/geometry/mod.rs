@@ -10,29 +10,29 @@ pub struct Point {
 }
 
 /// Shorthand for constructing a [`Point`].
-pub const fn at(x: f64, y: f64) -> Point {
+pub const fn point(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
 impl Point {
-    /// Returns the point at `distance` from `centre`, where an angle of 0 points to the right.
-    pub fn polar(centre: Point, angle: f64, distance: f64) -> Point {
-        at(
-            centre.x + distance * libm::cos(angle),
-            centre.y + distance * libm::sin(angle),
+    /// Returns the point at `distance` from `center`, where an angle of 0 points to the right.
+    pub fn polar(center: Point, angle: f64, distance: f64) -> Point {
+        point(
+            center.x + distance * libm::cos(angle),
+            center.y + distance * libm::sin(angle),
         )
     }
 
-    pub fn plus(self, way: Point) -> Point {
-        at(self.x + way.x, self.y + way.y)
+    pub fn plus(self, offset: Point) -> Point {
+        point(self.x + offset.x, self.y + offset.y)
     }
 
     pub fn minus(self, other: Point) -> Point {
-        at(self.x - other.x, self.y - other.y)
+        point(self.x - other.x, self.y - other.y)
     }
 
     pub fn times(self, factor: f64) -> Point {
-        at(self.x * factor, self.y * factor)
+        point(self.x * factor, self.y * factor)
     }
 
     pub fn length(self) -> f64 {
@@ -52,25 +52,25 @@ impl Point {
     }
 
     /// Returns the unit vector in this direction. The zero vector yields one that points down.
-    pub fn unit(self) -> Point {
+    pub fn normalize(self) -> Point {
         let length = self.length();
         if length < 1e-9 {
-            at(0.0, 1.0)
+            point(0.0, 1.0)
         } else {
             self.times(1.0 / length)
         }
     }
 
     /// Returns the vector rotated by 90° counterclockwise on screen.
-    pub fn left(self) -> Point {
-        at(self.y, -self.x)
+    pub fn perp(self) -> Point {
+        point(self.y, -self.x)
     }
 
     /// Interpolates linearly from `self` (at 0) to `other` (at 1).
-    pub fn lerp(self, other: Point, part: f64) -> Point {
-        at(
-            self.x + (other.x - self.x) * part,
-            self.y + (other.y - self.y) * part,
+    pub fn lerp(self, other: Point, t: f64) -> Point {
+        point(
+            self.x + (other.x - self.x) * t,
+            self.y + (other.y - self.y) * t,
         )
     }
 }
@@ -85,23 +85,23 @@ pub struct Rect {
 }
 
 impl Rect {
-    pub fn around(centre: Point, w: f64, h: f64) -> Rect {
+    pub fn from_center(center: Point, w: f64, h: f64) -> Rect {
         Rect {
-            x: centre.x - w / 2.0,
-            y: centre.y - h / 2.0,
+            x: center.x - w / 2.0,
+            y: center.y - h / 2.0,
             w,
             h,
         }
     }
 
-    /// Returns the rectangle with opposite corners `a` and `b`.
-    pub fn spanned(a: Point, b: Point) -> Rect {
+    /// Returns the rectangle with opposite corners `start` and `end`.
+    pub fn from_corners(a: Point, b: Point) -> Rect {
         let (w, h) = ((a.x - b.x).abs(), (a.y - b.y).abs());
-        Rect::around(a.lerp(b, 0.5), w, h)
+        Rect::from_center(a.lerp(b, 0.5), w, h)
     }
 
-    pub fn centre(self) -> Point {
-        at(self.x + self.w / 2.0, self.y + self.h / 2.0)
+    pub fn center(self) -> Point {
+        point(self.x + self.w / 2.0, self.y + self.h / 2.0)
     }
 
     pub fn right(self) -> f64 {
@@ -112,13 +112,13 @@ impl Rect {
         self.y + self.h
     }
 
-    /// Moves every edge outwards by `by`, or inwards if it is negative.
-    pub fn grown(self, by: f64) -> Rect {
+    /// Moves every edge outwards by `amount`, or inwards if it is negative.
+    pub fn inflate(self, amount: f64) -> Rect {
         Rect {
-            x: self.x - by,
-            y: self.y - by,
-            w: self.w + 2.0 * by,
-            h: self.h + 2.0 * by,
+            x: self.x - amount,
+            y: self.y - amount,
+            w: self.w + 2.0 * amount,
+            h: self.h + 2.0 * amount,
         }
     }
 
@@ -126,7 +126,7 @@ impl Rect {
         p.x >= self.x && p.x <= self.right() && p.y >= self.y && p.y <= self.bottom()
     }
 
-    pub fn holds(self, other: Rect) -> bool {
+    pub fn contains_rect(self, other: Rect) -> bool {
         other.x >= self.x
             && other.y >= self.y
             && other.right() <= self.right()
@@ -148,41 +148,43 @@ impl Rect {
     }
 
     /// Returns the distance from the center to the edge in the given direction.
-    pub fn reach(self, way: Point) -> f64 {
-        let way = way.unit();
-        let to_side = self.w / 2.0 / way.x.abs().max(1e-9);
-        let to_top = self.h / 2.0 / way.y.abs().max(1e-9);
+    pub fn distance_to_edge(self, direction: Point) -> f64 {
+        let direction = direction.normalize();
+        let to_side = self.w / 2.0 / direction.x.abs().max(1e-9);
+        let to_top = self.h / 2.0 / direction.y.abs().max(1e-9);
         to_side.min(to_top)
     }
 }
 
 /// A quadratic Bézier curve.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Curve {
-    pub a: Point,
-    pub c: Point,
-    pub b: Point,
+pub struct QuadBezier {
+    pub start: Point,
+    pub control: Point,
+    pub end: Point,
 }
 
-impl Curve {
-    pub fn at(self, part: f64) -> Point {
-        let rest = 1.0 - part;
-        self.a
+impl QuadBezier {
+    pub fn point_at(self, t: f64) -> Point {
+        let rest = 1.0 - t;
+        self.start
             .times(rest * rest)
-            .plus(self.c.times(2.0 * rest * part))
-            .plus(self.b.times(part * part))
+            .plus(self.control.times(2.0 * rest * t))
+            .plus(self.end.times(t * t))
     }
 
-    /// Returns the unit tangent at parameter `part`.
-    pub fn heading(self, part: f64) -> Point {
-        let rest = 1.0 - part;
-        let way = self.c.minus(self.a).times(rest);
-        way.plus(self.b.minus(self.c).times(part)).unit()
+    /// Returns the unit tangent at parameter `t`.
+    pub fn tangent_at(self, t: f64) -> Point {
+        let rest = 1.0 - t;
+        let direction = self.control.minus(self.start).times(rest);
+        direction
+            .plus(self.end.minus(self.control).times(t))
+            .normalize()
     }
 
     /// Returns SVG path data for the curve.
-    pub fn path(self) -> String {
-        let (a, c, b) = (self.a, self.c, self.b);
+    pub fn svg_path(self) -> String {
+        let (a, c, b) = (self.start, self.control, self.end);
         format!(
             "M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}",
             a.x, a.y, c.x, c.y, b.x, b.y
@@ -190,47 +192,47 @@ impl Curve {
     }
 
     /// Approximates the curve by line segments, for distance and intersection tests.
-    pub fn pieces(self) -> impl Iterator<Item = (Point, Point)> {
-        const PIECES: u32 = 12;
-        (0..PIECES).map(move |i| {
-            let part = |k: u32| f64::from(k) / f64::from(PIECES);
-            (self.at(part(i)), self.at(part(i + 1)))
+    pub fn segments(self) -> impl Iterator<Item = (Point, Point)> {
+        const SEGMENTS: u32 = 12;
+        (0..SEGMENTS).map(move |i| {
+            let t = |k: u32| f64::from(k) / f64::from(SEGMENTS);
+            (self.point_at(t(i)), self.point_at(t(i + 1)))
         })
     }
 
     pub fn distance(self, p: Point) -> f64 {
-        self.pieces()
-            .map(|(a, b)| to_segment(p, a, b))
+        self.segments()
+            .map(|(a, b)| distance_to_segment(p, a, b))
             .fold(f64::INFINITY, f64::min)
     }
 }
 
-/// Returns the distance from `p` to the segment `a`–`b`.
-pub fn to_segment(p: Point, a: Point, b: Point) -> f64 {
-    let way = b.minus(a);
-    let squared = way.dot(way);
-    if squared < 1e-12 {
+/// Returns the distance from `p` to the segment `start`–`end`.
+pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
+    let direction = b.minus(a);
+    let length_squared = direction.dot(direction);
+    if length_squared < 1e-12 {
         return p.distance(a);
     }
-    let part = (p.minus(a).dot(way) / squared).clamp(0.0, 1.0);
-    p.distance(a.lerp(b, part))
+    let t = (p.minus(a).dot(direction) / length_squared).clamp(0.0, 1.0);
+    p.distance(a.lerp(b, t))
 }
 
-/// Returns whether the segments `a`–`b` and `c`–`d` intersect. Touching at an endpoint counts.
-pub fn segments_cross(a: Point, b: Point, c: Point, d: Point) -> bool {
+/// Returns whether the segments `start`–`end` and `control`–`d` intersect. Touching at an endpoint counts.
+pub fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool {
     let side = |p: Point, q: Point, r: Point| q.minus(p).cross(r.minus(p));
     let (s1, s2) = (side(a, b, c), side(a, b, d));
     let (s3, s4) = (side(c, d, a), side(c, d, b));
     if s1 == 0.0 && s2 == 0.0 {
         // Collinear segments intersect if either contains an endpoint of the other.
-        return [c, d].iter().any(|&p| to_segment(p, a, b) < 1e-9)
-            || [a, b].iter().any(|&p| to_segment(p, c, d) < 1e-9);
+        return [c, d].iter().any(|&p| distance_to_segment(p, a, b) < 1e-9)
+            || [a, b].iter().any(|&p| distance_to_segment(p, c, d) < 1e-9);
     }
     s1 * s2 <= 0.0 && s3 * s4 <= 0.0
 }
 
 /// Tests whether `p` is inside `polygon` by ray casting (the even-odd rule).
-pub fn within(polygon: &[Point], p: Point) -> bool {
+pub fn polygon_contains(polygon: &[Point], p: Point) -> bool {
     let mut inside = false;
     for (i, &a) in polygon.iter().enumerate() {
         let b = polygon[(i + 1) % polygon.len()];
@@ -251,9 +253,9 @@ pub fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> String {
 }
 
 /// Returns SVG path data for a circular arc, clockwise from angle `from` to angle `to`.
-pub fn arc_path(centre: Point, radius: f64, from: f64, to: f64) -> String {
-    let a = Point::polar(centre, from, radius);
-    let b = Point::polar(centre, to, radius);
+pub fn arc_path(center: Point, radius: f64, from: f64, to: f64) -> String {
+    let a = Point::polar(center, from, radius);
+    let b = Point::polar(center, to, radius);
     let large = u8::from(to - from > std::f64::consts::PI);
     format!(
         "M{:.2} {:.2}A{radius:.2} {radius:.2} 0 {large} 1 {:.2} {:.2}",
@@ -266,7 +268,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_cross_or_do_not() {
+    fn segment_intersection_cases() {
         let cases = [
             ((0., 0., 10., 10.), (0., 10., 10., 0.), true),
             ((0., 0., 10., 0.), (0., 1., 10., 1.), false),
@@ -274,45 +276,50 @@ mod tests {
             ((0., 0., 5., 5.), (5., 5., 9., 0.), true),
             ((0., 0., 4., 0.), (6., -3., 6., 3.), false),
         ];
-        for ((ax, ay, bx, by), (cx, cy, dx, dy), cross) in cases {
+        for ((ax, ay, bx, amount), (cx, cy, dx, dy), cross) in cases {
             assert_eq!(
-                segments_cross(at(ax, ay), at(bx, by), at(cx, cy), at(dx, dy)),
+                segments_intersect(
+                    point(ax, ay),
+                    point(bx, amount),
+                    point(cx, cy),
+                    point(dx, dy)
+                ),
                 cross,
-                "{ax},{ay}–{bx},{by} and {cx},{cy}–{dx},{dy}"
+                "{ax},{ay}–{bx},{amount} and {cx},{cy}–{dx},{dy}"
             );
         }
     }
 
     #[test]
-    fn a_curve_starts_and_ends_where_it_says() {
-        let curve = Curve {
-            a: at(0., 0.),
-            c: at(50., 20.),
-            b: at(100., 0.),
+    fn curve_passes_through_endpoints_and_apex() {
+        let curve = QuadBezier {
+            start: point(0., 0.),
+            control: point(50., 20.),
+            end: point(100., 0.),
         };
-        assert_eq!(curve.at(0.0), curve.a);
-        assert_eq!(curve.at(1.0), curve.b);
+        assert_eq!(curve.point_at(0.0), curve.start);
+        assert_eq!(curve.point_at(1.0), curve.end);
         assert!(
-            (curve.at(0.5).y - 10.0).abs() < 1e-9,
+            (curve.point_at(0.5).y - 10.0).abs() < 1e-9,
             "the apex is halfway to the control point"
         );
-        assert!(curve.distance(at(50., 10.)) < 0.2);
+        assert!(curve.distance(point(50., 10.)) < 0.2);
     }
 
     #[test]
-    fn a_box_knows_its_rim() {
-        let square = Rect::around(at(5., 5.), 10., 10.);
-        assert!((square.reach(at(1., 0.)) - 5.0).abs() < 1e-9);
-        assert!((square.reach(at(1., 1.)) - 50f64.sqrt()).abs() < 1e-6);
-        assert_eq!(square.distance(at(5., 13.)), 3.0);
-        assert_eq!(square.distance(at(5., 6.)), 0.0);
+    fn rect_edge_and_point_distances() {
+        let square = Rect::from_center(point(5., 5.), 10., 10.);
+        assert!((square.distance_to_edge(point(1., 0.)) - 5.0).abs() < 1e-9);
+        assert!((square.distance_to_edge(point(1., 1.)) - 50f64.sqrt()).abs() < 1e-6);
+        assert_eq!(square.distance(point(5., 13.)), 3.0);
+        assert_eq!(square.distance(point(5., 6.)), 0.0);
     }
 
     #[test]
-    fn within_a_triangle() {
-        let triangle = [at(0., 0.), at(10., 0.), at(0., 10.)];
-        assert!(within(&triangle, at(2., 2.)));
-        assert!(!within(&triangle, at(8., 8.)));
-        assert!(!within(&[], at(0., 0.)));
+    fn triangle_contains_only_interior_points() {
+        let triangle = [point(0., 0.), point(10., 0.), point(0., 10.)];
+        assert!(polygon_contains(&triangle, point(2., 2.)));
+        assert!(!polygon_contains(&triangle, point(8., 8.)));
+        assert!(!polygon_contains(&[], point(0., 0.)));
     }
 }

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::NodeId;
 
-use crate::geometry::{Point, Rect, at};
-use crate::layout::Plan;
+use crate::geometry::{Point, Rect, point};
+use crate::layout::StageLayout;
 
 /// Toolbar width in pixels. The toolbar does not scale with the stage.
 pub const WIDTH: f64 = 124.0;
@@ -16,53 +16,63 @@ const GAP: f64 = 16.0;
 ///
 /// The side with the least overlap wins. Ties go to the side facing the stage's center, since the
 /// node's caption is on the opposite side.
-pub fn place(plan: &Plan, node: NodeId) -> Option<Rect> {
-    let disc = plan.node(node)?;
-    let scale = plan.frame.scale;
-    let (width, height) = (plan.frame.width * scale, plan.frame.height * scale);
-    let centre = at(disc.at.x * scale, disc.at.y * scale);
-    let rim = (disc.r + GAP) * scale;
-    let (up, down) = (rim + HEIGHT / 2.0, -rim - HEIGHT / 2.0);
-    let (first, second) = if disc.at.y < plan.frame.height / 3.0 {
-        (up, down)
+pub fn place_toolbar(layout: &StageLayout, node: NodeId) -> Option<Rect> {
+    let disc = layout.node(node)?;
+    let scale = layout.viewport.scale;
+    let (width, height) = (
+        layout.viewport.width * scale,
+        layout.viewport.height * scale,
+    );
+    let center = point(disc.center.x * scale, disc.center.y * scale);
+    let clearance = (disc.r + GAP) * scale;
+    let (below, above) = (clearance + HEIGHT / 2.0, -clearance - HEIGHT / 2.0);
+    let (first, second) = if disc.center.y < layout.viewport.height / 3.0 {
+        (below, above)
     } else {
-        (down, up)
+        (above, below)
     };
-    let beside = rim + WIDTH / 2.0;
+    let sideways = clearance + WIDTH / 2.0;
     let mut best: Option<(f64, Rect)> = None;
-    for (dx, dy) in [(0.0, first), (0.0, second), (-beside, 0.0), (beside, 0.0)] {
-        let wanted = Rect::around(at(centre.x + dx, centre.y + dy), WIDTH, HEIGHT);
-        let bar = Rect {
-            x: wanted.x.clamp(0.0, (width - WIDTH).max(0.0)),
-            y: wanted.y.clamp(0.0, (height - HEIGHT).max(0.0)),
-            ..wanted
+    for (dx, dy) in [
+        (0.0, first),
+        (0.0, second),
+        (-sideways, 0.0),
+        (sideways, 0.0),
+    ] {
+        let preferred = Rect::from_center(point(center.x + dx, center.y + dy), WIDTH, HEIGHT);
+        let toolbar = Rect {
+            x: preferred.x.clamp(0.0, (width - WIDTH).max(0.0)),
+            y: preferred.y.clamp(0.0, (height - HEIGHT).max(0.0)),
+            ..preferred
         };
-        let covered = covers(plan, bar, scale);
-        if best.is_none_or(|(least, _)| covered < least) {
-            best = Some((covered, bar));
+        let overlap = overlap_depth(layout, toolbar, scale);
+        if best.is_none_or(|(min_overlap, _)| overlap < min_overlap) {
+            best = Some((overlap, toolbar));
         }
     }
-    best.map(|(_, bar)| bar)
+    best.map(|(_, toolbar)| toolbar)
 }
 
 /// Returns the total depth, in pixels, by which the toolbar overlaps nodes and clients.
-fn covers(plan: &Plan, bar: Rect, scale: f64) -> f64 {
-    let nodes = plan.nodes.iter().map(|disc| {
-        let centre = at(disc.at.x * scale, disc.at.y * scale);
-        (disc.r * scale - nearest(bar, centre).distance(centre)).max(0.0)
+fn overlap_depth(layout: &StageLayout, toolbar: Rect, scale: f64) -> f64 {
+    let nodes = layout.nodes.iter().map(|disc| {
+        let center = point(disc.center.x * scale, disc.center.y * scale);
+        (disc.r * scale - closest_point(toolbar, center).distance(center)).max(0.0)
     });
-    let clients = plan.clients.iter().map(|block| {
-        let x = (bar.right().min(block.right() * scale) - bar.x.max(block.x * scale)).max(0.0);
-        let y = (bar.bottom().min(block.bottom() * scale) - bar.y.max(block.y * scale)).max(0.0);
+    let clients = layout.clients.iter().map(|rect| {
+        let x =
+            (toolbar.right().min(rect.right() * scale) - toolbar.x.max(rect.x * scale)).max(0.0);
+        let y =
+            (toolbar.bottom().min(rect.bottom() * scale) - toolbar.y.max(rect.y * scale)).max(0.0);
         x.min(y)
     });
     nodes.chain(clients).sum()
 }
 
-fn nearest(block: Rect, p: Point) -> Point {
-    at(
-        p.x.clamp(block.x, block.right()),
-        p.y.clamp(block.y, block.bottom()),
+fn closest_point(rect: Rect, p: Point) -> Point {
+    point(
+        p.x.clamp(rect.x, rect.right()),
+        p.y.clamp(rect.y, rect.bottom()),
     )
 }
 
@@ -70,10 +80,10 @@ fn nearest(block: Rect, p: Point) -> Point {
 mod tests {
     use super::*;
     use crate::layout::Arrangement;
-    use crate::viewport::Frame;
+    use crate::viewport::Viewport;
 
     #[test]
-    fn the_bar_leaves_every_node_free_to_be_clicked() {
+    fn toolbar_never_covers_a_node_center() {
         for (width, height) in [
             (720.0, 430.0),
             (784.0, 515.0),
@@ -87,18 +97,25 @@ mod tests {
                         coordinator: Some(NodeId(0)),
                     },
                 ] {
-                    let frame = Frame::of_pixels(width, height);
-                    let plan = Plan::new(frame, arrangement, n.into(), 1);
+                    let viewport = Viewport::from_pixels(width, height);
+                    let layout = StageLayout::new(viewport, arrangement, n.into(), 1);
                     for node in (0..n).map(NodeId) {
-                        let bar = place(&plan, node).expect("the node exists");
-                        let name = format!("{width}×{height}, node {node:?} of {n}, {bar:?}");
-                        for disc in &plan.nodes {
-                            let scale = plan.frame.scale;
-                            let centre = at(disc.at.x * scale, disc.at.y * scale);
-                            assert!(!bar.contains(centre), "{name} hides {disc:?}");
+                        let toolbar = place_toolbar(&layout, node).expect("the node exists");
+                        let context =
+                            format!("{width}×{height}, node {node:?} of {n}, {toolbar:?}");
+                        for disc in &layout.nodes {
+                            let scale = layout.viewport.scale;
+                            let center = point(disc.center.x * scale, disc.center.y * scale);
+                            assert!(!toolbar.contains(center), "{context} hides {disc:?}");
                         }
-                        assert!(bar.x >= 0.0 && bar.right() <= width + 1.0, "{name}");
-                        assert!(bar.y >= 0.0 && bar.bottom() <= height + 1.0, "{name}");
+                        assert!(
+                            toolbar.x >= 0.0 && toolbar.right() <= width + 1.0,
+                            "{context}"
+                        );
+                        assert!(
+                            toolbar.y >= 0.0 && toolbar.bottom() <= height + 1.0,
+                            "{context}"
+                        );
                     }
                 }
             }

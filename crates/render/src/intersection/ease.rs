@@ -1,12 +1,12 @@
 //! Easing functions. Inputs are clamped to `0..=1`.
 
 /// Starts and ends slowly.
-pub fn glide(part: f64) -> f64 {
-    let part = part.clamp(0.0, 1.0);
-    part * part * (3.0 - 2.0 * part)
+pub fn smoothstep(t: f64) -> f64 {
+    let t = t.clamp(0.0, 1.0);
+    t * t * (3.0 - 2.0 * t)
 }
 
 /// Starts fast and ends slowly.
-pub fn ease(part: f64) -> f64 {
-    1.0 - libm::pow(1.0 - part.clamp(0.0, 1.0), 3.0)
+pub fn ease_out_cubic(t: f64) -> f64 {
+    1.0 - libm::pow(1.0 - t.clamp(0.0, 1.0), 3.0)
 }

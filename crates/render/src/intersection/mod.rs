@@ -13,271 +13,281 @@ pub mod shapes;
 use quorate_core::ids::{NodeId, NodeSet};
 
 use crate::geometry::Point;
-use positions::FOLLOW_MS;
-pub use shapes::Letter;
-use shapes::WAVE_MS;
+use positions::SHARED_MOVE_MS;
+pub use shapes::MessageSprite;
+use shapes::RIPPLE_MS;
 
 /// The pause before the groups start to separate.
-pub const STANDS_MS: f64 = 800.0;
+pub const INITIAL_PAUSE_MS: f64 = 800.0;
 /// The duration of the separation.
-pub const PARTS_MS: f64 = 800.0;
+pub const SEPARATION_MS: f64 = 800.0;
 /// The time at which the shared nodes start moving to the middle.
-pub const FOLLOWS_MS: f64 = 550.0;
+pub const SHARED_MOVE_START_MS: f64 = 550.0;
 /// The time at which the partition line appears between disjoint groups.
-pub const TORN_MS: f64 = PARTS_MS * 0.6;
+pub const PARTITION_START_MS: f64 = SEPARATION_MS * 0.6;
 /// The time by which all nodes have come to rest.
 pub const SETTLED_MS: f64 = 2_000.0;
 /// The time by which all replies have arrived, if a client reads from the second group.
-pub const HEARD_MS: f64 = 4_500.0;
+pub const READ_DONE_MS: f64 = 4_500.0;
 
 /// The two groups to show, and the state of the animation.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Pair {
-    pub nodes: u8,
+pub struct GroupPair {
+    pub node_count: u8,
     /// The number of columns, for a grid quorum system.
-    pub columns: Option<u8>,
+    pub grid_columns: Option<u8>,
     /// The number of votes of the first node.
-    pub weight: u8,
-    pub one: NodeSet,
-    pub other: NodeSet,
+    pub first_node_votes: u8,
+    pub first: NodeSet,
+    pub second: NodeSet,
     /// Whether each group is a quorum.
-    pub closed: [bool; 2],
+    pub is_quorum: [bool; 2],
     /// Time since the separation started. Negative during the preceding pause, and `None` if none
     /// is scheduled.
-    pub apart_ms: Option<f64>,
+    pub separation_ms: Option<f64>,
     /// Whether the first group always goes to the left, wherever its nodes started.
-    pub in_order: bool,
+    pub fixed_sides: bool,
     /// Whether a client reads from the second group.
-    pub asks: bool,
+    pub client_reads: bool,
 }
 
-impl Pair {
+impl GroupPair {
     fn shared(&self) -> NodeSet {
-        self.one.intersection(self.other)
+        self.first.intersection(self.second)
     }
 
     /// Returns the time at which the animation ends.
-    fn settles_at(&self) -> f64 {
-        if self.asks { HEARD_MS } else { SETTLED_MS }
+    fn end_ms(&self) -> f64 {
+        if self.client_reads {
+            READ_DONE_MS
+        } else {
+            SETTLED_MS
+        }
     }
 
     fn groups(&self) -> [NodeSet; 2] {
-        [self.one, self.other]
+        [self.first, self.second]
     }
 }
 
 /// The size of the drawing area, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct Room {
+pub struct CanvasSize {
     pub w: f64,
     pub h: f64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Member {
-    Nobody,
-    One,
-    Other,
+pub enum Membership {
+    Neither,
+    First,
+    Second,
     Both,
 }
 
 /// A node's current appearance.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Shown {
-    pub at: Point,
+pub struct NodeSprite {
+    pub position: Point,
     pub r: f64,
-    pub member: Member,
+    pub membership: Membership,
 }
 
 #[derive(Clone, Copy, Default)]
-struct Body {
-    at: Point,
-    speed: Point,
+struct SpringBody {
+    position: Point,
+    velocity: Point,
     scale: f64,
 }
 
 /// Moves nodes towards their target positions on damped springs.
-pub struct Motion {
-    pair: Pair,
-    room: Room,
-    bodies: Vec<Body>,
+pub struct IntersectionAnimation {
+    pair: GroupPair,
+    size: CanvasSize,
+    bodies: Vec<SpringBody>,
     /// Time since each group became a quorum.
-    closed_ms: [f64; 2],
+    quorum_age_ms: [f64; 2],
     first_left: bool,
     /// Each group's horizontal displacement from dragging.
-    pull: [f64; 2],
+    drag_offsets: [f64; 2],
     /// The index of the group being dragged.
-    held: Option<usize>,
+    dragged: Option<usize>,
     /// Whether nodes jump to their targets without animation.
-    calm: bool,
+    reduced_motion: bool,
 }
 
-impl Motion {
-    pub fn new(pair: Pair, calm: bool) -> Motion {
-        Motion {
-            room: Room::default(),
+impl IntersectionAnimation {
+    pub fn new(pair: GroupPair, reduced_motion: bool) -> IntersectionAnimation {
+        IntersectionAnimation {
+            size: CanvasSize::default(),
             bodies: Vec::new(),
-            closed_ms: [f64::INFINITY; 2],
-            first_left: pair.in_order,
-            pull: [0.0; 2],
-            held: None,
-            calm,
+            quorum_age_ms: [f64::INFINITY; 2],
+            first_left: pair.fixed_sides,
+            drag_offsets: [0.0; 2],
+            dragged: None,
+            reduced_motion,
             pair,
         }
     }
 
-    pub fn room(&self) -> Room {
-        self.room
+    pub fn size(&self) -> CanvasSize {
+        self.size
     }
 
     /// Resizes the drawing area. Nodes jump to their new positions on the next step.
-    pub fn fit(&mut self, room: Room) {
+    pub fn resize(&mut self, size: CanvasSize) {
         // Sides depend on node positions, which are unknown until the area has a size.
-        let had_none = self.room.w == 0.0;
-        self.room = room;
+        let was_unsized = self.size.w == 0.0;
+        self.size = size;
         self.bodies.clear();
-        if had_none {
-            self.face();
+        if was_unsized {
+            self.choose_sides();
         }
     }
 
     /// Switches to a new pair of groups. Nodes move on from their current positions.
-    pub fn follow(&mut self, pair: Pair, calm: bool) {
-        let before = std::mem::replace(&mut self.pair, pair);
-        self.calm = calm;
-        for (at, ms) in self.closed_ms.iter_mut().enumerate() {
-            let anew = before.groups()[at] != self.pair.groups()[at];
-            if self.pair.closed[at] && (anew || !before.closed[at]) {
+    pub fn set_pair(&mut self, pair: GroupPair, reduced_motion: bool) {
+        let previous = std::mem::replace(&mut self.pair, pair);
+        self.reduced_motion = reduced_motion;
+        for (index, ms) in self.quorum_age_ms.iter_mut().enumerate() {
+            let changed = previous.groups()[index] != self.pair.groups()[index];
+            if self.pair.is_quorum[index] && (changed || !previous.is_quorum[index]) {
                 *ms = 0.0;
             }
         }
-        if self.pair.in_order || before.apart_ms.is_none() {
-            self.face();
+        if self.pair.fixed_sides || previous.separation_ms.is_none() {
+            self.choose_sides();
         }
-        if before.nodes != self.pair.nodes {
-            self.bodies.truncate(self.pair.nodes.into());
+        if previous.node_count != self.pair.node_count {
+            self.bodies.truncate(self.pair.node_count.into());
         }
     }
 
     /// Sends each group to the side that it is already closer to, so that the groups do not cross.
-    fn face(&mut self) {
-        let home = self.homes();
+    fn choose_sides(&mut self) {
+        let initial = self.initial_positions();
         let shared = self.pair.shared();
-        let middle = |group: NodeSet| {
-            let own: Vec<f64> = group
+        let mean_x = |group: NodeSet| {
+            let xs: Vec<f64> = group
                 .difference(shared)
                 .iter()
-                .filter_map(|node| Some(home.get(node.index())?.x))
+                .filter_map(|node| Some(initial.get(node.index())?.x))
                 .collect();
-            own.iter().sum::<f64>() / own.len().max(1) as f64
+            xs.iter().sum::<f64>() / xs.len().max(1) as f64
         };
-        self.first_left = self.pair.in_order || middle(self.pair.one) <= middle(self.pair.other);
+        self.first_left =
+            self.pair.fixed_sides || mean_x(self.pair.first) <= mean_x(self.pair.second);
     }
 
     /// Advances the animation by `ms` milliseconds. Returns `false` once it has come to rest.
-    pub fn pass(&mut self, ms: f64) -> bool {
-        if let Some(apart_ms) = &mut self.pair.apart_ms {
-            *apart_ms += ms;
+    pub fn advance(&mut self, ms: f64) -> bool {
+        if let Some(separation_ms) = &mut self.pair.separation_ms {
+            *separation_ms += ms;
         }
-        for closed_ms in &mut self.closed_ms {
-            *closed_ms += ms;
+        for quorum_age_ms in &mut self.quorum_age_ms {
+            *quorum_age_ms += ms;
         }
-        if self.held.is_none() {
-            let left = libm::exp(-ms * 0.009);
-            self.pull = self
-                .pull
-                .map(|pull| if pull.abs() < 0.3 { 0.0 } else { pull * left });
+        if self.dragged.is_none() {
+            let decay = libm::exp(-ms * 0.009);
+            self.drag_offsets = self.drag_offsets.map(|drag_offsets| {
+                if drag_offsets.abs() < 0.3 {
+                    0.0
+                } else {
+                    drag_offsets * decay
+                }
+            });
         }
-        let (goals, is_apart) = (self.places(), self.is_apart());
-        let (force, drag) = if is_apart {
+        let (targets, is_separating) = (self.target_positions(), self.is_separating());
+        let (stiffness, damping) = if is_separating {
             (420.0, 36.0)
         } else {
             (190.0, 17.0)
         };
         // Cap the time step so that a late frame cannot make the spring integration diverge.
         let seconds = ms.min(32.0) / 1_000.0;
-        let mut moves = self.held.is_some() || self.pull != [0.0; 2];
-        for (id, goal) in (0..).map(NodeId).zip(&goals) {
-            let scale = match self.member(id) {
-                Member::Nobody if is_apart => 0.62,
-                Member::Both if self.pair.closed[1] => 1.14 + self.pulse(),
-                _ if self.pair.weight > 1 && id == NodeId(0) => 1.25,
+        let mut is_moving = self.dragged.is_some() || self.drag_offsets != [0.0; 2];
+        for (id, target) in (0..).map(NodeId).zip(&targets) {
+            let scale = match self.membership(id) {
+                Membership::Neither if is_separating => 0.62,
+                Membership::Both if self.pair.is_quorum[1] => 1.14 + self.pulse(),
+                _ if self.pair.first_node_votes > 1 && id == NodeId(0) => 1.25,
                 _ => 1.0,
             };
             let is_new = id.index() >= self.bodies.len();
             if is_new {
-                self.bodies.push(Body {
-                    at: *goal,
-                    speed: Point::default(),
+                self.bodies.push(SpringBody {
+                    position: *target,
+                    velocity: Point::default(),
                     scale,
                 });
             }
             let body = &mut self.bodies[id.index()];
-            if self.calm {
-                (body.at, body.speed, body.scale) = (*goal, Point::default(), scale);
+            if self.reduced_motion {
+                (body.position, body.velocity, body.scale) = (*target, Point::default(), scale);
                 continue;
             }
-            let pushed = goal
-                .minus(body.at)
-                .times(force)
-                .minus(body.speed.times(drag));
-            body.speed = body.speed.plus(pushed.times(seconds));
-            body.at = body.at.plus(body.speed.times(seconds));
+            let acceleration = target
+                .minus(body.position)
+                .times(stiffness)
+                .minus(body.velocity.times(damping));
+            body.velocity = body.velocity.plus(acceleration.times(seconds));
+            body.position = body.position.plus(body.velocity.times(seconds));
             body.scale += (scale - body.scale) * (seconds * 14.0).min(1.0);
-            let rests = body.at.distance(*goal) < 0.1 && body.speed.length() < 1.0;
-            moves |= !rests || (scale - body.scale).abs() > 0.004;
+            let is_at_rest = body.position.distance(*target) < 0.1 && body.velocity.length() < 1.0;
+            is_moving |= !is_at_rest || (scale - body.scale).abs() > 0.004;
         }
-        let waves = self.closed_ms.iter().any(|ms| *ms < WAVE_MS);
-        let parts = self
+        let is_rippling = self.quorum_age_ms.iter().any(|ms| *ms < RIPPLE_MS);
+        let is_running = self
             .pair
-            .apart_ms
-            .is_some_and(|ms| ms < self.pair.settles_at());
-        moves || waves || parts
+            .separation_ms
+            .is_some_and(|ms| ms < self.pair.end_ms());
+        is_moving || is_rippling || is_running
     }
 
     /// Returns the extra scale of the shared nodes, which pulse once on arrival.
     fn pulse(&self) -> f64 {
-        let since = self.pair.apart_ms.unwrap_or_default() - FOLLOWS_MS - FOLLOW_MS;
-        match self.calm {
+        let since_arrival =
+            self.pair.separation_ms.unwrap_or_default() - SHARED_MOVE_START_MS - SHARED_MOVE_MS;
+        match self.reduced_motion {
             true => 0.0,
-            false => 0.13 * (1.0 - (since / 260.0).abs()).max(0.0),
+            false => 0.13 * (1.0 - (since_arrival / 260.0).abs()).max(0.0),
         }
     }
 
-    fn is_apart(&self) -> bool {
-        self.pair.apart_ms.is_some_and(|ms| ms > 0.0)
+    fn is_separating(&self) -> bool {
+        self.pair.separation_ms.is_some_and(|ms| ms > 0.0)
     }
 
-    fn member(&self, node: NodeId) -> Member {
+    fn membership(&self, node: NodeId) -> Membership {
         match self.pair.groups().map(|group| group.contains(node)) {
-            [true, true] => Member::Both,
-            [true, false] => Member::One,
-            [false, true] => Member::Other,
-            [false, false] => Member::Nobody,
+            [true, true] => Membership::Both,
+            [true, false] => Membership::First,
+            [false, true] => Membership::Second,
+            [false, false] => Membership::Neither,
         }
     }
 
     /// Starts dragging the group on the same side of the center as `x`.
-    pub fn hold(&mut self, x: f64) {
-        let left = x < self.room.w / 2.0;
-        self.held = Some(usize::from(left != self.first_left));
+    pub fn start_drag(&mut self, x: f64) {
+        let is_left = x < self.size.w / 2.0;
+        self.dragged = Some(usize::from(is_left != self.first_left));
     }
 
     /// Drags the grabbed group, with increasing resistance. Groups that share a node move less far.
-    pub fn drag(&mut self, by: f64) {
-        let part = if self.pair.shared().is_empty() {
+    pub fn drag(&mut self, dx: f64) {
+        let fraction = if self.pair.shared().is_empty() {
             0.16
         } else {
             0.09
         };
-        let most = self.room.w * part;
-        if let Some(held) = self.held.filter(|_| self.is_apart()) {
-            self.pull[held] = most * libm::tanh(by / most / 1.4);
+        let max_offset = self.size.w * fraction;
+        if let Some(dragged) = self.dragged.filter(|_| self.is_separating()) {
+            self.drag_offsets[dragged] = max_offset * libm::tanh(dx / max_offset / 1.4);
         }
     }
 
-    pub fn let_go(&mut self) {
-        self.held = None;
+    pub fn end_drag(&mut self) {
+        self.dragged = None;
     }
 }
 
@@ -285,7 +295,7 @@ impl Motion {
 mod tests {
     use super::*;
 
-    const ROOM: Room = Room {
+    const SIZE: CanvasSize = CanvasSize {
         w: 1_000.0,
         h: 540.0,
     };
@@ -294,64 +304,72 @@ mod tests {
         nodes.iter().copied().map(NodeId).collect()
     }
 
-    fn pair(nodes: u8, one: NodeSet, other: NodeSet) -> Pair {
-        Pair {
-            nodes,
-            columns: None,
-            weight: 1,
-            one,
-            other,
-            closed: [true; 2],
-            apart_ms: Some(-STANDS_MS),
-            in_order: false,
-            asks: false,
+    fn pair(node_count: u8, first: NodeSet, second: NodeSet) -> GroupPair {
+        GroupPair {
+            node_count,
+            grid_columns: None,
+            first_node_votes: 1,
+            first,
+            second,
+            is_quorum: [true; 2],
+            separation_ms: Some(-INITIAL_PAUSE_MS),
+            fixed_sides: false,
+            client_reads: false,
         }
     }
 
     /// Runs the animation until it comes to rest.
-    fn settled(pair: Pair, calm: bool) -> Motion {
-        let mut motion = Motion::new(pair, calm);
-        motion.fit(ROOM);
-        let frames = (0..1_000).take_while(|_| motion.pass(16.0)).count();
+    fn run_to_rest(pair: GroupPair, reduced_motion: bool) -> IntersectionAnimation {
+        let mut animation = IntersectionAnimation::new(pair, reduced_motion);
+        animation.resize(SIZE);
+        let frames = (0..1_000).take_while(|_| animation.advance(16.0)).count();
         assert!(frames < 400, "the animation comes to rest");
-        motion
+        animation
     }
 
     #[test]
-    fn the_shared_node_stands_between_the_groups_and_else_the_network_tears() {
-        for calm in [false, true] {
-            let motion = settled(pair(5, set(&[0, 1, 2]), set(&[2, 3, 4])), calm);
-            let place: Vec<Point> = motion.nodes().map(|(_, node)| node.at).collect();
-            assert!((place[2].x - ROOM.w / 2.0).abs() < 1.0, "{place:?}");
+    fn only_disjoint_groups_get_a_partition_line() {
+        for reduced_motion in [false, true] {
+            let animation = run_to_rest(pair(5, set(&[0, 1, 2]), set(&[2, 3, 4])), reduced_motion);
+            let positions: Vec<Point> = animation.nodes().map(|(_, node)| node.position).collect();
+            assert!((positions[2].x - SIZE.w / 2.0).abs() < 1.0, "{positions:?}");
             // The first group started on the right.
-            assert!(place[0].x > place[2].x + 100.0 && place[4].x < place[2].x - 100.0);
-            assert_eq!(motion.shapes().tear, None);
-            let motion = settled(pair(5, set(&[0, 1]), set(&[3, 4])), calm);
-            assert!(motion.shapes().tear.is_some());
+            assert!(
+                positions[0].x > positions[2].x + 100.0 && positions[4].x < positions[2].x - 100.0
+            );
+            assert_eq!(animation.shapes().partition_line, None);
+            let animation = run_to_rest(pair(5, set(&[0, 1]), set(&[3, 4])), reduced_motion);
+            assert!(animation.shapes().partition_line.is_some());
         }
     }
 
     #[test]
-    fn nobody_stands_on_anybody_or_leaves_the_picture() {
-        for room in [ROOM, Room { w: 390.0, h: 354.0 }] {
+    fn nodes_never_overlap_or_leave_canvas() {
+        for size in [SIZE, CanvasSize { w: 390.0, h: 354.0 }] {
             for nodes in 3..=101u8 {
-                let most = nodes / 2 + 1;
+                let majority = nodes / 2 + 1;
                 let groups =
-                    [0..most, nodes - most..nodes].map(|group| group.map(NodeId).collect());
-                let mut motion = Motion::new(pair(nodes, groups[0], groups[1]), true);
-                motion.fit(room);
-                for apart in [false, true] {
-                    motion.pass(if apart { 10_000.0 } else { 0.0 });
-                    let discs: Vec<Shown> = motion.nodes().map(|(_, node)| node).collect();
-                    for (at, disc) in discs.iter().enumerate() {
-                        let inside = disc.at.x > 0.0 && disc.at.x < room.w;
+                    [0..majority, nodes - majority..nodes].map(|group| group.map(NodeId).collect());
+                let mut animation =
+                    IntersectionAnimation::new(pair(nodes, groups[0], groups[1]), true);
+                animation.resize(size);
+                for separated in [false, true] {
+                    animation.advance(if separated { 10_000.0 } else { 0.0 });
+                    let discs: Vec<NodeSprite> = animation.nodes().map(|(_, node)| node).collect();
+                    for (index, disc) in discs.iter().enumerate() {
+                        let inside = disc.position.x > 0.0 && disc.position.x < size.w;
                         assert!(
-                            inside && disc.at.y > 0.0 && disc.at.y < room.h,
+                            inside && disc.position.y > 0.0 && disc.position.y < size.h,
                             "{nodes} {disc:?}"
                         );
-                        let free =
-                            |other: &Shown| disc.at.distance(other.at) > (disc.r + other.r) * 0.9;
-                        assert!(discs[..at].iter().all(free), "{nodes} {apart} {disc:?}");
+                        let is_clear_of = |other_disc: &NodeSprite| {
+                            disc.position.distance(other_disc.position)
+                                > (disc.r + other_disc.r) * 0.9
+                        };
+                        assert!(
+                            discs[..index].iter().all(is_clear_of),
+                            "{nodes} {separated} {disc:?}"
+                        );
                     }
                 }
             }
@@ -359,10 +377,10 @@ mod tests {
     }
 
     #[test]
-    fn an_area_has_all_its_nodes_in_it() {
-        let motion = settled(pair(7, set(&[0, 1, 2, 3]), set(&[3, 4, 5, 6])), false);
-        let shapes = motion.shapes();
-        assert!(shapes.areas.iter().all(Option::is_some));
-        assert_eq!(shapes.waves, [None, None]);
+    fn settled_groups_have_regions_and_no_ripples() {
+        let animation = run_to_rest(pair(7, set(&[0, 1, 2, 3]), set(&[3, 4, 5, 6])), false);
+        let shapes = animation.shapes();
+        assert!(shapes.regions.iter().all(Option::is_some));
+        assert_eq!(shapes.ripples, [None, None]);
     }
 }

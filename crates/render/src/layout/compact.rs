@@ -3,43 +3,43 @@
 //! A separate column for the client would push the ring off center, and a separate row would
 //! flatten it.
 
-use super::ring::{BESIDE_MIN, MARGIN, Words, captions, seat_nodes};
-use super::{Arrangement, Plan};
-use crate::geometry::{Rect, at};
+use super::ring::{CaptionMode, MARGIN, MIN_NODES_FOR_SIDE_CAPTIONS, caption_slots, place_nodes};
+use super::{Arrangement, StageLayout};
+use crate::geometry::{Rect, point};
 use crate::partition::label::is_free;
-use crate::viewport::Frame;
+use crate::viewport::Viewport;
 
 /// Wider stages have space for a client column.
-const WIDTH_MAX: f64 = 600.0;
-const CLIENT: (f64, f64) = (98.0, 46.0);
+const MAX_WIDTH: f64 = 600.0;
+const CLIENT_SIZE: (f64, f64) = (98.0, 46.0);
 
 /// Returns `None` if the stage is wide or the ring does not leave the top right corner free.
-pub(crate) fn plan(frame: Frame, nodes: usize) -> Option<Plan> {
-    if frame.width > WIDTH_MAX || !(2..BESIDE_MIN).contains(&nodes) {
+pub(crate) fn compact_layout(viewport: Viewport, nodes: usize) -> Option<StageLayout> {
+    if viewport.width > MAX_WIDTH || !(2..MIN_NODES_FOR_SIDE_CAPTIONS).contains(&nodes) {
         return None;
     }
-    let room = frame.bounds().grown(-MARGIN);
-    let (w, h) = CLIENT;
-    let client = Rect::around(at(room.right() - w / 2.0, room.y + h / 2.0), w, h);
-    let (nodes, centre) = seat_nodes(room, nodes, Words::Below);
-    let captions = captions(&nodes, centre, Words::Below);
-    let mut plan = Plan {
-        frame,
+    let area = viewport.bounds().inflate(-MARGIN);
+    let (w, h) = CLIENT_SIZE;
+    let client = Rect::from_center(point(area.right() - w / 2.0, area.y + h / 2.0), w, h);
+    let (nodes, center) = place_nodes(area, nodes, CaptionMode::Below);
+    let captions = caption_slots(&nodes, center, CaptionMode::Below);
+    let mut layout = StageLayout {
+        viewport,
         arrangement: Arrangement::Ring,
         nodes,
         captions,
         clients: Vec::new(),
-        centre,
+        center,
         chart: None,
-        slots: None,
-        tree: None,
+        log_grid: None,
+        block_tree: None,
     };
     // Leave space for a coordinator's vote arcs.
-    if !is_free(&plan, client.grown(MARGIN - 1.0)) {
+    if !is_free(&layout, client.inflate(MARGIN - 1.0)) {
         return None;
     }
-    plan.clients.push(client);
-    Some(plan)
+    layout.clients.push(client);
+    Some(layout)
 }
 
 #[cfg(test)]
@@ -47,15 +47,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_phone_has_the_ring_in_its_middle_and_the_client_beside_it() {
+    fn phone_layout_centers_ring_with_client_in_corner() {
         for (width, height) in [(390., 290.), (360., 250.), (390., 420.), (450., 300.)] {
             for n in 2..=5 {
-                let frame = Frame::of_pixels(width, height);
-                let plan = Plan::new(frame, Arrangement::Ring, n, 1);
-                let what = format!("{width}×{height}, {n} nodes");
-                let off = (plan.centre.x - frame.width / 2.0).abs();
-                assert!(off < 1.0, "{what}: {off:.1} off center");
-                assert!(plan.clients[0].bottom() < plan.centre.y, "{what}");
+                let viewport = Viewport::from_pixels(width, height);
+                let layout = StageLayout::new(viewport, Arrangement::Ring, n, 1);
+                let context = format!("{width}×{height}, {n} nodes");
+                let offset = (layout.center.x - viewport.width / 2.0).abs();
+                assert!(offset < 1.0, "{context}: {offset:.1} off center");
+                assert!(layout.clients[0].bottom() < layout.center.y, "{context}");
             }
         }
     }

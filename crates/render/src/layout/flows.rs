@@ -3,44 +3,45 @@
 use quorate_core::ids::NodeId;
 use quorate_protocols::view_model::Tally;
 
-use super::{Arrangement, Plan};
-use crate::geometry::{Point, at};
+use super::{Arrangement, StageLayout};
+use crate::geometry::{Point, point};
 
 /// Lines end at most this fraction of the commit box's width from its center.
 const SPREAD: f64 = 0.42;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Flow {
+pub struct VoteLine {
     pub from: Point,
     pub to: Point,
-    pub lit: bool,
+    pub voted_yes: bool,
 }
 
 /// Returns one line per node, in node order. Empty for other layouts.
-pub fn flows(plan: &Plan, tally: Option<&Tally>) -> Vec<Flow> {
-    let (Some(chart), Arrangement::Chart { coordinator }) = (plan.chart, plan.arrangement) else {
+pub fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<VoteLine> {
+    let (Some(chart), Arrangement::Chart { coordinator }) = (layout.chart, layout.arrangement)
+    else {
         return Vec::new();
     };
-    let (middle, spread) = (chart.commit.centre().x, chart.commit.w * SPREAD);
-    let said_yes = |node: NodeId| {
-        let tally = tally.filter(|tally| !tally.blocks);
+    let (center_x, spread) = (chart.commit_box.center().x, chart.commit_box.w * SPREAD);
+    let voted_yes = |node: NodeId| {
+        let tally = tally.filter(|tally| !tally.counts_blocks);
         tally.is_some_and(|tally| tally.yes.intersection(tally.members).contains(node))
     };
-    let flow = |(number, disc)| {
-        let id = NodeId(number as u8);
+    let line = |(index, disc)| {
+        let id = NodeId(index as u8);
         // The coordinator's line starts at the placeholder for its own vote.
-        let seat = chart.ghost.filter(|_| coordinator == Some(id));
+        let seat = chart.own_vote_seat.filter(|_| coordinator == Some(id));
         let seat = seat.unwrap_or(disc);
-        let x = seat.at.x.clamp(middle - spread, middle + spread);
-        let to = at(x, chart.commit.y);
-        let way = to.minus(seat.at).unit();
-        Flow {
-            from: seat.at.plus(way.times(seat.r)),
+        let x = seat.center.x.clamp(center_x - spread, center_x + spread);
+        let to = point(x, chart.commit_box.y);
+        let direction = to.minus(seat.center).normalize();
+        VoteLine {
+            from: seat.center.plus(direction.times(seat.r)),
             to,
-            lit: said_yes(id),
+            voted_yes: voted_yes(id),
         }
     };
-    plan.nodes.iter().copied().enumerate().map(flow).collect()
+    layout.nodes.iter().copied().enumerate().map(line).collect()
 }
 
 #[cfg(test)]
@@ -48,43 +49,49 @@ mod tests {
     use quorate_core::ids::NodeSet;
 
     use super::*;
-    use crate::viewport::Frame;
+    use crate::viewport::Viewport;
 
-    fn plan(arrangement: Arrangement) -> Plan {
-        let frame = Frame {
+    fn test_layout(arrangement: Arrangement) -> StageLayout {
+        let viewport = Viewport {
             width: 900.0,
             height: 560.0,
             scale: 1.0,
         };
-        Plan::new(frame, arrangement, 5, 1)
+        StageLayout::new(viewport, arrangement, 5, 1)
     }
 
     #[test]
-    fn every_vote_flows_to_the_commit_and_a_yes_is_lit() {
+    fn lines_end_at_commit_box_and_mark_yes_votes() {
         let coordinator = Some(NodeId(1));
-        let plan = plan(Arrangement::Chart { coordinator });
+        let layout = test_layout(Arrangement::Chart { coordinator });
         let tally = Tally {
             title: quorate_core::say!("say.none"),
             members: NodeSet::all(5),
             yes: [NodeId(1), NodeId(3)].into_iter().collect(),
             no: NodeSet::EMPTY,
             possible: NodeSet::EMPTY,
-            need: 3,
-            heavy: None,
-            blocks: false,
+            quorum_size: 3,
+            weighted_voter: None,
+            counts_blocks: false,
         };
-        let flows = flows(&plan, Some(&tally));
-        let chart = plan.chart.expect("the layout is a chart");
-        assert!(flows.iter().all(|flow| flow.to.y == chart.commit.y));
-        let lit = flows.iter().map(|flow| flow.lit);
-        assert_eq!(lit.collect::<Vec<_>>(), [false, true, false, true, false]);
+        let lines = vote_lines(&layout, Some(&tally));
+        let chart = layout.chart.expect("the layout is a chart");
+        assert!(lines.iter().all(|line| line.to.y == chart.commit_box.y));
+        let voted_yes = lines.iter().map(|line| line.voted_yes);
+        assert_eq!(
+            voted_yes.collect::<Vec<_>>(),
+            [false, true, false, true, false]
+        );
         // The coordinator's line starts at its placeholder among the voters.
-        let ghost = chart.ghost.expect("there is a coordinator");
-        assert!(flows[1].from.y > ghost.at.y && ghost.at.y > chart.desk.at.y);
+        let own_vote_seat = chart.own_vote_seat.expect("there is a coordinator");
+        assert!(
+            lines[1].from.y > own_vote_seat.center.y
+                && own_vote_seat.center.y > chart.coordinator_seat.center.y
+        );
     }
 
     #[test]
-    fn a_ring_has_none() {
-        assert_eq!(flows(&plan(Arrangement::Ring), None), []);
+    fn ring_layout_has_no_vote_lines() {
+        assert_eq!(vote_lines(&test_layout(Arrangement::Ring), None), []);
     }
 }

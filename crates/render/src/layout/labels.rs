@@ -3,49 +3,55 @@
 use crate::geometry::{Point, Rect};
 
 /// With more messages in flight than this, none are labeled.
-pub const LABELLED_MAX: usize = 60;
+pub const MAX_LABELED_MESSAGES: usize = 60;
 
 /// Tracks the areas that are already occupied. Can be reused between frames.
 #[derive(Default)]
-pub struct Room {
-    taken: Vec<Rect>,
+pub struct LabelPlacer {
+    occupied: Vec<Rect>,
 }
 
-impl Room {
+impl LabelPlacer {
     pub fn clear(&mut self) {
-        self.taken.clear();
+        self.occupied.clear();
     }
 
     /// Marks an area that labels must not cover.
-    pub fn keep_free(&mut self, block: Rect) {
-        self.taken.push(block);
+    pub fn reserve(&mut self, rect: Rect) {
+        self.occupied.push(rect);
     }
 
-    pub fn is_free(&self, block: Rect) -> bool {
-        !self.taken.iter().any(|taken| taken.overlaps(block))
+    pub fn is_free(&self, rect: Rect) -> bool {
+        !self.occupied.iter().any(|occupied| occupied.overlaps(rect))
     }
 
-    /// Reserves `block` if it is free, and returns whether it was.
-    pub fn take(&mut self, block: Rect) -> bool {
-        let free = self.is_free(block);
+    /// Reserves `rect` if it is free, and returns whether it was.
+    pub fn try_reserve(&mut self, rect: Rect) -> bool {
+        let free = self.is_free(rect);
         if free {
-            self.taken.push(block);
+            self.occupied.push(rect);
         }
         free
     }
 
-    /// Reserves the first free position around `beside` for a label of the given size. Candidates
+    /// Reserves the first free position around `anchor` for a label of the given size. Candidates
     /// are tried in a fixed order, so that labels do not jump between frames.
-    pub fn place(&mut self, beside: Point, width: f64, height: f64, bounds: Rect) -> Option<Rect> {
-        let off = 11.0;
-        let (x, y) = (beside.x, beside.y);
+    pub fn place_near(
+        &mut self,
+        anchor: Point,
+        width: f64,
+        height: f64,
+        bounds: Rect,
+    ) -> Option<Rect> {
+        let offset = 11.0;
+        let (x, y) = (anchor.x, anchor.y);
         let corners = [
-            (x + off, y - height - 2.0),
-            (x - off - width, y - height - 2.0),
-            (x + off, y + 2.0),
-            (x - off - width, y + 2.0),
-            (x - width / 2.0, y - off - height),
-            (x - width / 2.0, y + off),
+            (x + offset, y - height - 2.0),
+            (x - offset - width, y - height - 2.0),
+            (x + offset, y + 2.0),
+            (x - offset - width, y + 2.0),
+            (x - width / 2.0, y - offset - height),
+            (x - width / 2.0, y + offset),
         ];
         let free = corners
             .into_iter()
@@ -55,8 +61,8 @@ impl Room {
                 w: width,
                 h: height,
             })
-            .find(|block| bounds.holds(*block) && self.is_free(*block))?;
-        self.taken.push(free);
+            .find(|rect| bounds.contains_rect(*rect) && self.is_free(*rect))?;
+        self.occupied.push(free);
         Some(free)
     }
 }
@@ -66,7 +72,7 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::geometry::at;
+    use crate::geometry::point;
 
     const BOUNDS: Rect = Rect {
         x: 0.0,
@@ -78,16 +84,16 @@ mod tests {
     proptest! {
         #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
-        fn words_never_cover_each_other(
+        fn labels_never_overlap(
             points in prop::collection::vec((0.0..700.0f64, 0.0..480.0f64, 10.0..120.0f64), 0..60)
         ) {
-            let mut room = Room::default();
+            let mut placer = LabelPlacer::default();
             let placed: Vec<Rect> = points
                 .into_iter()
-                .filter_map(|(x, y, width)| room.place(at(x, y), width, 16.0, BOUNDS))
+                .filter_map(|(x, y, width)| placer.place_near(point(x, y), width, 16.0, BOUNDS))
                 .collect();
             for (i, a) in placed.iter().enumerate() {
-                prop_assert!(BOUNDS.holds(*a));
+                prop_assert!(BOUNDS.contains_rect(*a));
                 for b in &placed[i + 1..] {
                     prop_assert!(!a.overlaps(*b), "{:?} and {:?}", a, b);
                 }
@@ -96,18 +102,18 @@ mod tests {
     }
 
     #[test]
-    fn the_first_choice_is_up_and_right_and_the_next_when_that_is_taken() {
-        let mut room = Room::default();
-        let first = room
-            .place(at(100., 100.), 50., 16., BOUNDS)
+    fn placement_prefers_upper_right_then_upper_left() {
+        let mut placer = LabelPlacer::default();
+        let first = placer
+            .place_near(point(100., 100.), 50., 16., BOUNDS)
             .expect("the first position is free");
         assert!(first.x > 100.0 && first.bottom() < 100.0);
-        let second = room
-            .place(at(100., 100.), 50., 16., BOUNDS)
+        let second = placer
+            .place_near(point(100., 100.), 50., 16., BOUNDS)
             .expect("the second position is free");
         assert!(second.right() < 100.0);
-        room.clear();
-        room.keep_free(BOUNDS);
-        assert_eq!(room.place(at(100., 100.), 50., 16., BOUNDS), None);
+        placer.clear();
+        placer.reserve(BOUNDS);
+        assert_eq!(placer.place_near(point(100., 100.), 50., 16., BOUNDS), None);
     }
 }

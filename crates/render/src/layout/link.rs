@@ -1,63 +1,68 @@
 //! The geometry of network links, which are straight unless they would pass through other nodes.
 
-use quorate_core::ids::Peer;
+use quorate_core::ids::Endpoint;
 
-use super::Plan;
-use crate::geometry::{Curve, Point, lines_path, to_segment};
+use super::StageLayout;
+use crate::geometry::{Point, QuadBezier, distance_to_segment, lines_path};
 
 /// The number of segments that approximate a curved link.
-const PIECES: u8 = 8;
+const CURVE_SEGMENTS: u8 = 8;
 
-impl Plan {
+impl StageLayout {
     /// Returns the endpoints of the straight link between the edges of two peers.
-    pub fn link(&self, a: Peer, b: Peer) -> Option<(Point, Point)> {
-        let (from, to) = (self.place(a)?, self.place(b)?);
-        let way = to.minus(from);
-        Some((self.rim(a, from, way), self.rim(b, to, way.times(-1.0))))
+    pub fn link_endpoints(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
+        let (from, to) = (self.position(a)?, self.position(b)?);
+        let direction = to.minus(from);
+        Some((
+            self.edge_point(a, from, direction),
+            self.edge_point(b, to, direction.times(-1.0)),
+        ))
     }
 
     /// Returns the curve of a link in the log layout, or of one that would pass through a node in
     /// the chart layout. Returns `None` for straight links.
-    pub fn bent(&self, a: Peer, b: Peer) -> Option<Curve> {
+    pub fn link_curve(&self, a: Endpoint, b: Endpoint) -> Option<QuadBezier> {
         let (a, b) = (a.min(b), a.max(b));
-        if let (Some(_), Peer::Node(_), Peer::Node(_)) = (self.slots, a, b) {
-            return self.way(a, b);
+        if let (Some(_), Endpoint::Node(_), Endpoint::Node(_)) = (self.log_grid, a, b) {
+            return self.message_path(a, b);
         }
-        let (from, to) = (self.place(a)?, self.place(b)?);
+        let (from, to) = (self.position(a)?, self.position(b)?);
         let mut between = self.nodes.iter().filter(|disc| {
-            let is_end = disc.at == from || disc.at == to;
-            !is_end && to_segment(disc.at, from, to) < disc.r
+            let is_end = disc.center == from || disc.center == to;
+            !is_end && distance_to_segment(disc.center, from, to) < disc.r
         });
         self.chart?;
         between.next()?;
-        self.way(a, b)
+        self.message_path(a, b)
     }
 
     /// Returns the midpoint of a link as drawn, and its unit tangent there.
-    pub fn middle_of_link(&self, a: Peer, b: Peer) -> Option<(Point, Point)> {
-        if let Some(curve) = self.bent(a, b) {
-            return Some((curve.at(0.5), curve.heading(0.5)));
+    pub fn link_midpoint(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
+        if let Some(curve) = self.link_curve(a, b) {
+            return Some((curve.point_at(0.5), curve.tangent_at(0.5)));
         }
-        let (from, to) = self.link(a, b)?;
-        Some((from.lerp(to, 0.5), to.minus(from).unit()))
+        let (from, to) = self.link_endpoints(a, b)?;
+        Some((from.lerp(to, 0.5), to.minus(from).normalize()))
     }
 
     /// Approximates a link by line segments, for distance and intersection tests.
-    pub fn pieces(&self, a: Peer, b: Peer) -> Vec<(Point, Point)> {
-        let Some(curve) = self.bent(a, b) else {
-            return self.link(a, b).into_iter().collect();
+    pub fn link_segments(&self, a: Endpoint, b: Endpoint) -> Vec<(Point, Point)> {
+        let Some(curve) = self.link_curve(a, b) else {
+            return self.link_endpoints(a, b).into_iter().collect();
         };
-        let at = |piece: u8| curve.at(f64::from(piece) / f64::from(PIECES));
-        (0..PIECES).map(|i| (at(i), at(i + 1))).collect()
+        let point_at = |index: u8| curve.point_at(f64::from(index) / f64::from(CURVE_SEGMENTS));
+        (0..CURVE_SEGMENTS)
+            .map(|i| (point_at(i), point_at(i + 1)))
+            .collect()
     }
 
     /// Returns SVG path data for the given links.
-    pub fn links_path(&self, links: impl IntoIterator<Item = (Peer, Peer)>) -> String {
-        let drawn = links.into_iter().map(|(a, b)| match self.bent(a, b) {
-            Some(curve) => curve.path(),
-            None => lines_path(self.link(a, b)),
+    pub fn links_path(&self, links: impl IntoIterator<Item = (Endpoint, Endpoint)>) -> String {
+        let paths = links.into_iter().map(|(a, b)| match self.link_curve(a, b) {
+            Some(curve) => curve.svg_path(),
+            None => lines_path(self.link_endpoints(a, b)),
         });
-        drawn.collect()
+        paths.collect()
     }
 }
 
@@ -67,43 +72,50 @@ mod tests {
 
     use super::*;
     use crate::layout::Arrangement;
-    use crate::viewport::Frame;
+    use crate::viewport::Viewport;
 
-    fn node(id: u8) -> Peer {
-        Peer::Node(NodeId(id))
+    fn node(id: u8) -> Endpoint {
+        Endpoint::Node(NodeId(id))
     }
 
     #[test]
-    fn a_link_ends_at_the_rims() {
-        let plan = Plan::new(Frame::of_pixels(812., 520.), Arrangement::Ring, 5, 1);
-        let (a, b) = plan
-            .link(node(0), Peer::Client(ClientId(0)))
+    fn link_ends_at_peer_edges() {
+        let layout = StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, 5, 1);
+        let (a, b) = layout
+            .link_endpoints(node(0), Endpoint::Client(ClientId(0)))
             .expect("both are on the stage");
-        assert!((a.distance(plan.nodes[0].at) - plan.nodes[0].r - 1.0).abs() < 1e-6);
-        assert!(plan.clients[0].distance(b) < 1e-6);
-        assert!(to_segment(plan.nodes[0].at, a, b) > plan.nodes[0].r);
-        assert_eq!(plan.link(node(0), node(9)), None);
+        assert!((a.distance(layout.nodes[0].center) - layout.nodes[0].r - 1.0).abs() < 1e-6);
+        assert!(layout.clients[0].distance(b) < 1e-6);
+        assert!(distance_to_segment(layout.nodes[0].center, a, b) > layout.nodes[0].r);
+        assert_eq!(layout.link_endpoints(node(0), node(9)), None);
     }
 
     #[test]
-    fn in_the_chart_no_link_runs_through_a_seat_between() {
+    fn chart_links_avoid_nodes_in_between() {
         let arrangement = Arrangement::Chart {
             coordinator: Some(NodeId(0)),
         };
         for (width, height) in [(1290., 700.), (812., 520.), (390., 420.), (360., 300.)] {
-            let plan = Plan::new(Frame::of_pixels(width, height), arrangement, 5, 1);
+            let layout = StageLayout::new(Viewport::from_pixels(width, height), arrangement, 5, 1);
             for (a, b) in [(1, 3), (1, 4), (2, 4), (3, 1)] {
-                let pieces = plan.pieces(node(a), node(b));
+                let segments = layout.link_segments(node(a), node(b));
                 for between in (a.min(b) + 1)..a.max(b) {
-                    let disc = plan.nodes[usize::from(between)];
-                    for &(from, to) in &pieces {
-                        let far = to_segment(disc.at, from, to);
-                        assert!(far > disc.r, "{a} to {b} past {between} at {width}: {far}");
+                    let disc = layout.nodes[usize::from(between)];
+                    for &(from, to) in &segments {
+                        let distance = distance_to_segment(disc.center, from, to);
+                        assert!(
+                            distance > disc.r,
+                            "{a} to {b} past {between} at {width}: {distance}"
+                        );
                     }
                 }
-                assert!(pieces.len() > 1 && pieces == plan.pieces(node(b), node(a)));
+                assert!(segments.len() > 1 && segments == layout.link_segments(node(b), node(a)));
             }
-            assert_eq!(plan.pieces(node(1), node(2)).len(), 1, "neighbours");
+            assert_eq!(
+                layout.link_segments(node(1), node(2)).len(),
+                1,
+                "neighbours"
+            );
         }
     }
 }

@@ -10,15 +10,15 @@ pub mod link;
 pub mod logs;
 pub mod ring;
 
-use quorate_core::ids::{NodeId, Peer};
-use quorate_run::view_model::Stage;
-use quorate_sim::scenario::file::Layout;
+use quorate_core::ids::{Endpoint, NodeId};
+use quorate_run::view_model::ClusterView;
+use quorate_sim::scenario::file::LayoutName;
 
-use crate::blocktree::{self, TreePlan};
-use crate::geometry::{Curve, Point, Rect, at};
+use crate::blocktree::{self, BlockTreeLayout};
+use crate::geometry::{Point, QuadBezier, Rect, point};
 use crate::stage::intro;
-use crate::viewport::Frame;
-use logs::SlotRoom;
+use crate::viewport::Viewport;
+use logs::LogGrid;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Arrangement {
@@ -33,15 +33,15 @@ pub enum Arrangement {
         leader: Option<NodeId>,
     },
     /// The introductory scene: a ring of large nodes that show only their stored value.
-    Number,
+    Intro,
 }
 
 impl Arrangement {
-    pub fn of(layout: Layout, coordinator: Option<NodeId>) -> Arrangement {
+    pub fn from_layout(layout: LayoutName, coordinator: Option<NodeId>) -> Arrangement {
         match layout {
-            Layout::Ring => Arrangement::Ring,
-            Layout::Chart => Arrangement::Chart { coordinator },
-            Layout::Logs => Arrangement::Logs {
+            LayoutName::Ring => Arrangement::Ring,
+            LayoutName::Chart => Arrangement::Chart { coordinator },
+            LayoutName::Logs => Arrangement::Logs {
                 leader: coordinator,
             },
         }
@@ -51,7 +51,7 @@ impl Arrangement {
 /// A circle, usually a node.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Disc {
-    pub at: Point,
+    pub center: Point,
     pub r: f64,
 }
 
@@ -66,135 +66,165 @@ pub enum Side {
 
 /// The space available for a node's caption.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct CaptionPlace {
+pub struct CaptionSlot {
     /// The midpoint of the caption's edge that faces the node.
-    pub at: Point,
+    pub anchor: Point,
     pub side: Side,
     /// Longer text is truncated.
-    pub width: f64,
+    pub max_width: f64,
     /// Either 1 or 2.
-    pub lines: u8,
+    pub max_lines: u8,
 }
 
-impl CaptionPlace {
+impl CaptionSlot {
     /// Returns the bounds of a caption of typical length, such as "voted x = 7".
-    pub fn usual(&self) -> Rect {
-        let (w, line) = (self.width.min(USUAL_WORDS), USUAL_LINE);
-        let h = line * f64::from(self.lines);
+    pub fn typical_bounds(&self) -> Rect {
+        let (w, line_height) = (
+            self.max_width.min(TYPICAL_CAPTION_WIDTH),
+            CAPTION_LINE_HEIGHT,
+        );
+        let h = line_height * f64::from(self.max_lines);
         let (x, y) = match self.side {
             Side::Above => (0.0, -h / 2.0),
             Side::Below => (0.0, h / 2.0),
             Side::Left => (-w / 2.0, 0.0),
             Side::Right => (w / 2.0, 0.0),
         };
-        Rect::around(self.at.plus(at(x, y)), w, h)
+        Rect::from_center(self.anchor.plus(point(x, y)), w, h)
     }
 }
 
 /// The parts of a layout that are specific to [`Arrangement::Chart`].
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct ChartParts {
+pub struct ChartLayout {
     /// The coordinator's position, which is drawn empty if there is no coordinator.
-    pub desk: Disc,
+    pub coordinator_seat: Disc,
     /// A placeholder among the voters for the coordinator's own vote.
-    pub ghost: Option<Disc>,
-    pub commit: Rect,
+    pub own_vote_seat: Option<Disc>,
+    pub commit_box: Rect,
 }
 
 /// The positions of everything on the stage.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Plan {
-    pub frame: Frame,
+pub struct StageLayout {
+    pub viewport: Viewport,
     pub arrangement: Arrangement,
     pub nodes: Vec<Disc>,
     /// One entry per node, `None` where there is no space for a caption.
-    pub captions: Vec<Option<CaptionPlace>>,
+    pub captions: Vec<Option<CaptionSlot>>,
     pub clients: Vec<Rect>,
-    pub centre: Point,
-    pub chart: Option<ChartParts>,
-    pub slots: Option<SlotRoom>,
-    pub tree: Option<TreePlan>,
+    pub center: Point,
+    pub chart: Option<ChartLayout>,
+    pub log_grid: Option<LogGrid>,
+    pub block_tree: Option<BlockTreeLayout>,
 }
 
 /// In larger clusters, node state is shown only by color and badge.
-pub const CAPTIONED_MAX: usize = 16;
+pub const MAX_CAPTIONED_NODES: usize = 16;
 
-const USUAL_WORDS: f64 = 68.0;
-const USUAL_LINE: f64 = 15.0;
+const TYPICAL_CAPTION_WIDTH: f64 = 68.0;
+const CAPTION_LINE_HEIGHT: f64 = 15.0;
 
 /// How far a message's path deviates from the straight line, as a fraction of its length.
-const LEAN: f64 = 0.05;
-const LEAN_MIN: f64 = 4.0;
-const LEAN_MAX: f64 = 15.0;
+const BEND_RATIO: f64 = 0.05;
+const MIN_BEND: f64 = 4.0;
+const MAX_BEND: f64 = 15.0;
 
-impl Plan {
+impl StageLayout {
     /// Lays out a cluster. Blockchain protocols ignore `arrangement` and use the block tree layout,
     /// whose transitions are skipped if `settled` is set.
-    pub fn of(frame: Frame, arrangement: Arrangement, stage: &Stage, settled: bool) -> Plan {
+    pub fn for_cluster(
+        viewport: Viewport,
+        arrangement: Arrangement,
+        stage: &ClusterView,
+        settled: bool,
+    ) -> StageLayout {
         let clients = stage.clients.len();
         match &stage.blocktree {
-            Some(tree) => blocktree::plan(frame, tree, clients, settled),
-            None => Plan::new(frame, arrangement, stage.nodes.len(), clients)
-                .with_clients_at(&stage.asked()),
+            Some(block_tree) => {
+                blocktree::block_tree_layout(viewport, block_tree, clients, settled)
+            }
+            None => StageLayout::new(viewport, arrangement, stage.nodes.len(), clients)
+                .with_clients_near(&stage.default_nodes()),
         }
     }
 
-    pub fn new(frame: Frame, arrangement: Arrangement, nodes: usize, clients: usize) -> Plan {
+    pub fn new(
+        viewport: Viewport,
+        arrangement: Arrangement,
+        nodes: usize,
+        clients: usize,
+    ) -> StageLayout {
         match arrangement {
-            Arrangement::Ring => ring::plan(frame, nodes, clients),
-            Arrangement::Number => intro::plan(frame, nodes),
+            Arrangement::Ring => ring::ring_layout(viewport, nodes, clients),
+            Arrangement::Intro => intro::intro_layout(viewport, nodes),
             Arrangement::Chart { coordinator } => {
                 // Ignore a coordinator that is not a cluster member.
                 let coordinator = coordinator.filter(|node| node.index() < nodes);
-                chart::plan(frame, coordinator, nodes, clients)
+                chart::chart_layout(viewport, coordinator, nodes, clients)
             }
-            Arrangement::Logs { leader } => logs::plan(frame, leader, nodes, clients)
-                .unwrap_or_else(|| ring::plan(frame, nodes, clients)),
+            Arrangement::Logs { leader } => logs::log_layout(viewport, leader, nodes, clients)
+                .unwrap_or_else(|| ring::ring_layout(viewport, nodes, clients)),
         }
     }
 
     /// Moves clients whose target node is on the left of the ring to that side, if the stage is
-    /// wide enough. `asked` has each client's target node.
-    fn with_clients_at(mut self, asked: &[NodeId]) -> Plan {
-        let middle = self.centre.x;
-        let asks_left = |node: &NodeId| self.node(*node).is_some_and(|d| d.at.x < middle - d.r);
-        let moved: Vec<bool> = asked.iter().map(asks_left).collect();
+    /// wide enough. `default_nodes` has each client's target node.
+    fn with_clients_near(mut self, targets: &[NodeId]) -> StageLayout {
+        let center_x = self.center.x;
+        let is_on_left = |node: &NodeId| {
+            self.node(*node)
+                .is_some_and(|d| d.center.x < center_x - d.r)
+        };
+        let moves_left: Vec<bool> = targets.iter().map(is_on_left).collect();
         let in_a_column = self.clients.windows(2).all(|pair| pair[0].x == pair[1].x);
-        let is_ring = self.arrangement == Arrangement::Ring && !self.frame.is_portrait();
+        let is_ring = self.arrangement == Arrangement::Ring && !self.viewport.is_portrait();
         let Some(first) = self.clients.first().copied() else {
             return self;
         };
-        if !moved.contains(&true) || !in_a_column || !is_ring || moved.len() != self.clients.len() {
+        if !moves_left.contains(&true)
+            || !in_a_column
+            || !is_ring
+            || moves_left.len() != self.clients.len()
+        {
             return self;
         }
         // Keep both columns equally far from the ring, with space for captions in between.
-        let reach = self.nodes.iter().map(|d| (d.at.x - middle).abs() + d.r);
-        let reach = reach.fold(0.0, f64::max) + ring::BESIDE;
-        let aside = (first.x - middle).min(self.frame.width / 2.0 - ring::MARGIN - first.w);
-        if aside < reach {
+        let ring_extent = self
+            .nodes
+            .iter()
+            .map(|d| (d.center.x - center_x).abs() + d.r);
+        let ring_extent = ring_extent.fold(0.0, f64::max) + ring::MIN_CLIENT_GAP;
+        let offset = (first.x - center_x).min(self.viewport.width / 2.0 - ring::MARGIN - first.w);
+        if offset < ring_extent {
             return self;
         }
-        let shift = self.frame.width / 2.0 - middle;
-        self.centre.x += shift;
-        self.nodes.iter_mut().for_each(|disc| disc.at.x += shift);
+        let shift = self.viewport.width / 2.0 - center_x;
+        self.center.x += shift;
+        self.nodes
+            .iter_mut()
+            .for_each(|disc| disc.center.x += shift);
         let captions = self.captions.iter_mut().flatten();
-        captions.for_each(|place| place.at.x += shift);
-        let mut free = ring::MARGIN;
-        let mut order: Vec<usize> = (0..moved.len()).collect();
+        captions.for_each(|caption| caption.anchor.x += shift);
+        let mut next_free_y = ring::MARGIN;
+        let mut order: Vec<usize> = (0..moves_left.len()).collect();
         order.sort_by(|a, b| {
-            let y = |at: &usize| self.nodes[asked[*at].index()].at.y;
+            let y = |index: &usize| self.nodes[targets[*index].index()].center.y;
             y(a).total_cmp(&y(b))
         });
-        for at in order {
-            let (block, lowest) = (&mut self.clients[at], self.frame.height - ring::MARGIN);
-            if !moved[at] {
-                block.x = self.centre.x + aside;
+        for index in order {
+            let (rect, max_y) = (
+                &mut self.clients[index],
+                self.viewport.height - ring::MARGIN,
+            );
+            if !moves_left[index] {
+                rect.x = self.center.x + offset;
                 continue;
             }
-            block.x = self.centre.x - aside - block.w;
-            let beside = self.nodes[asked[at].index()].at.y - block.h / 2.0;
-            block.y = beside.max(free).min(lowest - block.h);
-            free = block.bottom() + 12.0;
+            rect.x = self.center.x - offset - rect.w;
+            let preferred_y = self.nodes[targets[index].index()].center.y - rect.h / 2.0;
+            rect.y = preferred_y.max(next_free_y).min(max_y - rect.h);
+            next_free_y = rect.bottom() + 12.0;
         }
         self
     }
@@ -204,75 +234,79 @@ impl Plan {
     }
 
     /// Returns the center of a node or client.
-    pub fn place(&self, peer: Peer) -> Option<Point> {
+    pub fn position(&self, peer: Endpoint) -> Option<Point> {
         match peer {
-            Peer::Node(node) => self.node(node).map(|disc| disc.at),
-            Peer::Client(client) => self.clients.get(client.index()).map(|r| r.centre()),
+            Endpoint::Node(node) => self.node(node).map(|disc| disc.center),
+            Endpoint::Client(client) => self.clients.get(client.index()).map(|r| r.center()),
         }
     }
 
     /// Returns the path of a message. It curves to the left of its direction of travel, so that the
     /// two directions of a link never overlap.
-    pub fn way(&self, from: Peer, to: Peer) -> Option<Curve> {
-        let (a, b) = (self.place(from)?, self.place(to)?);
+    pub fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
+        let (a, b) = (self.position(from)?, self.position(to)?);
         if from == to {
-            return Some(self.loop_at(a));
+            return Some(self.self_loop(a));
         }
-        if let (Some(_), Peer::Node(from), Peer::Node(to)) = (self.slots, from, to) {
-            return Some(logs::arc(self.node(from)?, self.node(to)?));
+        if let (Some(_), Endpoint::Node(from), Endpoint::Node(to)) = (self.log_grid, from, to) {
+            return Some(logs::message_arc(self.node(from)?, self.node(to)?));
         }
-        let straight = b.minus(a);
-        let lean = match (from, to) {
-            (Peer::Node(_), Peer::Node(_)) => self.lean(straight),
+        let chord = b.minus(a);
+        let bend = match (from, to) {
+            (Endpoint::Node(_), Endpoint::Node(_)) => self.bend(chord),
             // Client messages bend less, so that they do not appear to head for another node.
-            _ => self.lean(straight) * 0.5,
+            _ => self.bend(chord) * 0.5,
         };
         // The apex of a quadratic curve is halfway to its control point.
-        let c = a
+        let control = a
             .lerp(b, 0.5)
-            .plus(straight.unit().left().times(2.0 * lean));
-        Some(Curve {
-            a: self.rim(from, a, c.minus(a)),
-            c,
-            b: self.rim(to, b, c.minus(b)),
+            .plus(chord.normalize().perp().times(2.0 * bend));
+        Some(QuadBezier {
+            start: self.edge_point(from, a, control.minus(a)),
+            control,
+            end: self.edge_point(to, b, control.minus(b)),
         })
     }
 
-    fn lean(&self, straight: Point) -> f64 {
-        let length = straight.length();
-        let usual = (length * LEAN).clamp(LEAN_MIN, LEAN_MAX);
-        let r = self.radius();
-        let in_a_row = self.chart.is_some() && straight.y.abs() < r && length > 4.0 * r;
+    fn bend(&self, chord: Point) -> f64 {
+        let length = chord.length();
+        let default_bend = (length * BEND_RATIO).clamp(MIN_BEND, MAX_BEND);
+        let r = self.node_radius();
+        let in_a_row = self.chart.is_some() && chord.y.abs() < r && length > 4.0 * r;
         if in_a_row {
             // Arc around the nodes in between.
-            usual.max(r + 10.0).min(length * 0.5)
+            default_bend.max(r + 10.0).min(length * 0.5)
         } else {
-            usual
+            default_bend
         }
     }
 
     /// Returns the loop above a node for a message that it sends to itself.
-    fn loop_at(&self, centre: Point) -> Curve {
-        let r = self.radius();
-        Curve {
-            a: centre.plus(at(-0.6 * r, -0.8 * r)),
-            c: centre.plus(at(0.0, -3.4 * r)),
-            b: centre.plus(at(0.6 * r, -0.8 * r)),
+    fn self_loop(&self, center: Point) -> QuadBezier {
+        let r = self.node_radius();
+        QuadBezier {
+            start: center.plus(point(-0.6 * r, -0.8 * r)),
+            control: center.plus(point(0.0, -3.4 * r)),
+            end: center.plus(point(0.6 * r, -0.8 * r)),
         }
     }
 
-    /// Returns the point on the edge of `peer` in direction `way`, limited to 45% of that vector's
+    /// Returns the point on the edge of `peer` in direction `message_path`, limited to 45% of that vector's
     /// length.
-    pub(crate) fn rim(&self, peer: Peer, centre: Point, way: Point) -> Point {
-        let reach = match peer {
-            Peer::Node(node) => self.nodes[node.index()].r + 1.0,
-            Peer::Client(client) => self.clients[client.index()].reach(way),
+    pub(crate) fn edge_point(&self, peer: Endpoint, center: Point, direction: Point) -> Point {
+        let edge_distance = match peer {
+            Endpoint::Node(node) => self.nodes[node.index()].r + 1.0,
+            Endpoint::Client(client) => self.clients[client.index()].distance_to_edge(direction),
         };
-        centre.plus(way.unit().times(reach.min(way.length() * 0.45)))
+        center.plus(
+            direction
+                .normalize()
+                .times(edge_distance.min(direction.length() * 0.45)),
+        )
     }
 
     /// Returns the smallest node radius.
-    pub fn radius(&self) -> f64 {
+    pub fn node_radius(&self) -> f64 {
         self.nodes
             .iter()
             .map(|disc| disc.r)
@@ -284,11 +318,10 @@ impl Plan {
     pub fn links(&self) -> Vec<(NodeId, NodeId)> {
         let n = self.nodes.len() as u8;
         match self.arrangement {
-            Arrangement::Ring | Arrangement::Number | Arrangement::Chart { coordinator: None } => {
-                (0..n)
-                    .flat_map(|a| (a + 1..n).map(move |b| (NodeId(a), NodeId(b))))
-                    .collect()
-            }
+            Arrangement::Ring | Arrangement::Intro | Arrangement::Chart { coordinator: None } => (0
+                ..n)
+                .flat_map(|a| (a + 1..n).map(move |b| (NodeId(a), NodeId(b))))
+                .collect(),
             Arrangement::Chart {
                 coordinator: Some(c),
             } => (0..n)
@@ -296,9 +329,9 @@ impl Plan {
                 .map(|b| (c.min(NodeId(b)), c.max(NodeId(b))))
                 .collect(),
             Arrangement::Logs { leader } => {
-                let others = |leader: NodeId| (0..n).map(NodeId).filter(move |b| *b != leader);
+                let other_nodes = |leader: NodeId| (0..n).map(NodeId).filter(move |b| *b != leader);
                 let links = leader
-                    .map(|leader| others(leader).map(move |b| (leader.min(b), leader.max(b))));
+                    .map(|leader| other_nodes(leader).map(move |b| (leader.min(b), leader.max(b))));
                 links.into_iter().flatten().collect()
             }
         }
@@ -307,12 +340,12 @@ impl Plan {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::ids::{CLIENTS_MAX, ClientId, NODES_MAX};
+    use quorate_core::ids::{ClientId, MAX_CLIENTS, MAX_NODES};
 
     use super::*;
 
     /// Stage sizes in pixels, from a phone to a projector.
-    const STAGES: [(f64, f64); 8] = [
+    const STAGE_SIZES: [(f64, f64); 8] = [
         (812., 520.),
         (1290., 700.),
         (390., 420.),
@@ -323,49 +356,56 @@ mod tests {
         (600., 1000.),
     ];
 
-    fn check(plan: &Plan, what: &str) {
-        let bounds = plan.frame.bounds();
-        let boxes: Vec<Rect> = plan
+    fn assert_no_overlap(layout: &StageLayout, context: &str) {
+        let bounds = layout.viewport.bounds();
+        let boxes: Vec<Rect> = layout
             .clients
             .iter()
             .copied()
-            .chain(plan.chart.map(|chart| chart.commit))
+            .chain(layout.chart.map(|chart| chart.commit_box))
             .collect();
-        let mut discs = plan.nodes.clone();
-        discs.extend(plan.chart.and_then(|chart| chart.ghost));
+        let mut discs = layout.nodes.clone();
+        discs.extend(layout.chart.and_then(|chart| chart.own_vote_seat));
         for (i, disc) in discs.iter().enumerate() {
-            let square = Rect::around(disc.at, 2.0 * disc.r, 2.0 * disc.r);
+            let square = Rect::from_center(disc.center, 2.0 * disc.r, 2.0 * disc.r);
             assert!(
-                bounds.holds(square),
-                "{what}: node {i} sticks out: {disc:?}"
+                bounds.contains_rect(square),
+                "{context}: node {i} sticks out: {disc:?}"
             );
-            assert!(disc.r >= 6.0, "{what}: node {i} is too small: {}", disc.r);
+            assert!(
+                disc.r >= 6.0,
+                "{context}: node {i} is too small: {}",
+                disc.r
+            );
             for (j, other) in discs.iter().enumerate().skip(i + 1) {
-                let gap = disc.at.distance(other.at) - disc.r - other.r;
-                assert!(gap > 1.0, "{what}: nodes {i} and {j} touch ({gap:.1})");
+                let gap = disc.center.distance(other.center) - disc.r - other.r;
+                assert!(gap > 1.0, "{context}: nodes {i} and {j} touch ({gap:.1})");
             }
-            for (j, block) in boxes.iter().enumerate() {
-                let gap = block.distance(disc.at) - disc.r;
-                assert!(gap > 2.0, "{what}: node {i} touches box {j} ({gap:.1})");
+            for (j, rect) in boxes.iter().enumerate() {
+                let gap = rect.distance(disc.center) - disc.r;
+                assert!(gap > 2.0, "{context}: node {i} touches box {j} ({gap:.1})");
             }
         }
-        for (i, block) in boxes.iter().enumerate() {
+        for (i, rect) in boxes.iter().enumerate() {
             assert!(
-                bounds.holds(*block),
-                "{what}: box {i} sticks out: {block:?}"
+                bounds.contains_rect(*rect),
+                "{context}: box {i} sticks out: {rect:?}"
             );
             for (j, other) in boxes.iter().enumerate().skip(i + 1) {
-                assert!(!block.overlaps(*other), "{what}: boxes {i} and {j} overlap");
+                assert!(
+                    !rect.overlaps(*other),
+                    "{context}: boxes {i} and {j} overlap"
+                );
             }
         }
     }
 
     #[test]
-    fn nothing_overlaps_and_all_is_inside_for_every_size() {
-        for (width, height) in STAGES {
-            let frame = Frame::of_pixels(width, height);
-            for n in 1..=usize::from(NODES_MAX) {
-                for clients in [0, 1, 2, 5, usize::from(CLIENTS_MAX)] {
+    fn layouts_fit_without_overlap_at_every_size() {
+        for (width, height) in STAGE_SIZES {
+            let viewport = Viewport::from_pixels(width, height);
+            for n in 1..=usize::from(MAX_NODES) {
+                for clients in [0, 1, 2, 5, usize::from(MAX_CLIENTS)] {
                     for arrangement in [
                         Arrangement::Ring,
                         Arrangement::Logs { leader: None },
@@ -374,12 +414,12 @@ mod tests {
                             coordinator: Some(NodeId((n / 2) as u8)),
                         },
                     ] {
-                        let plan = Plan::new(frame, arrangement, n, clients);
-                        assert_eq!((plan.nodes.len(), plan.clients.len()), (n, clients));
-                        let what = format!(
+                        let layout = StageLayout::new(viewport, arrangement, n, clients);
+                        assert_eq!((layout.nodes.len(), layout.clients.len()), (n, clients));
+                        let context = format!(
                             "{width}×{height}, {n} nodes, {clients} clients, {arrangement:?}"
                         );
-                        check(&plan, &what);
+                        assert_no_overlap(&layout, &context);
                     }
                 }
             }
@@ -387,19 +427,24 @@ mod tests {
     }
 
     #[test]
-    fn words_below_a_node_lie_on_no_other() {
+    fn captions_below_nodes_cover_no_node() {
         let stages = [(360., 250.), (320., 180.), (390., 420.), (812., 520.)];
         for ((width, height), n) in stages
             .into_iter()
             .flat_map(|s| (2..=6).map(move |n| (s, n)))
         {
-            let plan = Plan::new(Frame::of_pixels(width, height), Arrangement::Ring, n, 1);
-            let captions = plan.captions.iter().flatten();
-            for place in captions.filter(|place| place.side == Side::Below) {
-                let middle = place.at.plus(at(0.0, 6.5));
-                let words = Rect::around(middle, place.width.min(68.0), 13.0);
-                for (i, disc) in plan.nodes.iter().enumerate() {
-                    let gap = words.distance(disc.at) - disc.r;
+            let layout = StageLayout::new(
+                Viewport::from_pixels(width, height),
+                Arrangement::Ring,
+                n,
+                1,
+            );
+            let captions = layout.captions.iter().flatten();
+            for caption in captions.filter(|caption| caption.side == Side::Below) {
+                let center = caption.anchor.plus(point(0.0, 6.5));
+                let text_bounds = Rect::from_center(center, caption.max_width.min(68.0), 13.0);
+                for (i, disc) in layout.nodes.iter().enumerate() {
+                    let gap = text_bounds.distance(disc.center) - disc.r;
                     assert!(
                         gap > -0.5,
                         "{width}×{height}, {n} nodes: on node {i} ({gap:.1})"
@@ -411,63 +456,67 @@ mod tests {
 
     #[test]
     fn node_1_is_on_top_of_the_ring() {
-        for n in 2..=usize::from(NODES_MAX) {
-            let plan = Plan::new(Frame::of_pixels(812., 520.), Arrangement::Ring, n, 1);
-            let top = plan.nodes[0].at;
+        for n in 2..=usize::from(MAX_NODES) {
+            let layout =
+                StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, n, 1);
+            let top = layout.nodes[0].center;
             assert!(
-                plan.nodes.iter().all(|disc| disc.at.y >= top.y - 1e-6),
+                layout
+                    .nodes
+                    .iter()
+                    .all(|disc| disc.center.y >= top.y - 1e-6),
                 "n={n}"
             );
             assert!(
-                (top.x - plan.centre.x).abs() < 1.0,
+                (top.x - layout.center.x).abs() < 1.0,
                 "n={n}: node 1 is horizontally centered"
             );
         }
     }
 
     #[test]
-    fn a_hundred_and_one_nodes_are_still_readable_on_a_laptop() {
-        let plan = Plan::new(Frame::of_pixels(812., 520.), Arrangement::Ring, 101, 1);
-        assert!(plan.radius() >= 11.0, "{}", plan.radius());
+    fn ring_of_101_nodes_is_legible_on_a_laptop() {
+        let layout = StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, 101, 1);
+        assert!(layout.node_radius() >= 11.0, "{}", layout.node_radius());
     }
 
     #[test]
-    fn the_two_directions_of_a_link_keep_apart() {
+    fn opposite_message_paths_do_not_overlap() {
         for arrangement in [
             Arrangement::Ring,
             Arrangement::Chart {
                 coordinator: Some(NodeId(0)),
             },
         ] {
-            let plan = Plan::new(Frame::of_pixels(812., 520.), arrangement, 5, 1);
-            let peers: Vec<Peer> = (0..5)
-                .map(|i| Peer::Node(NodeId(i)))
-                .chain([Peer::Client(ClientId(0))])
+            let layout = StageLayout::new(Viewport::from_pixels(812., 520.), arrangement, 5, 1);
+            let peers: Vec<Endpoint> = (0..5)
+                .map(|i| Endpoint::Node(NodeId(i)))
+                .chain([Endpoint::Client(ClientId(0))])
                 .collect();
             for &a in &peers {
                 for &b in peers.iter().filter(|&&b| b != a) {
-                    let there = plan.way(a, b).expect("both are on the stage");
-                    let back = plan.way(b, a).expect("both are on the stage");
-                    let apart = there.at(0.5).distance(back.at(0.5));
-                    assert!(apart >= 6.0, "{a:?} and {b:?}: {apart}");
+                    let forward = layout.message_path(a, b).expect("both are on the stage");
+                    let reverse = layout.message_path(b, a).expect("both are on the stage");
+                    let separation = forward.point_at(0.5).distance(reverse.point_at(0.5));
+                    assert!(separation >= 6.0, "{a:?} and {b:?}: {separation}");
                 }
             }
         }
     }
 
     #[test]
-    fn messages_along_a_row_of_the_chart_clear_the_seats_between() {
-        let plan = Plan::new(
-            Frame::of_pixels(1290., 700.),
+    fn chart_messages_avoid_nodes_in_between() {
+        let layout = StageLayout::new(
+            Viewport::from_pixels(1290., 700.),
             Arrangement::Chart { coordinator: None },
             5,
             1,
         );
-        let way = plan
-            .way(Peer::Node(NodeId(0)), Peer::Node(NodeId(4)))
+        let path = layout
+            .message_path(Endpoint::Node(NodeId(0)), Endpoint::Node(NodeId(4)))
             .expect("both nodes exist");
-        for between in &plan.nodes[1..4] {
-            assert!(way.distance(between.at) > between.r, "{between:?}");
+        for between in &layout.nodes[1..4] {
+            assert!(path.distance(between.center) > between.r, "{between:?}");
         }
     }
 }

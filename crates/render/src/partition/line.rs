@@ -7,163 +7,191 @@ use std::f64::consts::PI;
 
 use quorate_core::ids::NodeSet;
 
-use super::hull::Outline;
-use crate::geometry::{Point, at};
-use crate::layout::{Disc, Plan};
+use super::hull::RegionOutline;
+use crate::geometry::{Point, point};
+use crate::layout::{Disc, StageLayout};
 
 /// How far the line extends beyond the outermost nodes.
-const BEYOND: f64 = 26.0;
+const OVERHANG: f64 = 26.0;
 /// The amplitude of the zigzag.
-const LEAN: f64 = 7.0;
+const AMPLITUDE: f64 = 7.0;
 /// The approximate length of one zigzag segment.
-const TOOTH: f64 = 44.0;
+const TOOTH_LENGTH: f64 = 44.0;
 /// No line is drawn if it would pass closer than this to a node.
-const ROOM_MIN: f64 = 4.0;
+const MIN_CLEARANCE: f64 = 4.0;
 /// The preferred distance from nodes.
-const CLEAR: f64 = 12.0;
+const PREFERRED_CLEARANCE: f64 = 12.0;
 /// The maximum distance of a curved line from the side that it surrounds.
-const OFF_MAX: f64 = 34.0;
+const MAX_CURVE_OFFSET: f64 = 34.0;
 /// The number of directions tried in the search for the widest gap.
-const ANGLES: usize = 72;
-const STEPS: u32 = 24;
+const SEARCH_ANGLES: usize = 72;
+const CURVE_SEGMENTS: u32 = 24;
 
 /// Returns the line as a closed polygon, or `None` if the two sides are interleaved.
-pub fn tear(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Vec<Point>> {
-    let gap = widest_gap(plan, one, other)?;
-    let straight = straight(plan, one.union(other), gap);
+pub fn partition_line(
+    layout: &StageLayout,
+    side_a: NodeSet,
+    side_b: NodeSet,
+) -> Option<Vec<Point>> {
+    let gap = widest_gap(layout, side_a, side_b)?;
+    let straight = straight_path(layout, side_a.union(side_b), gap);
     // The clearance must accommodate the zigzag and the line's thickness.
-    let room = |way: &[Point]| {
-        let points = way.windows(2).flat_map(|piece| {
-            let place = |part: u8| piece[0].lerp(piece[1], f64::from(part) / 8.0);
-            (0..=8).map(place)
+    let clearance = |path: &[Point]| {
+        let points = path.windows(2).flat_map(|segment| {
+            let position = |fraction: u8| segment[0].lerp(segment[1], f64::from(fraction) / 8.0);
+            (0..=8).map(position)
         });
-        let off = |p: Point| {
-            plan.nodes
+        let node_distances = |p: Point| {
+            layout
+                .nodes
                 .iter()
-                .map(move |disc| disc.at.distance(p) - disc.r)
+                .map(move |disc| disc.center.distance(p) - disc.r)
         };
-        points.flat_map(off).fold(f64::INFINITY, f64::min)
+        points
+            .flat_map(node_distances)
+            .fold(f64::INFINITY, f64::min)
     };
-    let (mut way, mut size) = (straight, 1.0);
-    if room(&way) < CLEAR + 2.0 * LEAN {
-        let round = round(plan, one, other, gap.along);
-        if room(&round) > room(&way) {
+    let (mut path, mut scale) = (straight, 1.0);
+    if clearance(&path) < PREFERRED_CLEARANCE + 2.0 * AMPLITUDE {
+        let curved = curved_path(layout, side_a, side_b, gap.direction);
+        if clearance(&curved) > clearance(&path) {
             // A curve needs a finer zigzag to remain recognizable.
-            (way, size) = (round, 0.55);
+            (path, scale) = (curved, 0.55);
         }
     }
-    if room(&way) < ROOM_MIN {
+    if clearance(&path) < MIN_CLEARANCE {
         return None;
     }
-    let spare = (room(&way) - CLEAR).max(1.5);
-    let (lean, thick) = (
-        (LEAN * size).min(spare * 0.5),
-        (spare * 0.4).clamp(1.0, 8.0 * size),
+    let spare = (clearance(&path) - PREFERRED_CLEARANCE).max(1.5);
+    let (amplitude, half_thickness) = (
+        (AMPLITUDE * scale).min(spare * 0.5),
+        (spare * 0.4).clamp(1.0, 8.0 * scale),
     );
-    let long: f64 = way
+    let length: f64 = path
         .windows(2)
-        .map(|piece| piece[0].distance(piece[1]))
+        .map(|segment| segment[0].distance(segment[1]))
         .sum();
-    let teeth = (long / (TOOTH * size)).round().max(3.0) as usize;
-    let corner = |at: usize, side: f64| {
-        let (place, along) = along(&way, long * at as f64 / teeth as f64);
+    let teeth = (length / (TOOTH_LENGTH * scale)).round().max(3.0) as usize;
+    let corner = |tooth: usize, side: f64| {
+        let (position, tangent) = point_along(&path, length * tooth as f64 / teeth as f64);
         // Taper both ends, and vary the amplitude so that the line looks torn.
-        let body = if at == 0 || at == teeth {
+        let edge_offset = if tooth == 0 || tooth == teeth {
             0.0
         } else {
-            side * thick
+            side * half_thickness
         };
-        let aside = if at.is_multiple_of(2) { lean } else { -lean };
-        let uneven = if at.is_multiple_of(3) { 0.5 } else { 1.0 };
-        place.plus(along.left().times(aside * uneven + body))
+        let lateral = if tooth.is_multiple_of(2) {
+            amplitude
+        } else {
+            -amplitude
+        };
+        let variation = if tooth.is_multiple_of(3) { 0.5 } else { 1.0 };
+        position.plus(tangent.perp().times(lateral * variation + edge_offset))
     };
-    let there = (0..=teeth).map(|at| corner(at, 1.0));
-    let back = (1..teeth).rev().map(|at| corner(at, -1.0));
-    let inside = plan.frame.bounds().grown(-4.0);
-    let within = |p: Point| {
-        at(
-            p.x.clamp(inside.x, inside.right()),
-            p.y.clamp(inside.y, inside.bottom()),
+    let left_edge = (0..=teeth).map(|tooth| corner(tooth, 1.0));
+    let right_edge = (1..teeth).rev().map(|tooth| corner(tooth, -1.0));
+    let bounds = layout.viewport.bounds().inflate(-4.0);
+    let clamp_to_bounds = |p: Point| {
+        point(
+            p.x.clamp(bounds.x, bounds.right()),
+            p.y.clamp(bounds.y, bounds.bottom()),
         )
     };
-    Some(there.chain(back).map(within).collect())
+    Some(left_edge.chain(right_edge).map(clamp_to_bounds).collect())
 }
 
 /// Returns the point at distance `far` along a polyline, and the unit tangent there.
-fn along(way: &[Point], mut far: f64) -> (Point, Point) {
-    for piece in way.windows(2) {
-        let (from, heading) = (piece[0], piece[1].minus(piece[0]));
-        if far <= heading.length() {
-            return (from.plus(heading.unit().times(far)), heading.unit());
+fn point_along(path: &[Point], mut distance: f64) -> (Point, Point) {
+    for segment in path.windows(2) {
+        let (from, delta) = (segment[0], segment[1].minus(segment[0]));
+        if distance <= delta.length() {
+            return (
+                from.plus(delta.normalize().times(distance)),
+                delta.normalize(),
+            );
         }
-        far -= heading.length();
+        distance -= delta.length();
     }
-    let [.., before, last] = way else {
-        return (Point::default(), at(0.0, 1.0));
+    let [.., previous, last] = path else {
+        return (Point::default(), point(0.0, 1.0));
     };
-    (*last, last.minus(*before).unit())
+    (*last, last.minus(*previous).normalize())
 }
 
-fn straight(plan: &Plan, all: NodeSet, gap: Gap) -> Vec<Point> {
-    let discs = all.iter().filter_map(|node| plan.node(node));
-    let ends = discs.map(|disc| disc.at.dot(gap.along));
-    let (from, to) = ends.fold((f64::INFINITY, f64::NEG_INFINITY), |(least, most), at| {
-        (least.min(at), most.max(at))
-    });
-    let place = |far: f64| {
-        let aside = gap.along.left().times(gap.offset);
-        gap.along.times(far).plus(aside)
+fn straight_path(layout: &StageLayout, nodes: NodeSet, gap: Gap) -> Vec<Point> {
+    let discs = nodes.iter().filter_map(|node| layout.node(node));
+    let projections = discs.map(|disc| disc.center.dot(gap.direction));
+    let (from, to) = projections.fold(
+        (f64::INFINITY, f64::NEG_INFINITY),
+        |(min, max), projection| (min.min(projection), max.max(projection)),
+    );
+    let position = |distance: f64| {
+        let lateral = gap.direction.perp().times(gap.offset);
+        gap.direction.times(distance).plus(lateral)
     };
-    vec![place(from - BEYOND), place(to + BEYOND)]
+    vec![position(from - OVERHANG), position(to + OVERHANG)]
 }
 
 /// Returns a curve around the smaller side that extends at most halfway to the other side.
-fn round(plan: &Plan, one: NodeSet, other: NodeSet, along: Point) -> Vec<Point> {
+fn curved_path(
+    layout: &StageLayout,
+    side_a: NodeSet,
+    side_b: NodeSet,
+    gap_direction: Point,
+) -> Vec<Point> {
     let discs = |nodes: NodeSet| -> Vec<Disc> {
-        let discs = nodes.iter().filter_map(|node| plan.node(node));
+        let discs = nodes.iter().filter_map(|node| layout.node(node));
         discs.collect()
     };
-    let (small, large) = match one.len() <= other.len() {
-        true => (discs(one), discs(other)),
-        false => (discs(other), discs(one)),
+    let (small, large) = match side_a.len() <= side_b.len() {
+        true => (discs(side_a), discs(side_b)),
+        false => (discs(side_b), discs(side_a)),
     };
-    let middle_of = |discs: &[Disc]| {
+    let centroid = |discs: &[Disc]| {
         let sum = discs
             .iter()
-            .fold(at(0.0, 0.0), |sum, disc| sum.plus(disc.at));
+            .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
         sum.times(1.0 / (discs.len() as f64).max(1.0))
     };
-    let hull = Outline::around(small.iter().map(|disc| disc.at).collect(), plan.radius());
-    let gaps = large.iter().map(|disc| hull.distance(disc.at) - disc.r);
-    let off = gaps.fold(f64::INFINITY, f64::min).min(OFF_MAX * 2.0) / 2.0;
-    let middle = middle_of(&small);
-    let others = middle_of(&large).minus(middle);
-    let across = along.left().times(others.dot(along.left()).signum());
+    let hull = RegionOutline::padded_hull(
+        small.iter().map(|disc| disc.center).collect(),
+        layout.node_radius(),
+    );
+    let gaps = large.iter().map(|disc| hull.distance(disc.center) - disc.r);
+    let offset = gaps
+        .fold(f64::INFINITY, f64::min)
+        .min(MAX_CURVE_OFFSET * 2.0)
+        / 2.0;
+    let center = centroid(&small);
+    let to_other_side = centroid(&large).minus(center);
+    let normal = gap_direction
+        .perp()
+        .times(to_other_side.dot(gap_direction.perp()).signum());
     // Sweep a ray from the smaller side's center across the direction of the other side, and bisect
     // along it for the point at the desired distance.
     let corner = |step: u32| {
-        let angle = PI * 1.1 * (f64::from(step) / f64::from(STEPS) - 0.5);
-        let way = across
+        let angle = PI * 1.1 * (f64::from(step) / f64::from(CURVE_SEGMENTS) - 0.5);
+        let direction = normal
             .times(libm::cos(angle))
-            .plus(along.times(libm::sin(angle)));
-        let (mut near, mut far) = (0.0, plan.frame.width + plan.frame.height);
+            .plus(gap_direction.times(libm::sin(angle)));
+        let (mut low, mut high) = (0.0, layout.viewport.width + layout.viewport.height);
         for _ in 0..20 {
-            let half = (near + far) / 2.0;
-            if hull.distance(middle.plus(way.times(half))) < off {
-                near = half;
+            let mid = (low + high) / 2.0;
+            if hull.distance(center.plus(direction.times(mid))) < offset {
+                low = mid;
             } else {
-                far = half;
+                high = mid;
             }
         }
-        middle.plus(way.times(near))
+        center.plus(direction.times(low))
     };
-    (0..=STEPS).map(corner).collect()
+    (0..=CURVE_SEGMENTS).map(corner).collect()
 }
 
 /// A straight gap between two sets of nodes.
 #[derive(Clone, Copy)]
 struct Gap {
-    along: Point,
+    direction: Point,
     /// Signed distance of the gap's center line from the origin, perpendicular to `along`.
     offset: f64,
     width: f64,
@@ -171,21 +199,28 @@ struct Gap {
 
 /// Finds the separating line with the largest margin. It may graze nodes but not pass through their
 /// centers.
-fn widest_gap(plan: &Plan, one: NodeSet, other: NodeSet) -> Option<Gap> {
-    let reach = |nodes: NodeSet, across: Point| {
-        let discs = nodes.iter().filter_map(|node| plan.node(node));
-        discs.fold((f64::INFINITY, f64::NEG_INFINITY), |(least, most), disc| {
-            let at = disc.at.dot(across);
-            (least.min(at - disc.r), most.max(at + disc.r))
+fn widest_gap(layout: &StageLayout, side_a: NodeSet, side_b: NodeSet) -> Option<Gap> {
+    let projected_range = |nodes: NodeSet, normal: Point| {
+        let discs = nodes.iter().filter_map(|node| layout.node(node));
+        discs.fold((f64::INFINITY, f64::NEG_INFINITY), |(min, max), disc| {
+            let projection = disc.center.dot(normal);
+            (min.min(projection - disc.r), max.max(projection + disc.r))
         })
     };
-    let gaps = (0..ANGLES).filter_map(|step| {
-        let along = Point::polar(at(0.0, 0.0), PI * 2.0 * step as f64 / ANGLES as f64, 1.0);
-        let (first, second) = (reach(one, along.left()), reach(other, along.left()));
+    let gaps = (0..SEARCH_ANGLES).filter_map(|step| {
+        let direction = Point::polar(
+            point(0.0, 0.0),
+            PI * 2.0 * step as f64 / SEARCH_ANGLES as f64,
+            1.0,
+        );
+        let (first, second) = (
+            projected_range(side_a, direction.perp()),
+            projected_range(side_b, direction.perp()),
+        );
         let width = second.0 - first.1;
         let offset = (first.1 + second.0) / 2.0;
-        (width > -plan.radius()).then_some(Gap {
-            along,
+        (width > -layout.node_radius()).then_some(Gap {
+            direction,
             offset,
             width,
         })
@@ -198,12 +233,12 @@ mod tests {
     use quorate_core::ids::NodeId;
 
     use super::*;
-    use crate::geometry::within;
+    use crate::geometry::polygon_contains;
     use crate::layout::Arrangement;
-    use crate::viewport::Frame;
+    use crate::viewport::Viewport;
 
-    fn ring(n: usize) -> Plan {
-        Plan::new(Frame::of_pixels(1000., 540.), Arrangement::Ring, n, 2)
+    fn ring(n: usize) -> StageLayout {
+        StageLayout::new(Viewport::from_pixels(1000., 540.), Arrangement::Ring, n, 2)
     }
 
     fn nodes(ids: &[u8]) -> NodeSet {
@@ -211,8 +246,8 @@ mod tests {
     }
 
     #[test]
-    fn it_goes_between_the_sides_and_touches_nobody() {
-        for (n, one) in [
+    fn line_separates_sides_without_touching_nodes() {
+        for (n, side_a) in [
             (5, &[3, 4][..]),
             (5, &[0]),
             (4, &[2, 3]),
@@ -220,22 +255,22 @@ mod tests {
             (3, &[1]),
             (9, &[0, 1, 8]),
         ] {
-            let plan = ring(n);
-            let one = nodes(one);
-            let other = NodeSet::all(n as u8)
+            let layout = ring(n);
+            let side_a = nodes(side_a);
+            let side_b = NodeSet::all(n as u8)
                 .iter()
-                .filter(|node| !one.contains(*node))
+                .filter(|node| !side_a.contains(*node))
                 .collect();
-            let tear = tear(&plan, one, other);
-            let tear = tear.unwrap_or_else(|| panic!("{n} nodes: contiguous sides are separable"));
-            for (id, disc) in plan.nodes.iter().enumerate() {
+            let line = partition_line(&layout, side_a, side_b);
+            let line = line.unwrap_or_else(|| panic!("{n} nodes: contiguous sides are separable"));
+            for (id, disc) in layout.nodes.iter().enumerate() {
                 assert!(
-                    !within(&tear, disc.at),
+                    !polygon_contains(&line, disc.center),
                     "{n} nodes: the line crosses node {id}"
                 );
-                let near = tear
+                let near = line
                     .iter()
-                    .map(|corner| corner.distance(disc.at))
+                    .map(|corner| corner.distance(disc.center))
                     .fold(f64::INFINITY, f64::min);
                 assert!(near > disc.r, "{n} nodes: the line touches node {id}");
             }
@@ -243,7 +278,10 @@ mod tests {
     }
 
     #[test]
-    fn nodes_that_stand_among_the_others_are_parted_by_no_line() {
-        assert_eq!(tear(&ring(6), nodes(&[0, 2, 4]), nodes(&[1, 3, 5])), None);
+    fn interleaved_sides_have_no_line() {
+        assert_eq!(
+            partition_line(&ring(6), nodes(&[0, 2, 4]), nodes(&[1, 3, 5])),
+            None
+        );
     }
 }

@@ -5,29 +5,29 @@ use std::f64::consts::TAU;
 
 use quorate_protocols::view_model::Tally;
 
-use super::{Vote, votes};
+use super::{VoteState, ordered_votes};
 use crate::geometry::Point;
-use crate::geometry::outline::Arc;
+use crate::geometry::outline::CircularArc;
 use crate::layout::Disc;
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct Arcs {
-    pub arcs: Vec<(Vote, Arc)>,
+pub struct VoteArcs {
+    pub arcs: Vec<(VoteState, CircularArc)>,
     pub notch: (Point, Point),
     pub width: f64,
 }
 
 /// With more votes than this, adjacent equal votes are merged into one arc.
-const SINGLE_MAX: usize = 24;
-const TOP: f64 = -TAU / 4.0;
+const MAX_SEPARATE_ARCS: usize = 24;
+const TOP_ANGLE: f64 = -TAU / 4.0;
 
-impl Arcs {
-    pub fn around(disc: Disc, tally: &Tally) -> Arcs {
-        let votes = votes(tally);
+impl VoteArcs {
+    pub fn around(disc: Disc, tally: &Tally) -> VoteArcs {
+        let votes = ordered_votes(tally);
         let count = votes.len().max(1) as f64;
         let width = (disc.r * 0.15).clamp(2.5, 5.0);
         let radius = disc.r + 2.5 + width;
-        let angle = |seat: usize| TOP + TAU * seat as f64 / count;
+        let angle = |seat: usize| TOP_ANGLE + TAU * seat as f64 / count;
         // Round caps extend each arc by half the stroke width at both ends.
         let gap = if votes.len() > 1 {
             ((width + 2.0) / radius).min(TAU / count * 0.45)
@@ -38,10 +38,10 @@ impl Arcs {
         let mut first = 0;
         for seat in 0..votes.len() {
             let vote = votes[seat].1;
-            let last = votes.get(seat + 1).is_none_or(|next| next.1 != vote);
-            if votes.len() <= SINGLE_MAX || last {
-                let arc = Arc {
-                    centre: disc.at,
+            let ends_run = votes.get(seat + 1).is_none_or(|next| next.1 != vote);
+            if votes.len() <= MAX_SEPARATE_ARCS || ends_run {
+                let arc = CircularArc {
+                    center: disc.center,
                     r: radius,
                     from: angle(first) + gap / 2.0,
                     to: angle(seat + 1) - gap / 2.0,
@@ -50,12 +50,12 @@ impl Arcs {
                 first = seat + 1;
             }
         }
-        let notch = angle(usize::from(tally.need));
-        Arcs {
+        let notch = angle(usize::from(tally.quorum_size));
+        VoteArcs {
             arcs,
             notch: (
-                Point::polar(disc.at, notch, radius - width),
-                Point::polar(disc.at, notch, radius + width * 1.4),
+                Point::polar(disc.center, notch, radius - width),
+                Point::polar(disc.center, notch, radius + width * 1.4),
             ),
             width,
         }
@@ -67,11 +67,11 @@ mod tests {
     use quorate_core::ids::{NodeId, NodeSet};
 
     use super::*;
-    use crate::geometry::at;
+    use crate::geometry::point;
 
-    fn arcs(n: u8, yes: u8) -> Arcs {
+    fn arcs(n: u8, yes: u8) -> VoteArcs {
         let disc = Disc {
-            at: at(100.0, 100.0),
+            center: point(100.0, 100.0),
             r: 30.0,
         };
         let tally = Tally {
@@ -80,22 +80,22 @@ mod tests {
             yes: (0..yes).map(NodeId).collect(),
             no: NodeSet::EMPTY,
             possible: NodeSet::all(n),
-            need: n / 2 + 1,
-            heavy: None,
-            blocks: false,
+            quorum_size: n / 2 + 1,
+            weighted_voter: None,
+            counts_blocks: false,
         };
-        Arcs::around(disc, &tally)
+        VoteArcs::around(disc, &tally)
     }
 
     #[test]
-    fn small_clusters_have_an_arc_each_and_large_ones_an_arc_a_kind() {
+    fn arcs_are_merged_only_in_large_clusters() {
         assert_eq!(arcs(5, 2).arcs.len(), 5);
         assert_eq!(arcs(101, 40).arcs.len(), 2);
         assert_eq!(arcs(1, 1).arcs.len(), 1);
     }
 
     #[test]
-    fn the_notch_of_two_of_two_is_on_top() {
+    fn notch_is_on_top_when_all_votes_are_required() {
         let notch = arcs(2, 0).notch;
         assert!((notch.0.x - 100.0).abs() < 1e-6 && notch.1.y < notch.0.y);
     }

@@ -12,15 +12,15 @@ use std::f64::consts::PI;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::view_model::Tally;
 
-use crate::geometry::{Point, Rect, at};
+use crate::geometry::{Point, Rect, point};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Vote {
+pub enum VoteState {
     Yes,
     /// The node has not answered yet, but still can.
-    Possible,
+    Pending,
     /// The node has not answered and is unable to.
-    Gone,
+    Unavailable,
     No,
 }
 
@@ -33,136 +33,154 @@ pub enum SeatShape {
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Seat {
+pub struct GaugeSeat {
     pub node: NodeId,
     /// The index among this node's seats. A weighted node has several.
-    pub part: u8,
-    pub vote: Vote,
-    pub at: Point,
+    pub index: u8,
+    pub vote: VoteState,
+    pub center: Point,
     pub shape: SeatShape,
 }
 
 /// The computed geometry of a quorum gauge.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Seating {
-    pub size: Rect,
-    pub centre: Point,
-    pub inner: f64,
-    pub outer: f64,
-    pub seats: Vec<Seat>,
+pub struct QuorumGauge {
+    pub bounds: Rect,
+    pub center: Point,
+    pub inner_radius: f64,
+    pub outer_radius: f64,
+    pub seats: Vec<GaugeSeat>,
     /// The threshold polyline, from the inside out. With several rows, it steps sideways between
     /// them.
-    pub threshold: Vec<Point>,
-    pub have: u8,
-    pub need: u8,
+    pub threshold_line: Vec<Point>,
+    pub yes_votes: u8,
+    pub required: u8,
     /// Whether the pending votes can still complete the quorum.
-    pub can: bool,
+    pub is_achievable: bool,
     /// Whether the gauge counts block confirmations, which have no upper limit.
-    pub endless: bool,
+    pub is_unbounded: bool,
 }
 
 /// Larger gauges use several rows of round seats.
-const WEDGES_MAX: usize = 15;
+const MAX_WEDGES: usize = 15;
 /// All gauges have the same size, so that the page can reserve space for one.
 const WIDTH: f64 = 150.0;
 const HEIGHT: f64 = 86.0;
-const OUTER: f64 = 64.0;
-const INNER: f64 = 38.0;
+const OUTER_RADIUS: f64 = 64.0;
+const INNER_RADIUS: f64 = 38.0;
 /// The inner radius when there are several rows, which need more depth.
-const INNER_OF_ROWS: f64 = 29.0;
+const MULTI_ROW_INNER_RADIUS: f64 = 29.0;
 
 /// Returns the votes in seat order: yes, pending, unavailable, no. A weighted node appears once per
 /// vote.
-pub fn votes(tally: &Tally) -> Vec<(NodeId, Vote)> {
+pub fn ordered_votes(tally: &Tally) -> Vec<(NodeId, VoteState)> {
     let yes = tally.yes.intersection(tally.members);
     let no = tally.no.intersection(tally.members).difference(yes);
-    let open = tally.members.difference(yes).difference(no);
-    let possible = open.intersection(tally.possible);
-    let heavy = tally.heavy;
-    let with = |set: NodeSet, vote| {
+    let unanswered = tally.members.difference(yes).difference(no);
+    let pending = unanswered.intersection(tally.possible);
+    let weighted = tally.weighted_voter;
+    let seats_for = |set: NodeSet, vote| {
         set.iter().flat_map(move |node| {
-            let seats = heavy.filter(|(who, _)| *who == node);
+            let seats = weighted.filter(|(weighted_node, _)| *weighted_node == node);
             let seats = seats.map_or(1, |(_, seats)| seats.max(1));
             std::iter::repeat_n((node, vote), seats.into())
         })
     };
-    with(yes, Vote::Yes)
-        .chain(with(possible, Vote::Possible))
-        .chain(with(open.difference(possible), Vote::Gone))
-        .chain(with(no, Vote::No))
+    seats_for(yes, VoteState::Yes)
+        .chain(seats_for(pending, VoteState::Pending))
+        .chain(seats_for(
+            unanswered.difference(pending),
+            VoteState::Unavailable,
+        ))
+        .chain(seats_for(no, VoteState::No))
         .collect()
 }
 
-impl Seating {
-    pub fn new(tally: &Tally) -> Seating {
-        let votes = votes(tally);
+impl QuorumGauge {
+    pub fn new(tally: &Tally) -> QuorumGauge {
+        let votes = ordered_votes(tally);
         let count = votes.len();
-        let centre = at(WIDTH / 2.0, HEIGHT - 10.0);
-        let rows = count > WEDGES_MAX && !tally.blocks;
-        let inner = if rows { INNER_OF_ROWS } else { INNER };
-        let angles = if tally.blocks {
+        let center = point(WIDTH / 2.0, HEIGHT - 10.0);
+        let is_multi_row = count > MAX_WEDGES && !tally.counts_blocks;
+        let inner_radius = if is_multi_row {
+            MULTI_ROW_INNER_RADIUS
+        } else {
+            INNER_RADIUS
+        };
+        let positions = if tally.counts_blocks {
             narrowing_seats(count)
-        } else if rows {
+        } else if is_multi_row {
             row_seats(count)
         } else {
             wedge_seats(count)
         };
-        let need = usize::from(tally.need).min(count);
-        let first = |node: NodeId| votes.iter().position(|(other, _)| *other == node);
+        let required = usize::from(tally.quorum_size).min(count);
+        let first_seat = |node: NodeId| votes.iter().position(|(other, _)| *other == node);
         let seats = votes
             .iter()
-            .zip(&angles)
+            .zip(&positions)
             .enumerate()
-            .map(|(at, (&(node, vote), place))| Seat {
+            .map(|(index, (&(node, vote), position))| GaugeSeat {
                 node,
-                part: first(node).map_or(0, |first| (at - first) as u8),
+                index: first_seat(node).map_or(0, |first_seat| (index - first_seat) as u8),
                 vote,
-                at: Point::polar(centre, place.angle, place.distance),
-                shape: place.shape,
+                center: Point::polar(center, position.angle, position.distance),
+                shape: position.shape,
             })
             .collect::<Vec<_>>();
-        let have = seats.iter().filter(|seat| seat.vote == Vote::Yes).count() as u8;
-        Seating {
-            size: Rect {
+        let yes_votes = seats
+            .iter()
+            .filter(|seat| seat.vote == VoteState::Yes)
+            .count() as u8;
+        QuorumGauge {
+            bounds: Rect {
                 x: 0.0,
                 y: 0.0,
                 w: WIDTH,
                 h: HEIGHT,
             },
-            centre,
-            inner,
-            outer: OUTER,
-            threshold: threshold(centre, inner, &angles, need),
+            center,
+            inner_radius,
+            outer_radius: OUTER_RADIUS,
+            threshold_line: threshold_line(center, inner_radius, &positions, required),
             seats,
-            have,
-            need: tally.need,
-            can: tally.can(),
-            endless: tally.blocks,
+            yes_votes,
+            required: tally.quorum_size,
+            is_achievable: tally.is_reachable(),
+            is_unbounded: tally.counts_blocks,
         }
     }
 
-    pub fn moved(mut self, by: Point) -> Seating {
-        self.centre = self.centre.plus(by);
+    pub fn translate(mut self, offset: Point) -> QuorumGauge {
+        self.center = self.center.plus(offset);
         for seat in &mut self.seats {
-            seat.at = seat.at.plus(by);
+            seat.center = seat.center.plus(offset);
         }
-        for point in &mut self.threshold {
-            *point = point.plus(by);
+        for vertex in &mut self.threshold_line {
+            *vertex = vertex.plus(offset);
         }
         self
     }
 }
 
 /// Returns the polyline that separates the first `need` seats from the rest.
-fn threshold(centre: Point, inner: f64, places: &[Place], need: usize) -> Vec<Point> {
-    let mut rows: Vec<f64> = places.iter().map(|place| place.distance).collect();
+fn threshold_line(
+    center: Point,
+    inner_radius: f64,
+    positions: &[SeatPosition],
+    required: usize,
+) -> Vec<Point> {
+    let mut rows: Vec<f64> = positions.iter().map(|position| position.distance).collect();
     rows.sort_by(f64::total_cmp);
     rows.dedup();
     let last_row = rows.len().saturating_sub(1);
     let mut line = Vec::new();
     for (i, &row) in rows.iter().enumerate() {
-        let in_row = |places: &[Place], first: bool| {
-            let mut angles = places.iter().filter(|p| p.distance == row).map(|p| p.angle);
+        let in_row = |positions: &[SeatPosition], first: bool| {
+            let mut angles = positions
+                .iter()
+                .filter(|p| p.distance == row)
+                .map(|p| p.angle);
             if first {
                 angles.next()
             } else {
@@ -172,57 +190,57 @@ fn threshold(centre: Point, inner: f64, places: &[Place], need: usize) -> Vec<Po
         // Midway between the last required seat and the next, or at an end if the row has all or
         // none of them.
         let angle = match (
-            in_row(&places[..need], false),
-            in_row(&places[need..], true),
+            in_row(&positions[..required], false),
+            in_row(&positions[required..], true),
         ) {
             (Some(last), Some(next)) => (last + next) / 2.0,
             (Some(_), None) => 2.0 * PI,
             (None, _) => PI,
         };
         let from = if i == 0 {
-            inner - 5.0
+            inner_radius - 5.0
         } else {
             (rows[i - 1] + row) / 2.0
         };
         let to = if i == last_row {
-            OUTER + 8.0
+            OUTER_RADIUS + 8.0
         } else {
             (rows[i + 1] + row) / 2.0
         };
-        line.push(Point::polar(centre, angle, from));
-        line.push(Point::polar(centre, angle, to));
+        line.push(Point::polar(center, angle, from));
+        line.push(Point::polar(center, angle, to));
     }
     line
 }
 
-struct Place {
+struct SeatPosition {
     angle: f64,
     distance: f64,
     shape: SeatShape,
 }
 
-fn wedge_seats(count: usize) -> Vec<Place> {
+fn wedge_seats(count: usize) -> Vec<SeatPosition> {
     let step = PI / count.max(1) as f64;
     let wedge = |i: usize| wedge(PI + step * i as f64, step);
     (0..count).map(wedge).collect()
 }
 
 /// Gives each seat a fixed fraction of the remaining angle, so that the gauge never fills up.
-fn narrowing_seats(count: usize) -> Vec<Place> {
-    const PART: f64 = 0.2;
-    let seats = (0..count).scan(PI, |left, _| {
-        let step = *left * PART;
-        let seat = wedge(2.0 * PI - *left, step);
-        *left -= step;
+fn narrowing_seats(count: usize) -> Vec<SeatPosition> {
+    const FRACTION: f64 = 0.2;
+    let seats = (0..count).scan(PI, |remaining, _| {
+        let step = *remaining * FRACTION;
+        let seat = wedge(2.0 * PI - *remaining, step);
+        *remaining -= step;
         Some(seat)
     });
     seats.collect()
 }
 
-fn wedge(from: f64, step: f64) -> Place {
-    Place {
+fn wedge(from: f64, step: f64) -> SeatPosition {
+    SeatPosition {
         angle: from + step / 2.0,
-        distance: (INNER + OUTER) / 2.0,
+        distance: (INNER_RADIUS + OUTER_RADIUS) / 2.0,
         shape: SeatShape::Wedge {
             from,
             to: from + step,
@@ -231,27 +249,30 @@ fn wedge(from: f64, step: f64) -> Place {
 }
 
 /// Arranges seats in concentric rows, like a parliament chart, ordered from left to right.
-fn row_seats(count: usize) -> Vec<Place> {
+fn row_seats(count: usize) -> Vec<SeatPosition> {
     let (rows, r) =
         (2..=7)
             .map(|rows| (rows, seat_radius(rows, count)))
-            .fold(
-                (2, 0.0),
-                |best, this| if this.1 > best.1 { this } else { best },
-            );
-    let mut places: Vec<Place> = seats_by_row(rows, count)
+            .fold((2, 0.0), |best, candidate| {
+                if candidate.1 > best.1 {
+                    candidate
+                } else {
+                    best
+                }
+            });
+    let mut positions: Vec<SeatPosition> = seats_by_row(rows, count)
         .into_iter()
         .flat_map(|(distance, in_row)| {
             // A margin of half a seat at both ends keeps the seats above the baseline.
             let margin = r / distance;
             (0..in_row).map(move |i| {
-                let part = if in_row == 1 {
+                let fraction = if in_row == 1 {
                     0.5
                 } else {
                     i as f64 / (in_row - 1) as f64
                 };
-                Place {
-                    angle: PI + margin + (PI - 2.0 * margin) * part,
+                SeatPosition {
+                    angle: PI + margin + (PI - 2.0 * margin) * fraction,
                     distance,
                     shape: SeatShape::Round { r },
                 }
@@ -259,36 +280,36 @@ fn row_seats(count: usize) -> Vec<Place> {
         })
         .collect();
     // Sort by angle, with outer seats first on a tie.
-    places.sort_by(|a, b| {
+    positions.sort_by(|a, b| {
         let outer_first = b.distance.total_cmp(&a.distance);
         a.angle.total_cmp(&b.angle).then(outer_first)
     });
-    places
+    positions
 }
 
 /// Returns each row's radius and seat count. Seats are distributed in proportion to row length.
 fn seats_by_row(rows: usize, count: usize) -> Vec<(f64, usize)> {
-    let depth = (OUTER - INNER_OF_ROWS) / rows as f64;
+    let depth = (OUTER_RADIUS - MULTI_ROW_INNER_RADIUS) / rows as f64;
     let radii: Vec<f64> = (0..rows)
-        .map(|row| INNER_OF_ROWS + depth * (row as f64 + 0.5))
+        .map(|row| MULTI_ROW_INNER_RADIUS + depth * (row as f64 + 0.5))
         .collect();
     let length: f64 = radii.iter().sum();
-    let (mut seated, mut along) = (0, 0.0);
+    let (mut seated, mut cumulative_length) = (0, 0.0);
     radii
         .into_iter()
         .map(|radius| {
-            along += radius;
+            cumulative_length += radius;
             // Rounding the running total ensures that the counts add up exactly.
-            let upto = (count as f64 * along / length).round() as usize;
-            let here = upto - seated;
-            seated = upto;
-            (radius, here)
+            let cumulative_seats = (count as f64 * cumulative_length / length).round() as usize;
+            let in_row = cumulative_seats - seated;
+            seated = cumulative_seats;
+            (radius, in_row)
         })
         .collect()
 }
 
 fn seat_radius(rows: usize, count: usize) -> f64 {
-    let depth = (OUTER - INNER_OF_ROWS) / rows as f64;
+    let depth = (OUTER_RADIUS - MULTI_ROW_INNER_RADIUS) / rows as f64;
     seats_by_row(rows, count)
         .into_iter()
         .map(|(radius, seats)| PI * radius / (seats as f64 + 0.2) / 2.0)
@@ -299,27 +320,27 @@ fn seat_radius(rows: usize, count: usize) -> f64 {
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
-    use quorate_core::ids::NODES_MAX;
+    use quorate_core::ids::MAX_NODES;
 
     use super::*;
 
-    fn tally(n: u8, yes: u8, no: u8, possible: u8, need: u8) -> Tally {
+    fn tally(n: u8, yes: u8, no: u8, pending: u8, required: u8) -> Tally {
         let range = |from: u8, to: u8| (from..to).map(NodeId).collect::<NodeSet>();
         Tally {
             title: quorate_core::say!("say.none"),
             members: NodeSet::all(n),
             yes: range(0, yes),
             no: range(yes, yes + no),
-            possible: range(yes + no, yes + no + possible),
-            need,
-            heavy: None,
-            blocks: false,
+            possible: range(yes + no, yes + no + pending),
+            quorum_size: required,
+            weighted_voter: None,
+            counts_blocks: false,
         }
     }
 
-    fn angle(seating: &Seating, p: Point) -> f64 {
-        let way = p.minus(seating.centre);
-        let angle = libm::atan2(way.y, way.x);
+    fn angle(gauge: &QuorumGauge, p: Point) -> f64 {
+        let direction = p.minus(gauge.center);
+        let angle = libm::atan2(direction.y, direction.x);
         // Map the semicircle from left to right onto π..=2π.
         if angle < -1e-9 {
             angle + 2.0 * PI
@@ -331,33 +352,39 @@ mod tests {
     }
 
     /// Returns whether a seat is left of the threshold line in its row.
-    fn is_left(seating: &Seating, seat: &Seat) -> bool {
-        let row = seat.at.distance(seating.centre);
+    fn is_left(gauge: &QuorumGauge, seat: &GaugeSeat) -> bool {
+        let row = seat.center.distance(gauge.center);
         let passes = |pair: &&[Point]| {
             let (from, to) = (
-                pair[0].distance(seating.centre),
-                pair[1].distance(seating.centre),
+                pair[0].distance(gauge.center),
+                pair[1].distance(gauge.center),
             );
             from < row && row < to
         };
-        let piece = seating
-            .threshold
+        let segment = gauge
+            .threshold_line
             .chunks(2)
             .find(passes)
             .expect("the line passes every row");
-        angle(seating, seat.at) < angle(seating, piece[0].lerp(piece[1], 0.5))
+        angle(gauge, seat.center) < angle(gauge, segment[0].lerp(segment[1], 0.5))
     }
 
     #[test]
-    fn five_seats_of_which_two_said_yes() {
-        let seating = Seating::new(&tally(5, 2, 0, 1, 3));
-        let votes: Vec<_> = seating.seats.iter().map(|seat| seat.vote).collect();
+    fn threshold_follows_third_of_five_seats() {
+        let gauge = QuorumGauge::new(&tally(5, 2, 0, 1, 3));
+        let votes: Vec<_> = gauge.seats.iter().map(|seat| seat.vote).collect();
         assert_eq!(
             votes,
-            [Vote::Yes, Vote::Yes, Vote::Possible, Vote::Gone, Vote::Gone]
+            [
+                VoteState::Yes,
+                VoteState::Yes,
+                VoteState::Pending,
+                VoteState::Unavailable,
+                VoteState::Unavailable
+            ]
         );
-        assert_eq!((seating.have, seating.need), (2, 3));
-        let line = angle(&seating, seating.threshold[1]);
+        assert_eq!((gauge.yes_votes, gauge.required), (2, 3));
+        let line = angle(&gauge, gauge.threshold_line[1]);
         assert!(
             (line - (PI + PI * 3.0 / 5.0)).abs() < 1e-6,
             "after the third seat"
@@ -367,52 +394,52 @@ mod tests {
     proptest! {
         #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
-        fn every_member_has_one_seat_and_the_line_parts_them(
-            n in 1..=NODES_MAX, a in 0u8..=101, b in 0u8..=101, c in 0u8..=101, need in 0u8..=101,
+        fn seats_match_members_and_threshold_matches_quorum(
+            n in 1..=MAX_NODES, a in 0u8..=101, b in 0u8..=101, c in 0u8..=101, required in 0u8..=101,
         ) {
             let yes = a % (n + 1);
             let no = b % (n - yes + 1);
-            let possible = c % (n - yes - no + 1);
-            let need = need % (n + 1);
-            let seating = Seating::new(&tally(n, yes, no, possible, need));
-            prop_assert_eq!(seating.seats.len(), usize::from(n));
-            prop_assert_eq!(seating.have, yes);
-            let left = seating.seats.iter().filter(|seat| is_left(&seating, seat)).count();
-            prop_assert_eq!(left, usize::from(need), "seats to the left of the line");
-            for (i, seat) in seating.seats.iter().enumerate() {
+            let pending = c % (n - yes - no + 1);
+            let required = required % (n + 1);
+            let gauge = QuorumGauge::new(&tally(n, yes, no, pending, required));
+            prop_assert_eq!(gauge.seats.len(), usize::from(n));
+            prop_assert_eq!(gauge.yes_votes, yes);
+            let left = gauge.seats.iter().filter(|seat| is_left(&gauge, seat)).count();
+            prop_assert_eq!(left, usize::from(required), "seats to the left of the line");
+            for (i, seat) in gauge.seats.iter().enumerate() {
                 let SeatShape::Round { r } = seat.shape else { continue };
                 prop_assert!(r > 1.5, "seat {} is too small: {}", i, r);
-                prop_assert!(seating.size.grown(-r).contains(seat.at));
-                for other in &seating.seats[i + 1..] {
-                    prop_assert!(seat.at.distance(other.at) > 1.9 * r);
+                prop_assert!(gauge.bounds.inflate(-r).contains(seat.center));
+                for other in &gauge.seats[i + 1..] {
+                    prop_assert!(seat.center.distance(other.center) > 1.9 * r);
                 }
             }
         }
     }
 
     #[test]
-    fn a_node_with_three_votes_has_three_seats() {
+    fn weighted_node_has_one_seat_per_vote() {
         let mut tally = tally(5, 1, 0, 1, 4);
-        tally.heavy = Some((NodeId(0), 3));
-        let seating = Seating::new(&tally);
-        let parts: Vec<_> = seating
+        tally.weighted_voter = Some((NodeId(0), 3));
+        let gauge = QuorumGauge::new(&tally);
+        let seat_ids: Vec<_> = gauge
             .seats
             .iter()
-            .map(|seat| (seat.node.0, seat.part))
+            .map(|seat| (seat.node.0, seat.index))
             .collect();
-        assert_eq!(parts[..4], [(0, 0), (0, 1), (0, 2), (1, 0)]);
+        assert_eq!(seat_ids[..4], [(0, 0), (0, 1), (0, 2), (1, 0)]);
         assert_eq!(
-            (seating.seats.len(), seating.have, seating.can),
+            (gauge.seats.len(), gauge.yes_votes, gauge.is_achievable),
             (7, 3, true)
         );
         tally.possible = NodeSet::EMPTY;
-        assert!(!tally.can() && !tally.met());
+        assert!(!tally.is_reachable() && !tally.is_reached());
     }
 
     #[test]
-    fn who_answers_without_a_seat_is_not_counted() {
+    fn non_member_votes_are_ignored() {
         let mut tally = tally(3, 2, 0, 0, 2);
         tally.yes.insert(NodeId(7));
-        assert_eq!(Seating::new(&tally).have, 2);
+        assert_eq!(QuorumGauge::new(&tally).yes_votes, 2);
     }
 }

@@ -2,147 +2,183 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::{Scene, Tally, VerdictKind};
-use quorate_run::view_model::Stage;
+use quorate_protocols::view_model::{ClusterSummary, StatusKind, Tally};
+use quorate_run::view_model::ClusterView;
 
-use super::{Group, Kind, Owner};
+use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
-use crate::layout::caption::WORDS_SIZE;
-use crate::layout::flows::flows;
-use crate::layout::logs::{SlotState, logs as shown};
-use crate::layout::{Arrangement, CAPTIONED_MAX, Plan};
-use crate::picture::{Anchor, Ink, Paint, TextStyle};
-use crate::text_metrics::width;
+use crate::geometry::{Point, Rect, point};
+use crate::layout::caption::CAPTION_FONT_SIZE;
+use crate::layout::flows::vote_lines;
+use crate::layout::logs::{SlotState, log_table as shown};
+use crate::layout::{Arrangement, MAX_CAPTIONED_NODES, StageLayout};
+use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::text_metrics::text_width;
 
 /// Draws the vote lines, the commit box, and the placeholders for a missing coordinator or for the
 /// coordinator's own vote.
-pub fn chart(plan: &Plan, scene: &Scene, lang: Lang) -> Vec<Group> {
-    let (Some(chart), Arrangement::Chart { coordinator }) = (plan.chart, plan.arrangement) else {
+pub fn draw_chart(layout: &StageLayout, summary: &ClusterSummary, lang: Lang) -> Vec<ShapeGroup> {
+    let (Some(chart), Arrangement::Chart { coordinator }) = (layout.chart, layout.arrangement)
+    else {
         return Vec::new();
     };
-    let mut back = Group::new(Owner::Nobody, Kind::Chart);
-    let flows = flows(plan, scene.tally.as_ref());
+    let mut background = ShapeGroup::new(GroupOwner::Stage, GroupKind::Chart);
+    let vote_lines = vote_lines(layout, summary.tally.as_ref());
     // The lines of yes votes are highlighted.
-    let looks = [
-        Paint::line(Ink::Line, 1.4).dashed(&[2.0, 5.0]),
-        Paint::line(Ink::Yes, 2.2),
+    let paints = [
+        Paint::line(ColorToken::Border, 1.4).dashed(&[2.0, 5.0]),
+        Paint::line(ColorToken::Success, 2.2),
     ];
-    for (is_lit, paint) in [false, true].into_iter().zip(looks) {
-        let flows = flows.iter().filter(|flow| flow.lit == is_lit);
-        let lines: Vec<(Point, Point)> = flows.map(|flow| (flow.from, flow.to)).collect();
-        let many = Paint {
-            width: 0.8,
+    for (voted_yes, paint) in [false, true].into_iter().zip(paints) {
+        let vote_lines = vote_lines.iter().filter(|line| line.voted_yes == voted_yes);
+        let lines: Vec<(Point, Point)> = vote_lines.map(|line| (line.from, line.to)).collect();
+        let thin = Paint {
+            stroke_width: 0.8,
             opacity: 0.45,
             ..paint
         };
-        let is_many = plan.nodes.len() > CAPTIONED_MAX;
-        back.draw(Outline::Lines(lines), if is_many { many } else { paint });
+        let is_large = layout.nodes.len() > MAX_CAPTIONED_NODES;
+        background.draw(Outline::Lines(lines), if is_large { thin } else { paint });
     }
-    let soft = Paint::line(Ink::Soft, 1.6);
+    let muted = Paint::line(ColorToken::Muted, 1.6);
     if coordinator.is_none() {
-        let desk = chart.desk;
-        back.draw(Outline::Circle(desk.at, desk.r), soft.dashed(&[4.0, 5.0]));
-        let beside = desk.at.plus(at(desk.r + 10.0, 4.5));
-        let style = TextStyle::new(WORDS_SIZE, Anchor::Start, Ink::Soft).halo(7.0);
-        back.write(beside, t(lang, key!("stage.no_coordinator")), style);
+        let seat = chart.coordinator_seat;
+        background.draw(
+            Outline::Circle(seat.center, seat.r),
+            muted.dashed(&[4.0, 5.0]),
+        );
+        let label_position = seat.center.plus(point(seat.r + 10.0, 4.5));
+        let style = TextStyle::new(CAPTION_FONT_SIZE, Anchor::Start, ColorToken::Muted).halo(7.0);
+        background.text(label_position, t(lang, key!("stage.no_coordinator")), style);
     }
     // The placeholder has no node number, which would make it look like a second node.
-    if let Some(ghost) = chart.ghost {
-        back.draw(Outline::Circle(ghost.at, ghost.r), soft.dashed(&[3.0, 4.0]));
-        if ghost.r >= 20.0 {
-            let style = TextStyle::new(WORDS_SIZE, Anchor::Middle, Ink::Soft).halo(5.0);
-            let foot = ghost.at.plus(at(0.0, 4.5));
-            back.write(foot, t(lang, key!("stage.own_vote")), style);
+    if let Some(own_vote_seat) = chart.own_vote_seat {
+        background.draw(
+            Outline::Circle(own_vote_seat.center, own_vote_seat.r),
+            muted.dashed(&[3.0, 4.0]),
+        );
+        if own_vote_seat.r >= 20.0 {
+            let style =
+                TextStyle::new(CAPTION_FONT_SIZE, Anchor::Middle, ColorToken::Muted).halo(5.0);
+            let baseline = own_vote_seat.center.plus(point(0.0, 4.5));
+            background.text(baseline, t(lang, key!("stage.own_vote")), style);
         }
     }
-    vec![back, commit(chart.commit, scene, lang)]
+    vec![background, draw_commit_box(chart.commit_box, summary, lang)]
 }
 
-fn commit(block: Rect, scene: &Scene, lang: Lang) -> Group {
-    let is_reached = scene.verdict.kind == VerdictKind::Committed
-        || scene.tally.as_ref().is_some_and(Tally::met);
-    let (paint, ink) = match is_reached {
-        true => (Paint::fill(Ink::YesSoft).rim(Ink::Yes, 3.0), Ink::Yes),
+fn draw_commit_box(rect: Rect, summary: &ClusterSummary, lang: Lang) -> ShapeGroup {
+    let is_reached = summary.status.kind == StatusKind::Committed
+        || summary.tally.as_ref().is_some_and(Tally::is_reached);
+    let (paint, color) = match is_reached {
+        true => (
+            Paint::fill(ColorToken::SuccessSoft).with_stroke(ColorToken::Success, 3.0),
+            ColorToken::Success,
+        ),
         false => {
-            let rim = Paint::fill(Ink::Panel).rim(Ink::Line, 2.0);
-            (rim.dashed(&[6.0, 4.0]), Ink::Soft)
+            let outline = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 2.0);
+            (outline.dashed(&[6.0, 4.0]), ColorToken::Muted)
         }
     };
-    let mut words = t(lang, key!("stage.commit")).to_owned();
-    if let Some(tally) = &scene.tally {
-        words.push_str(" · ");
-        words.push_str(&tally_words(tally, lang));
+    let mut text = t(lang, key!("stage.commit")).to_owned();
+    if let Some(tally) = &summary.tally {
+        text.push_str(" · ");
+        text.push_str(&tally_text(tally, lang));
     }
-    let sign = if is_reached { "✓ " } else { "" };
-    let style = TextStyle::new(14.0, Anchor::Middle, ink).bold().halo(0.0);
-    let foot = block.centre().plus(at(0.0, 5.0));
-    let mut group = Group::new(Owner::Nobody, Kind::Commit).with(Outline::Rect(block, 10.0), paint);
-    group.write(foot, format!("{sign}{words}"), style);
+    let check_mark = if is_reached { "✓ " } else { "" };
+    let style = TextStyle::new(14.0, Anchor::Middle, color).bold().halo(0.0);
+    let baseline = rect.center().plus(point(0.0, 5.0));
+    let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::CommitBox)
+        .with_shape(Outline::Rect(rect, 10.0), paint);
+    group.text(baseline, format!("{check_mark}{text}"), style);
     group
 }
 
 /// Formats the votes received and required, such as "2 of 3 votes".
-pub fn tally_words(tally: &Tally, lang: Lang) -> String {
-    let words = say!("stage.tally", have = tally.have(), need = tally.need);
-    render(&words, lang)
+pub fn tally_text(tally: &Tally, lang: Lang) -> String {
+    let message = say!(
+        "stage.tally",
+        have = tally.yes_weight(),
+        need = tally.quorum_size
+    );
+    render(&message, lang)
 }
 
 /// Draws each node's log as a row of cells, colored by term.
-pub fn logs(plan: &Plan, stage: &Stage, lang: Lang) -> Vec<Group> {
-    let Some(room) = plan.slots else {
+pub fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<ShapeGroup> {
+    let Some(grid) = layout.log_grid else {
         return Vec::new();
     };
-    let logs = shown(stage, room.count);
-    let mut slots = Group::new(Owner::Nobody, Kind::Slots);
-    let style = |anchor, ink| TextStyle::new(WORDS_SIZE, anchor, ink).halo(0.0);
+    let table = shown(stage, grid.columns);
+    let mut grid_group = ShapeGroup::new(GroupOwner::Stage, GroupKind::LogGrid);
+    let style = |anchor, color| TextStyle::new(CAPTION_FONT_SIZE, anchor, color).halo(0.0);
     // Shade the committed columns.
-    if let Some(block) = logs.committed(room) {
-        slots.draw(
-            Outline::Rect(block, 10.0),
-            Paint::fill(Ink::Yes).faint(0.08),
+    if let Some(rect) = table.committed_area(grid) {
+        grid_group.draw(
+            Outline::Rect(rect, 10.0),
+            Paint::fill(ColorToken::Success).with_opacity(0.08),
         );
-        let foot = at(block.x + 6.0, block.y + 12.0);
+        let baseline = point(rect.x + 6.0, rect.y + 12.0);
         let committed = t(lang, key!("verdict.committed"));
-        slots.write(foot, committed, style(Anchor::Start, Ink::Yes).bold());
+        grid_group.text(
+            baseline,
+            committed,
+            style(Anchor::Start, ColorToken::Success).bold(),
+        );
     }
-    for place in 0..room.count {
-        let number = (logs.first as usize + place + 1).to_string();
-        slots.write(room.number(place), number, style(Anchor::Middle, Ink::Soft));
+    for column in 0..grid.columns {
+        let number = (table.first as usize + column + 1).to_string();
+        grid_group.text(
+            grid.header_position(column),
+            number,
+            style(Anchor::Middle, ColorToken::Muted),
+        );
     }
-    for sign in logs.legend(room, plan.frame.width, lang) {
-        let block = Rect {
-            x: sign.at.x,
-            y: sign.at.y - 9.0,
+    for entry in table.legend(grid, layout.viewport.width, lang) {
+        let rect = Rect {
+            x: entry.position.x,
+            y: entry.position.y - 9.0,
             w: 16.0,
             h: 11.0,
         };
-        let ink = sign.attempt.map_or(Ink::Soft, Ink::term);
-        slots.draw(Outline::Rect(block, 3.0), cell(sign.state, ink).0);
-        let foot = sign.at.plus(at(21.0, 1.0));
-        slots.write(foot, sign.words, style(Anchor::Start, Ink::Soft));
+        let color = entry
+            .attempt
+            .map_or(ColorToken::Muted, ColorToken::for_term);
+        grid_group.draw(Outline::Rect(rect, 3.0), cell_style(entry.state, color).0);
+        let baseline = entry.position.plus(point(21.0, 1.0));
+        grid_group.text(
+            baseline,
+            entry.text,
+            style(Anchor::Start, ColorToken::Muted),
+        );
     }
-    let mut groups = vec![slots];
+    let mut groups = vec![grid_group];
     for node in &stage.nodes {
-        let Some(row) = plan.node(node.id) else {
+        let Some(row) = layout.node(node.id) else {
             continue;
         };
-        let mut group = Group::new(node.id, Kind::Log);
-        for slot in logs.slots.iter().filter(|slot| slot.node == node.id) {
-            let block = room.slot((slot.slot - logs.first) as usize, row);
-            let (paint, ink) = cell(slot.state, Ink::term(slot.attempt));
-            group.draw(Outline::Rect(block, 7.0), paint);
-            let Some(words) = slot.words(room, lang) else {
+        let mut group = ShapeGroup::new(node.id, GroupKind::Log);
+        for log_cell in table
+            .cells
+            .iter()
+            .filter(|log_cell| log_cell.node == node.id)
+        {
+            let rect = grid.cell((log_cell.slot - table.first) as usize, row);
+            let (paint, color) = cell_style(log_cell.state, ColorToken::for_term(log_cell.attempt));
+            group.draw(Outline::Rect(rect, 7.0), paint);
+            let Some(text) = log_cell.label(grid, lang) else {
                 continue;
             };
-            let middle = block.centre();
-            if slot.state == SlotState::Doomed {
-                let half = at(width(&words, WORDS_SIZE) / 2.0, 0.0);
-                let strike = Outline::line(middle.minus(half), middle.plus(half));
-                group.draw(strike, Paint::line(ink, 1.4));
+            let center = rect.center();
+            if log_cell.state == SlotState::Conflicting {
+                let half = point(text_width(&text, CAPTION_FONT_SIZE) / 2.0, 0.0);
+                let strikethrough = Outline::line(center.minus(half), center.plus(half));
+                group.draw(strikethrough, Paint::line(color, 1.4));
             }
-            let style = style(Anchor::Middle, ink).bold().faint(paint.opacity);
-            group.write(middle.plus(at(0.0, 4.5)), words, style);
+            let style = style(Anchor::Middle, color)
+                .bold()
+                .with_opacity(paint.opacity);
+            group.text(center.plus(point(0.0, 4.5)), text, style);
         }
         groups.push(group);
     }
@@ -150,11 +186,16 @@ pub fn logs(plan: &Plan, stage: &Stage, lang: Lang) -> Vec<Group> {
 }
 
 /// Returns the paint of a log cell and the color of its text.
-fn cell(state: SlotState, ink: Ink) -> (Paint, Ink) {
-    let on = |ground| Paint::fill(ground).rim(ink, 2.0);
+fn cell_style(state: SlotState, color: ColorToken) -> (Paint, ColorToken) {
+    let filled_with = |fill| Paint::fill(fill).with_stroke(color, 2.0);
     match state {
-        SlotState::Committed => (on(ink), Ink::Panel),
-        SlotState::Open | SlotState::Doomed => (on(Ink::Panel), ink),
-        SlotState::Coming => (on(Ink::None).dashed(&[5.0, 4.0]).faint(0.6), ink),
+        SlotState::Committed => (filled_with(color), ColorToken::Panel),
+        SlotState::Uncommitted | SlotState::Conflicting => (filled_with(ColorToken::Panel), color),
+        SlotState::Missing => (
+            filled_with(ColorToken::None)
+                .dashed(&[5.0, 4.0])
+                .with_opacity(0.6),
+            color,
+        ),
     }
 }

@@ -1,168 +1,213 @@
 //! Labels for blocks: payments, confirmation counts and finality. A label that does not fit is
 //! shortened or omitted.
 
-use quorate_core::i18n::{command, render, t};
+use quorate_core::i18n::{format_command, render, t};
 use quorate_core::{key, say};
-use quorate_protocols::view_model::blocktree::BlockFace;
+use quorate_protocols::view_model::blocktree::BlockView;
 
-use super::blocktree::Drawing;
-use super::{Group, Kind, Owner};
-use crate::blocktree::lanes::Branch;
-use crate::blocktree::{BlockPlace, STEP};
+use super::blocktree::BlockTreePainter;
+use super::{GroupKind, GroupOwner, ShapeGroup};
+use crate::blocktree::lanes::ChainBranch;
+use crate::blocktree::{BLOCK_PITCH, BlockPlacement};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
-use crate::picture::{Anchor, Ink, Paint, Shape, TextStyle};
-use crate::text_metrics::{shorten, width};
+use crate::geometry::{Point, Rect, point};
+use crate::picture::{Anchor, ColorToken, Paint, Shape, TextStyle};
+use crate::text_metrics::{ellipsize, text_width};
 
-const SMALL: f64 = 13.0;
-const WORDS: f64 = 14.0;
-const LABEL: f64 = 18.0;
+const TAG_FONT_SIZE: f64 = 13.0;
+const FONT_SIZE: f64 = 14.0;
+const TAG_HEIGHT: f64 = 18.0;
 
 /// A label that has yet to be placed.
-struct Wanted {
+struct LabelRequest {
     /// Alternative texts, longest first.
     texts: Vec<String>,
     /// Candidate positions, best first.
-    places: Vec<(Point, Anchor)>,
-    ink: Ink,
+    candidates: Vec<(Point, Anchor)>,
+    color: ColorToken,
 }
 
-impl Drawing<'_> {
-    pub fn said(&self) -> Vec<Group> {
-        let mut labels = Group::new(Owner::Nobody, Kind::Words);
-        let mut wanted = Vec::new();
-        let mut lines = Group::new(Owner::Nobody, Kind::Ribbons);
+impl BlockTreePainter<'_> {
+    pub fn draw_labels(&self) -> Vec<ShapeGroup> {
+        let mut tags = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
+        let mut requests = Vec::new();
+        let mut underlines = ShapeGroup::new(GroupOwner::Stage, GroupKind::BlockEdges);
         // Skip blocks that are still growing or are shrinking at the edge.
-        let is_there = |place: &BlockPlace| place.size > self.places.size * 0.8;
-        for (place, block) in self.blocks().filter(|(place, _)| is_there(place)) {
-            if self.tree.needed.is_none() && block.height > 0 {
-                wanted.extend(self.finality(place, block, &mut lines));
+        let is_full_size =
+            |placement: &BlockPlacement| placement.size > self.tree_layout.block_size * 0.8;
+        for (placement, block) in self
+            .blocks()
+            .filter(|(placement, _)| is_full_size(placement))
+        {
+            if self.tree.confirmation_depth.is_none() && block.height > 0 {
+                requests.extend(self.finality_label(placement, block, &mut underlines));
             }
         }
-        for (place, block) in self.blocks().filter(|(place, _)| is_there(place)) {
-            wanted.extend(self.payment(place, block, &mut labels));
+        for (placement, block) in self
+            .blocks()
+            .filter(|(placement, _)| is_full_size(placement))
+        {
+            requests.extend(self.payment_label(placement, block, &mut tags));
         }
-        let blocks = self.places.blocks.iter();
-        let blocks = blocks.map(|block| Rect::around(block.at, block.size, block.size));
-        let nodes = self.plan.nodes.iter();
-        let nodes = nodes.map(|disc| Rect::around(disc.at, 2.0 * disc.r, 2.0 * disc.r));
-        let mut taken: Vec<Rect> = blocks.chain(nodes).collect();
-        taken.extend(&self.plan.clients);
-        taken.extend(labels.shapes.iter().filter_map(Shape::words));
-        let mut words = Group::new(Owner::Nobody, Kind::Words);
-        let frame = self.plan.frame.bounds().grown(-2.0);
-        for Wanted { texts, places, ink } in wanted {
+        let blocks = self.tree_layout.blocks.iter();
+        let blocks = blocks.map(|block| Rect::from_center(block.center, block.size, block.size));
+        let nodes = self.layout.nodes.iter();
+        let nodes = nodes.map(|disc| Rect::from_center(disc.center, 2.0 * disc.r, 2.0 * disc.r));
+        let mut occupied: Vec<Rect> = blocks.chain(nodes).collect();
+        occupied.extend(&self.layout.clients);
+        occupied.extend(tags.shapes.iter().filter_map(Shape::text_bounds));
+        let mut label_group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
+        let bounds = self.layout.viewport.bounds().inflate(-2.0);
+        for LabelRequest {
+            texts,
+            candidates,
+            color,
+        } in requests
+        {
             let shapes = texts.iter().flat_map(|text| {
-                places.iter().map(|(foot, anchor)| Shape::Text {
-                    at: *foot,
+                candidates.iter().map(|(baseline, anchor)| Shape::Text {
+                    position: *baseline,
                     text: text.clone(),
-                    style: TextStyle::new(WORDS, *anchor, ink).bold().halo(5.0),
+                    style: TextStyle::new(FONT_SIZE, *anchor, color).bold().halo(5.0),
                 })
             });
-            let free = shapes.filter_map(|shape| Some((shape.words()?, shape)));
-            let is_free = |room: &Rect| {
-                frame.holds(*room) && !taken.iter().any(|other| other.overlaps(*room))
+            let free = shapes.filter_map(|shape| Some((shape.text_bounds()?, shape)));
+            let is_free = |rect: &Rect| {
+                bounds.contains_rect(*rect) && !occupied.iter().any(|other| other.overlaps(*rect))
             };
-            let free = free.into_iter().find(|(room, _)| is_free(room));
-            if let Some((room, shape)) = free {
-                taken.push(room);
-                words.shapes.push(shape);
+            let free = free.into_iter().find(|(rect, _)| is_free(rect));
+            if let Some((rect, shape)) = free {
+                occupied.push(rect);
+                label_group.shapes.push(shape);
             }
         }
-        vec![lines, labels, words]
+        vec![underlines, tags, label_group]
     }
 
     /// Underlines a finalized block, and returns a label if it is the latest finalized or justified
     /// one.
-    fn finality(&self, place: &BlockPlace, block: &BlockFace, lines: &mut Group) -> Option<Wanted> {
-        let (ends, is_tall) = (self.ends_of(block), self.places.is_tall);
-        let done = ends.iter().map(|end| end.done).max()?;
-        let justified = ends.iter().map(|end| end.justified).max()?;
-        let off = place.size / 2.0 + 7.0;
-        if done >= block.height {
-            let half = place.size * STEP / 2.0;
-            let (from, to) = match is_tall {
-                true => (at(-off, -half), at(-off, half)),
-                false => (at(-half, off), at(half, off)),
+    fn finality_label(
+        &self,
+        placement: &BlockPlacement,
+        block: &BlockView,
+        underlines: &mut ShapeGroup,
+    ) -> Option<LabelRequest> {
+        let (tips, is_vertical) = (self.tips_containing(block), self.tree_layout.is_vertical);
+        let finalized = tips.iter().map(|tip| tip.confirmed).max()?;
+        let justified = tips.iter().map(|tip| tip.justified).max()?;
+        let offset = placement.size / 2.0 + 7.0;
+        if finalized >= block.height {
+            let half = placement.size * BLOCK_PITCH / 2.0;
+            let (from, to) = match is_vertical {
+                true => (point(-offset, -half), point(-offset, half)),
+                false => (point(-half, offset), point(half, offset)),
             };
-            let line = Outline::line(place.at.plus(from), place.at.plus(to));
-            lines.draw(line, Paint::line(Ink::Ink, 4.0));
+            let line = Outline::line(placement.center.plus(from), placement.center.plus(to));
+            underlines.draw(line, Paint::line(ColorToken::Foreground, 4.0));
         }
-        let word = match block.height {
-            height if height == done => key!("blocks.final"),
+        let key = match block.height {
+            height if height == finalized => key!("blocks.final"),
             height if height == justified => key!("blocks.justified"),
             _ => return None,
         };
         // The "final" label may move back along the underline by up to three blocks.
-        let back = if block.height == done { 0..=3 } else { 0..=0 };
-        let along = back.map(|step| -place.size * STEP * f64::from(step));
-        let places = along.map(|along| match is_tall {
-            true => (place.at.plus(at(-off - 6.0, 4.5 + along)), Anchor::End),
-            false => (place.at.plus(at(along, off + 17.0)), Anchor::Middle),
+        let steps_back = if block.height == finalized {
+            0..=3
+        } else {
+            0..=0
+        };
+        let along = steps_back.map(|step| -placement.size * BLOCK_PITCH * f64::from(step));
+        let candidates = along.map(|along| match is_vertical {
+            true => (
+                placement.center.plus(point(-offset - 6.0, 4.5 + along)),
+                Anchor::End,
+            ),
+            false => (
+                placement.center.plus(point(along, offset + 17.0)),
+                Anchor::Middle,
+            ),
         });
-        Some(Wanted {
-            texts: vec![t(self.lang, word).to_owned()],
-            places: places.collect(),
-            ink: Ink::Ink,
+        Some(LabelRequest {
+            texts: vec![t(self.lang, key).to_owned()],
+            candidates: candidates.collect(),
+            color: ColorToken::Foreground,
         })
     }
 
     /// Draws a block's payment tag and returns a label for the payment's status.
-    fn payment(&self, place: &BlockPlace, block: &BlockFace, labels: &mut Group) -> Option<Wanted> {
-        let (request, paid) = block.payment?;
-        let is_dead = place.branch == Branch::Dead;
-        let is_undone = is_dead && !self.paid.contains(&request);
-        let ink = match is_dead {
-            true if is_undone => Ink::No,
-            true => Ink::Dead,
-            false => Ink::Client,
+    fn payment_label(
+        &self,
+        placement: &BlockPlacement,
+        block: &BlockView,
+        tags: &mut ShapeGroup,
+    ) -> Option<LabelRequest> {
+        let (request, payment) = block.payment?;
+        let is_abandoned = placement.branch == ChainBranch::Abandoned;
+        let is_reverted = is_abandoned && !self.public_payments.contains(&request);
+        let color = match is_abandoned {
+            true if is_reverted => ColorToken::Danger,
+            true => ColorToken::Inactive,
+            false => ColorToken::Client,
         };
-        let most = self.places.size * 1.3;
-        let paid = shorten(&command(paid, self.lang), SMALL, most - 8.0);
-        let label = Rect::around(
-            place.at.minus(at(0.0, place.size / 2.0)),
-            (width(&paid, SMALL) + 14.0).min(most),
-            LABEL,
+        let max_width = self.tree_layout.block_size * 1.3;
+        let payment = ellipsize(
+            &format_command(payment, self.lang),
+            TAG_FONT_SIZE,
+            max_width - 8.0,
         );
-        let ground = Paint::fill(ink).rim(Ink::Paper, 2.0);
-        labels.draw(Outline::Rect(label, LABEL / 2.0), ground);
-        let style = TextStyle::new(SMALL, Anchor::Middle, Ink::Paper);
-        let foot = label.centre().plus(at(0.0, SMALL * 0.36));
-        labels.write(foot, paid, style.bold().halo(0.0));
-        let beside = place.size / 2.0 + 6.0;
-        let above = (at(place.at.x, label.y - 4.0), Anchor::Middle);
+        let tag = Rect::from_center(
+            placement.center.minus(point(0.0, placement.size / 2.0)),
+            (text_width(&payment, TAG_FONT_SIZE) + 14.0).min(max_width),
+            TAG_HEIGHT,
+        );
+        let background = Paint::fill(color).with_stroke(ColorToken::Background, 2.0);
+        tags.draw(Outline::Rect(tag, TAG_HEIGHT / 2.0), background);
+        let style = TextStyle::new(TAG_FONT_SIZE, Anchor::Middle, ColorToken::Background);
+        let baseline = tag.center().plus(point(0.0, TAG_FONT_SIZE * 0.36));
+        tags.text(baseline, payment, style.bold().halo(0.0));
+        let side_offset = placement.size / 2.0 + 6.0;
+        let above = (point(placement.center.x, tag.y - 4.0), Anchor::Middle);
         let below = (
-            place.at.plus(at(0.0, place.size / 2.0 + 16.0)),
+            placement
+                .center
+                .plus(point(0.0, placement.size / 2.0 + 16.0)),
             Anchor::Middle,
         );
-        let right = (place.at.plus(at(beside, 5.0)), Anchor::Start);
-        let left = (place.at.plus(at(-beside, 5.0)), Anchor::End);
-        Some(Wanted {
-            texts: match is_undone {
+        let right = (
+            placement.center.plus(point(side_offset, 5.0)),
+            Anchor::Start,
+        );
+        let left = (placement.center.plus(point(-side_offset, 5.0)), Anchor::End);
+        Some(LabelRequest {
+            texts: match is_reverted {
                 true => vec![t(self.lang, key!("blocks.undone")).to_owned()],
-                false => self.safety(place, block)?,
+                false => self.confirmation_texts(placement, block)?,
             },
-            places: match self.places.is_tall {
+            candidates: match self.tree_layout.is_vertical {
                 true => vec![right, left],
                 false => vec![above, below],
             },
-            ink,
+            color,
         })
     }
 
     /// Returns the confirmation count, which includes the block itself ("confirmed 3×"). With
     /// finality votes, returns a label only while the block is not final.
-    fn safety(&self, place: &BlockPlace, block: &BlockFace) -> Option<Vec<String>> {
-        if place.branch == Branch::Dead || self.is_secret(place) {
+    fn confirmation_texts(
+        &self,
+        placement: &BlockPlacement,
+        block: &BlockView,
+    ) -> Option<Vec<String>> {
+        if placement.branch == ChainBranch::Abandoned || self.is_private(placement) {
             return None;
         }
-        let ends = self.ends_of(block);
-        if self.tree.needed.is_none() {
-            let is_final = ends.into_iter().any(|end| end.done >= block.height);
+        let tips = self.tips_containing(block);
+        if self.tree.confirmation_depth.is_none() {
+            let is_final = tips.into_iter().any(|tip| tip.confirmed >= block.height);
             return (!is_final).then(|| vec![t(self.lang, key!("blocks.open")).to_owned()]);
         }
-        let top = ends.into_iter().map(|end| end.height).max()?;
-        let count = top + 1 - block.height;
+        let tip_height = tips.into_iter().map(|tip| tip.height).max()?;
+        let count = tip_height + 1 - block.height;
         let full = render(&say!("blocks.confirmed", count = count), self.lang);
         Some(vec![full, format!("{count}×")])
     }

@@ -6,239 +6,267 @@ use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::op::RequestId;
-use quorate_protocols::view_model::blocktree::{BlockFace, BlockName};
-use quorate_run::view_model::Stage;
+use quorate_protocols::view_model::blocktree::{BlockId, BlockView};
+use quorate_run::view_model::ClusterView;
 use quorate_run::view_model::blocktree::Blocktree;
 
-use super::{Group, Kind, Owner};
-use crate::blocktree::lanes::{Branch, Crowd};
-use crate::blocktree::{BlockPlace, TreePlan};
+use super::{GroupKind, GroupOwner, ShapeGroup};
+use crate::blocktree::lanes::{ChainBranch, MinerGroup};
+use crate::blocktree::{BlockPlacement, BlockTreeLayout};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
-use crate::layout::Plan;
-use crate::partition::hull::Outline as Hull;
-use crate::picture::{Anchor, Ink, Paint, TextStyle};
+use crate::geometry::{Point, Rect, point};
+use crate::layout::StageLayout;
+use crate::partition::hull::RegionOutline as Hull;
+use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 
-const WORDS: f64 = 13.0;
+const FONT_SIZE: f64 = 13.0;
 /// Padding around a group of nodes.
-const AIR: f64 = 8.0;
+const GROUP_PADDING: f64 = 8.0;
 
 /// Returns a branch's color. Competing branches get neutral colors, so that none looks decided.
-pub fn ink(branch: Branch) -> Ink {
+pub fn branch_color(branch: ChainBranch) -> ColorToken {
     match branch {
-        Branch::Trunk => Ink::Term1,
-        Branch::Open(number) => [Ink::Term3, Ink::Term2, Ink::Term4][number % 3],
-        Branch::Dead => Ink::Dead,
+        ChainBranch::Trunk => ColorToken::Term1,
+        ChainBranch::Competing(index) => {
+            [ColorToken::Term3, ColorToken::Term2, ColorToken::Term4][index % 3]
+        }
+        ChainBranch::Abandoned => ColorToken::Inactive,
     }
 }
 
 /// Returns a node's border color: that of its branch, or gray while it lags behind the branch's
 /// tip. Returns `None` if the stage shows no block tree.
-pub fn rim(plan: &Plan, stage: &Stage, node: NodeId) -> Option<Ink> {
-    let (places, tree) = (plan.tree.as_ref()?, stage.blocktree.as_ref()?);
-    let crowd = places
-        .crowds
+pub fn node_border_color(
+    layout: &StageLayout,
+    stage: &ClusterView,
+    node: NodeId,
+) -> Option<ColorToken> {
+    let (tree_layout, tree) = (layout.block_tree.as_ref()?, stage.blocktree.as_ref()?);
+    let miners = tree_layout
+        .groups
         .iter()
-        .find(|crowd| crowd.nodes.contains(node))?;
-    let knows_it = tree.sites.get(node.index())?.end == crowd.end;
-    Some(if knows_it {
-        ink(crowd.lane.branch)
+        .find(|miners| miners.nodes.contains(node))?;
+    let is_at_tip = tree.tips.get(node.index())?.block == miners.tip;
+    Some(if is_at_tip {
+        branch_color(miners.lane.branch)
     } else {
-        Ink::Line
+        ColorToken::Border
     })
 }
 
 /// Draws the layer behind the nodes.
-pub fn draw(plan: &Plan, tree: Option<&Blocktree>, lang: Lang) -> Vec<Group> {
-    let (Some(places), Some(tree)) = (&plan.tree, tree) else {
+pub fn draw(layout: &StageLayout, tree: Option<&Blocktree>, lang: Lang) -> Vec<ShapeGroup> {
+    let (Some(tree_layout), Some(tree)) = (&layout.block_tree, tree) else {
         return Vec::new();
     };
-    let drawing = Drawing::new(plan, places, tree, lang);
-    let mut groups: Vec<Group> = drawing.hidden().into_iter().collect();
-    groups.push(drawing.ribbons());
-    groups.extend(places.crowds.iter().map(|crowd| drawing.crowd(crowd)));
+    let painter = BlockTreePainter::new(layout, tree_layout, tree, lang);
+    let mut groups: Vec<ShapeGroup> = painter.draw_private_area().into_iter().collect();
+    groups.push(painter.draw_edges());
     groups.extend(
-        drawing
-            .blocks()
-            .map(|(place, block)| drawing.block(place, block)),
+        tree_layout
+            .groups
+            .iter()
+            .map(|miners| painter.draw_miner_group(miners)),
     );
-    groups.extend(drawing.said());
+    groups.extend(
+        painter
+            .blocks()
+            .map(|(placement, block)| painter.draw_block(placement, block)),
+    );
+    groups.extend(painter.draw_labels());
     groups
 }
 
-pub(super) struct Drawing<'a> {
-    pub plan: &'a Plan,
-    pub places: &'a TreePlan,
+pub(super) struct BlockTreePainter<'a> {
+    pub layout: &'a StageLayout,
+    pub tree_layout: &'a BlockTreeLayout,
     pub tree: &'a Blocktree,
     pub lang: Lang,
     /// The ancestors of all public tips, including the tips themselves.
-    public: BTreeSet<BlockName>,
-    public_ends: BTreeSet<BlockName>,
+    public_blocks: BTreeSet<BlockId>,
+    public_tips: BTreeSet<BlockId>,
     /// The payments included in at least one public chain.
-    pub paid: BTreeSet<RequestId>,
+    pub public_payments: BTreeSet<RequestId>,
 }
 
-impl<'a> Drawing<'a> {
-    fn new(plan: &'a Plan, places: &'a TreePlan, tree: &'a Blocktree, lang: Lang) -> Self {
-        let sites = tree.sites.iter().filter(|site| !site.is_secret);
-        let ends: BTreeSet<BlockName> = sites.map(|site| site.end).collect();
-        let blocks = || ends.iter().flat_map(|end| tree.back_from(*end));
-        Drawing {
-            plan,
-            places,
+impl<'a> BlockTreePainter<'a> {
+    fn new(
+        layout: &'a StageLayout,
+        tree_layout: &'a BlockTreeLayout,
+        tree: &'a Blocktree,
+        lang: Lang,
+    ) -> Self {
+        let node_tips = tree.tips.iter().filter(|node_tip| !node_tip.is_secret);
+        let tips: BTreeSet<BlockId> = node_tips.map(|node_tip| node_tip.block).collect();
+        let blocks = || tips.iter().flat_map(|tip| tree.ancestors(*tip));
+        BlockTreePainter {
+            layout,
+            tree_layout,
             tree,
             lang,
-            public: blocks().map(|block| block.name).collect(),
-            paid: blocks()
+            public_blocks: blocks().map(|block| block.id).collect(),
+            public_payments: blocks()
                 .filter_map(|block| Some(block.payment?.0))
                 .collect(),
-            public_ends: ends.clone(),
+            public_tips: tips.clone(),
         }
     }
 
-    pub fn blocks(&self) -> impl Iterator<Item = (&'a BlockPlace, &'a BlockFace)> {
-        let (places, tree) = (self.places, self.tree);
-        let blocks = places.blocks.iter();
-        blocks.filter_map(move |place| Some((place, tree.block(place.name)?)))
+    pub fn blocks(&self) -> impl Iterator<Item = (&'a BlockPlacement, &'a BlockView)> {
+        let (tree_layout, tree) = (self.tree_layout, self.tree);
+        let blocks = tree_layout.blocks.iter();
+        blocks.filter_map(move |placement| Some((placement, tree.block(placement.id)?)))
     }
 
-    pub fn is_secret(&self, place: &BlockPlace) -> bool {
-        place.branch != Branch::Dead && !self.public.contains(&place.name)
+    pub fn is_private(&self, placement: &BlockPlacement) -> bool {
+        placement.branch != ChainBranch::Abandoned && !self.public_blocks.contains(&placement.id)
     }
 
     /// Returns the tips of all public chains that contain `block`.
-    pub fn ends_of(&self, block: &BlockFace) -> Vec<&'a BlockFace> {
-        let ends = self.public_ends.iter();
-        let ends = ends.filter(|end| {
-            let mut chain = self.tree.back_from(**end);
-            chain.any(|own| own.name == block.name)
+    pub fn tips_containing(&self, block: &BlockView) -> Vec<&'a BlockView> {
+        let tips = self.public_tips.iter();
+        let tips = tips.filter(|tip| {
+            let mut chain = self.tree.ancestors(**tip);
+            chain.any(|ancestor| ancestor.id == block.id)
         });
-        ends.filter_map(|end| self.tree.block(*end)).collect()
+        tips.filter_map(|tip| self.tree.block(*tip)).collect()
     }
 
-    fn hidden(&self) -> Option<Group> {
-        let room = self.places.hidden?;
-        let ground = Paint::fill(Ink::Ink).faint(0.08);
-        let mut group =
-            Group::new(Owner::Nobody, Kind::Hidden).with(Outline::Rect(room, 0.0), ground);
-        let style = TextStyle::new(WORDS, Anchor::Start, Ink::Soft)
+    fn draw_private_area(&self) -> Option<ShapeGroup> {
+        let area = self.tree_layout.private_area?;
+        let background = Paint::fill(ColorToken::Foreground).with_opacity(0.08);
+        let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::PrivateArea)
+            .with_shape(Outline::Rect(area, 0.0), background);
+        let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Muted)
             .bold()
             .halo(0.0);
-        let foot = at(room.x + 12.0, room.bottom() - 12.0);
-        group.write(foot, t(self.lang, key!("blocks.hidden")), style);
+        let baseline = point(area.x + 12.0, area.bottom() - 12.0);
+        group.text(baseline, t(self.lang, key!("blocks.hidden")), style);
         Some(group)
     }
 
     /// Draws the edges from blocks to their parents, and from tips to their node groups.
-    fn ribbons(&self) -> Group {
-        let mut group = Group::new(Owner::Nobody, Kind::Ribbons);
-        let wide = (self.places.size * 0.1).max(2.5);
-        for crowd in &self.places.crowds {
-            let Some(end) = self.places.block(crowd.end) else {
+    fn draw_edges(&self) -> ShapeGroup {
+        let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::BlockEdges);
+        let width = (self.tree_layout.block_size * 0.1).max(2.5);
+        for miners in &self.tree_layout.groups {
+            let Some(tip) = self.tree_layout.block(miners.tip) else {
                 continue;
             };
-            let discs = crowd.nodes.iter().filter_map(|node| self.plan.node(node));
-            let count = f64::from(crowd.nodes.len());
-            let middle = discs.fold(at(0.0, 0.0), |sum, disc| sum.plus(disc.at));
-            let paint = Paint::line(ink(crowd.lane.branch), wide * 0.6).faint(0.5);
-            let way = self.bow(end.at, middle.times(1.0 / count));
-            group.draw(way, paint.dashed(&[2.0, 6.0]).round());
+            let discs = miners
+                .nodes
+                .iter()
+                .filter_map(|node| self.layout.node(node));
+            let count = f64::from(miners.nodes.len());
+            let position_sum = discs.fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
+            let paint =
+                Paint::line(branch_color(miners.lane.branch), width * 0.6).with_opacity(0.5);
+            let curve = self.s_curve(tip.center, position_sum.times(1.0 / count));
+            group.draw(curve, paint.dashed(&[2.0, 6.0]).round_caps());
         }
         // Draw abandoned branches first, so that they are at the back.
-        let dead = |place: &BlockPlace| place.branch == Branch::Dead;
-        let (dead, alive): (Vec<_>, Vec<_>) = self.blocks().partition(|(place, _)| dead(place));
-        for (place, block) in dead.into_iter().chain(alive) {
-            let Some(before) = block.before else { continue };
-            let paint = match place.branch {
-                Branch::Dead => Paint::line(Ink::Line, wide),
-                branch if self.is_secret(place) => {
-                    Paint::line(ink(branch), wide).dashed(&[6.0, 6.0])
+        let abandoned = |placement: &BlockPlacement| placement.branch == ChainBranch::Abandoned;
+        let (abandoned, active): (Vec<_>, Vec<_>) = self
+            .blocks()
+            .partition(|(placement, _)| abandoned(placement));
+        for (placement, block) in abandoned.into_iter().chain(active) {
+            let Some(parent) = block.parent else { continue };
+            let paint = match placement.branch {
+                ChainBranch::Abandoned => Paint::line(ColorToken::Border, width),
+                branch if self.is_private(placement) => {
+                    Paint::line(branch_color(branch), width).dashed(&[6.0, 6.0])
                 }
-                branch => Paint::line(ink(branch), wide),
+                branch => Paint::line(branch_color(branch), width),
             };
-            let from = match self.places.block(before) {
-                Some(before) => before.at,
+            let from = match self.tree_layout.block(parent) {
+                Some(parent) => parent.center,
                 // The parent has scrolled out of view, so continue to the edge.
-                None if self.places.is_tall => at(place.at.x, 0.0),
-                None => at(0.0, place.at.y),
+                None if self.tree_layout.is_vertical => point(placement.center.x, 0.0),
+                None => point(0.0, placement.center.y),
             };
-            group.draw(self.bow(from, place.at), paint);
+            group.draw(self.s_curve(from, placement.center), paint);
         }
         group
     }
 
     /// Returns an S-shaped cubic curve whose ends are parallel to the chain's axis.
-    fn bow(&self, from: Point, to: Point) -> Outline {
-        let half = from.lerp(to, 0.5);
-        let (one, other) = match self.places.is_tall {
-            true => (at(from.x, half.y), at(to.x, half.y)),
-            false => (at(half.x, from.y), at(half.x, to.y)),
+    fn s_curve(&self, from: Point, to: Point) -> Outline {
+        let midpoint = from.lerp(to, 0.5);
+        let (control_1, control_2) = match self.tree_layout.is_vertical {
+            true => (point(from.x, midpoint.y), point(to.x, midpoint.y)),
+            false => (point(midpoint.x, from.y), point(midpoint.x, to.y)),
         };
-        let path = [from, one, other, to].map(|p| format!("{:.1} {:.1}", p.x, p.y));
+        let path = [from, control_1, control_2, to].map(|p| format!("{:.1} {:.1}", p.x, p.y));
         Outline::Path(format!("M{}C{} {} {}", path[0], path[1], path[2], path[3]))
     }
 
-    fn crowd(&self, crowd: &Crowd) -> Group {
-        let discs = crowd.nodes.iter().filter_map(|node| self.plan.node(node));
+    fn draw_miner_group(&self, miners: &MinerGroup) -> ShapeGroup {
+        let discs = miners
+            .nodes
+            .iter()
+            .filter_map(|node| self.layout.node(node));
         let discs: Vec<_> = discs.collect();
         let r = discs.iter().map(|disc| disc.r).fold(0.0, f64::max);
-        let points = discs.iter().map(|disc| disc.at).collect();
-        let mut group = Group::new(Owner::Nobody, Kind::Crowd);
-        if let Some(path) = Hull::around(points, r + AIR).hull_path() {
-            let ink = ink(crowd.lane.branch);
+        let points = discs.iter().map(|disc| disc.center).collect();
+        let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::MinerGroup);
+        if let Some(path) = Hull::padded_hull(points, r + GROUP_PADDING).hull_path() {
+            let color = branch_color(miners.lane.branch);
             let path = Outline::Path(path);
-            group.draw(path.clone(), Paint::fill(Ink::Paper));
-            group.draw(path.clone(), Paint::fill(ink).faint(0.13));
-            group.draw(path, Paint::line(ink, 1.8).faint(0.5));
+            group.draw(path.clone(), Paint::fill(ColorToken::Background));
+            group.draw(path.clone(), Paint::fill(color).with_opacity(0.13));
+            group.draw(path, Paint::line(color, 1.8).with_opacity(0.5));
         }
         group
     }
 
-    fn block(&self, place: &BlockPlace, block: &BlockFace) -> Group {
-        let ink = ink(place.branch);
-        let (paint, number) = match place.branch {
-            Branch::Dead => {
-                let rim = Paint::fill(Ink::DeadSoft).rim(ink, 2.0);
-                (rim.dashed(&[5.0, 4.0]), Ink::Dead)
+    fn draw_block(&self, placement: &BlockPlacement, block: &BlockView) -> ShapeGroup {
+        let color = branch_color(placement.branch);
+        let (paint, text_color) = match placement.branch {
+            ChainBranch::Abandoned => {
+                let outlined = Paint::fill(ColorToken::InactiveSoft).with_stroke(color, 2.0);
+                (outlined.dashed(&[5.0, 4.0]), ColorToken::Inactive)
             }
-            _ if self.is_secret(place) => {
-                let rim = Paint::fill(Ink::Paper).rim(ink, 2.4);
-                (rim.dashed(&[6.0, 5.0]), ink)
+            _ if self.is_private(placement) => {
+                let outlined = Paint::fill(ColorToken::Background).with_stroke(color, 2.4);
+                (outlined.dashed(&[6.0, 5.0]), color)
             }
-            _ => (Paint::fill(ink), Ink::Paper),
+            _ => (Paint::fill(color), ColorToken::Background),
         };
-        let mut group = Group::new(Owner::Nobody, Kind::Block);
-        group.draw(tipped(place), paint);
-        let size = place.size * 0.4;
-        let style = TextStyle::new(size, Anchor::Middle, number)
+        let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Block);
+        group.draw(block_outline(placement), paint);
+        let size = placement.size * 0.4;
+        let style = TextStyle::new(size, Anchor::Middle, text_color)
             .bold()
             .halo(0.0);
-        let foot = place.at.plus(at(0.0, size * 0.36));
-        group.write(foot, block.height.to_string(), style);
+        let baseline = placement.center.plus(point(0.0, size * 0.36));
+        group.text(baseline, block.height.to_string(), style);
         group
     }
 }
 
 /// Returns the block's rounded square, with its rotation applied.
-fn tipped(place: &BlockPlace) -> Outline {
-    let (half, round) = (place.size / 2.0, place.size * 0.2);
-    if place.turn == 0.0 {
-        return Outline::Rect(Rect::around(place.at, place.size, place.size), round);
+fn block_outline(placement: &BlockPlacement) -> Outline {
+    let (midpoint, corner_radius) = (placement.size / 2.0, placement.size * 0.2);
+    if placement.rotation == 0.0 {
+        return Outline::Rect(
+            Rect::from_center(placement.center, placement.size, placement.size),
+            corner_radius,
+        );
     }
-    let (sin, cos) = (libm::sin(place.turn), libm::cos(place.turn));
+    let (sin, cos) = (libm::sin(placement.rotation), libm::cos(placement.rotation));
     let corner = |x: f64, y: f64| {
-        let turned = at(x * cos - y * sin, x * sin + y * cos).plus(place.at);
-        format!("{:.1} {:.1}", turned.x, turned.y)
+        let rotated = point(x * cos - y * sin, x * sin + y * cos).plus(placement.center);
+        format!("{:.1} {:.1}", rotated.x, rotated.y)
     };
-    let arc = format!("A{round:.1} {round:.1} 0 0 1 ");
-    let (near, far) = (half - round, half);
+    let arc = format!("A{corner_radius:.1} {corner_radius:.1} 0 0 1 ");
+    let (inner, outer) = (midpoint - corner_radius, midpoint);
     let sides = [
-        (corner(-near, -far), corner(near, -far)),
-        (corner(far, -near), corner(far, near)),
-        (corner(near, far), corner(-near, far)),
-        (corner(-far, near), corner(-far, -near)),
+        (corner(-inner, -outer), corner(inner, -outer)),
+        (corner(outer, -inner), corner(outer, inner)),
+        (corner(inner, outer), corner(-inner, outer)),
+        (corner(-outer, inner), corner(-outer, -inner)),
     ];
     let sides = sides.map(|(from, to)| format!("{from}L{to}"));
-    let start = corner(-near, -far);
+    let start = corner(-inner, -outer);
     Outline::Path(format!("M{}{arc}{start}Z", sides.join(&arc)))
 }

@@ -1,81 +1,93 @@
 //! Draws a client as a rounded box that shows its pending request or latest read result.
 
-use quorate_core::i18n::{Lang, command, render};
+use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::say;
 use quorate_run::view_model::ClientDetail;
 
-use super::{Group, Kind, Owner};
+use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Rect, at};
-use crate::layout::Plan;
-use crate::picture::{Anchor, Ink, Paint, TextStyle};
-use crate::text_metrics::{shorten, width};
+use crate::geometry::{Rect, point};
+use crate::layout::StageLayout;
+use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::text_metrics::{ellipsize, text_width};
 
-pub fn draw(client: &ClientDetail, plan: &Plan, lang: Lang) -> Vec<Group> {
-    let Some(&room) = plan.clients.get(client.id.index()) else {
+pub fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+    let Some(&bounds) = layout.clients.get(client.id.index()) else {
         return Vec::new();
     };
-    let owner = Owner::Peer(client.id.into());
-    let rim = if client.waiting.is_some() { 2.5 } else { 1.6 };
-    let paint = Paint::fill(Ink::Panel).rim(Ink::Client, rim);
-    let mut body = Group::new(owner, Kind::Body).with(Outline::Rect(room, 9.0), paint);
-    write(&mut body, client, room, lang);
-    let queue = (client.queued > 0).then(|| queue(owner, client.queued, room));
+    let owner = GroupOwner::Peer(client.id.into());
+    let border_width = if client.pending.is_some() { 2.5 } else { 1.6 };
+    let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Client, border_width);
+    let mut body =
+        ShapeGroup::new(owner, GroupKind::Body).with_shape(Outline::Rect(bounds, 9.0), paint);
+    draw_text(&mut body, client, bounds, lang);
+    let queue = (client.queued > 0).then(|| queue_badge(owner, client.queued, bounds));
     [body].into_iter().chain(queue).collect()
 }
 
 /// Draws the client's name and request.
-fn write(body: &mut Group, client: &ClientDetail, block: Rect, lang: Lang) {
-    let middle = block.centre();
-    let style = |size, ink| TextStyle::new(size, Anchor::Middle, ink).halo(0.0);
+fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: Lang) {
+    let center = bounds.center();
+    let style = |size, color| TextStyle::new(size, Anchor::Middle, color).halo(0.0);
     // A flat box has a single line. A taller one has the name above the request.
-    let is_flat = block.h < 40.0;
-    let room = block.w - 14.0;
+    let is_flat = bounds.h < 40.0;
+    let max_width = bounds.w - 14.0;
     let letter = || client.id.letter().to_string();
     let name = render(&say!("stage.client", client = client.id), lang);
-    let name = match width(&name, 14.0) > room
-        || is_flat && (client.waiting.is_some() || client.read.is_some())
+    let name = match text_width(&name, 14.0) > max_width
+        || is_flat && (client.pending.is_some() || client.last_read.is_some())
     {
         true => letter(),
         false => name,
     };
-    let title = style(14.0, Ink::Client).bold();
-    let waits = client.waiting.map(|(asked, _, tries)| (asked, tries));
-    let Some((asked, tries)) = waits.or(client.read.map(|found| (found, 0))) else {
-        body.write(middle.plus(at(0.0, 5.0)), name, title);
+    let title = style(14.0, ColorToken::Client).bold();
+    let pending = client
+        .pending
+        .map(|(request, _, attempts)| (request, attempts));
+    let Some((request, attempts)) = pending.or(client.last_read.map(|result| (result, 0))) else {
+        body.text(center.plus(point(0.0, 5.0)), name, title);
         return;
     };
-    let (title_at, asks_at, room) = match is_flat {
+    let (title_position, request_position, max_width) = match is_flat {
         true => (
-            at(block.x + 13.0, middle.y + 5.0),
-            middle.plus(at(8.0, 4.8)),
-            room - 16.0,
+            point(bounds.x + 13.0, center.y + 5.0),
+            center.plus(point(8.0, 4.8)),
+            max_width - 16.0,
         ),
-        false => (middle.plus(at(0.0, -4.0)), middle.plus(at(0.0, 13.5)), room),
+        false => (
+            center.plus(point(0.0, -4.0)),
+            center.plus(point(0.0, 13.5)),
+            max_width,
+        ),
     };
-    let asks = command(asked, lang);
+    let request_text = format_command(request, lang);
     // Show the number of attempts once the request has been retried.
-    let with_tries = format!("{asks} ({tries}×)");
-    let asks = match tries > 1 && width(&with_tries, 13.0) <= room {
-        true => with_tries,
-        false => shorten(&asks, 13.0, room),
+    let with_attempts = format!("{request_text} ({attempts}×)");
+    let request_text = match attempts > 1 && text_width(&with_attempts, 13.0) <= max_width {
+        true => with_attempts,
+        false => ellipsize(&request_text, 13.0, max_width),
     };
-    body.write(title_at, name, title);
-    body.write(asks_at, asks, style(13.0, Ink::Ink));
+    body.text(title_position, name, title);
+    body.text(
+        request_position,
+        request_text,
+        style(13.0, ColorToken::Foreground),
+    );
 }
 
 /// Draws the badge that counts queued requests.
-fn queue(owner: Owner, queued: usize, block: Rect) -> Group {
-    let room = Rect {
-        x: block.right() - 18.0,
-        y: block.y - 8.0,
+fn queue_badge(owner: GroupOwner, queued: usize, bounds: Rect) -> ShapeGroup {
+    let badge = Rect {
+        x: bounds.right() - 18.0,
+        y: bounds.y - 8.0,
         w: 25.0,
         h: 17.0,
     };
-    let paint = Paint::fill(Ink::Client).rim(Ink::Paper, 2.0);
-    let mut group = Group::new(owner, Kind::Queue).with(Outline::Rect(room, 8.5), paint);
-    let style = TextStyle::new(10.0, Anchor::Middle, Ink::Panel).bold();
+    let paint = Paint::fill(ColorToken::Client).with_stroke(ColorToken::Background, 2.0);
+    let mut group =
+        ShapeGroup::new(owner, GroupKind::Queue).with_shape(Outline::Rect(badge, 8.5), paint);
+    let style = TextStyle::new(10.0, Anchor::Middle, ColorToken::Panel).bold();
     let count = format!("+{}", queued.min(99));
-    group.write(room.centre().plus(at(0.0, 3.7)), count, style);
+    group.text(badge.center().plus(point(0.0, 3.7)), count, style);
     group
 }

@@ -5,156 +5,180 @@ use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::op::Command;
-use quorate_protocols::view_model::{Condition, LogFace};
-use quorate_run::view_model::{NodeDetail, Outcome, Stage};
+use quorate_protocols::view_model::{LogViewModel, NodeStatus};
+use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
-use super::{Group, Kind, Owner};
+use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, at};
-use crate::layout::{Arrangement, Disc, Plan};
-use crate::picture::{Anchor, Ink, Paint, TextStyle};
-use crate::viewport::Frame;
+use crate::geometry::{Point, point};
+use crate::layout::{Arrangement, Disc, StageLayout};
+use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::viewport::Viewport;
 
 /// Top margin, as a fraction of the stage's height.
-const ABOVE: f64 = 0.08;
-const BELOW: f64 = 0.15;
+const TOP_MARGIN: f64 = 0.08;
+const BOTTOM_MARGIN: f64 = 0.15;
 /// Limits on the ring's radius, as fractions of the usable height and of the width.
-const RING: (f64, f64) = (0.372, 0.3);
+const RING_RADIUS: (f64, f64) = (0.372, 0.3);
 /// Limits on a node's radius, as fractions of the usable height and of the width.
-const NODE: (f64, f64) = (0.105, 0.09);
+const NODE_RADIUS: (f64, f64) = (0.105, 0.09);
 /// The ring's width relative to its height.
-const WIDE: f64 = 1.12;
+const RING_ASPECT: f64 = 1.12;
 /// How far the committed value moves towards the majority side of a partition, in ring radii.
-const ASIDE: f64 = 0.22;
+const MAJORITY_SHIFT: f64 = 0.22;
 
-pub fn plan(frame: Frame, nodes: usize) -> Plan {
-    let Frame { width, height, .. } = frame;
-    let (top, room) = (height * ABOVE, height * (1.0 - ABOVE - BELOW));
-    let ring = (room * RING.0).min(width * RING.1);
-    let r = (room * NODE.0).min(width * NODE.1);
-    let centre = at(width / 2.0, top + room * 0.53);
-    let place = |node: usize| {
-        let turn = std::f64::consts::TAU * (node as f64 / nodes as f64 - 0.25);
-        let way = Point::polar(at(0.0, 0.0), turn, ring);
-        let at = centre.plus(at(way.x * WIDE, way.y));
-        Disc { at, r }
+pub fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
+    let Viewport { width, height, .. } = viewport;
+    let (top, usable_height) = (
+        height * TOP_MARGIN,
+        height * (1.0 - TOP_MARGIN - BOTTOM_MARGIN),
+    );
+    let ring_radius = (usable_height * RING_RADIUS.0).min(width * RING_RADIUS.1);
+    let r = (usable_height * NODE_RADIUS.0).min(width * NODE_RADIUS.1);
+    let center = point(width / 2.0, top + usable_height * 0.53);
+    let position = |node: usize| {
+        let angle = std::f64::consts::TAU * (node as f64 / nodes as f64 - 0.25);
+        let offset = Point::polar(point(0.0, 0.0), angle, ring_radius);
+        let position = center.plus(point(offset.x * RING_ASPECT, offset.y));
+        Disc {
+            center: position,
+            r,
+        }
     };
-    Plan {
-        frame,
-        arrangement: Arrangement::Number,
-        nodes: (0..nodes).map(place).collect(),
+    StageLayout {
+        viewport,
+        arrangement: Arrangement::Intro,
+        nodes: (0..nodes).map(position).collect(),
         captions: vec![None; nodes],
         clients: Vec::new(),
-        centre,
+        center,
         chart: None,
-        slots: None,
-        tree: None,
+        log_grid: None,
+        block_tree: None,
     }
 }
 
-pub fn draw(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
-    let gatherings = stage.gatherings.iter();
-    let decided = gatherings.filter(|it| it.outcome == Outcome::Decided);
-    let decided = decided.fold(NodeSet::EMPTY, |all, it| all.union(it.members));
-    let counted = stage.gatherings.iter();
-    let counted = counted.fold(NodeSet::EMPTY, |all, it| all.union(it.members));
-    let bodies = stage.nodes.iter().filter_map(|node| {
-        let ink = match () {
-            () if decided.contains(node.id) => Ink::Yes,
-            () if counted.contains(node.id) => Ink::Wait,
-            () => Ink::Dead,
-        };
-        Some(body(node, plan.node(node.id)?, ink, lang))
+pub fn draw(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+    let formations = stage.quorum_formations.iter();
+    let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
+    let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {
+        nodes.union(formation.members)
     });
-    total(stage, plan).into_iter().chain(bodies).collect()
+    let voters = stage.quorum_formations.iter();
+    let voters = voters.fold(NodeSet::EMPTY, |nodes, formation| {
+        nodes.union(formation.members)
+    });
+    let bodies = stage.nodes.iter().filter_map(|node| {
+        let color = match () {
+            () if decided.contains(node.id) => ColorToken::Success,
+            () if voters.contains(node.id) => ColorToken::Pending,
+            () => ColorToken::Inactive,
+        };
+        Some(draw_node(node, layout.node(node.id)?, color, lang))
+    });
+    draw_committed_value(stage, layout)
+        .into_iter()
+        .chain(bodies)
+        .collect()
 }
 
-fn body(node: &NodeDetail, disc: Disc, ink: Ink, lang: Lang) -> Group {
-    let Disc { at: middle, r } = disc;
-    let rim = (r * 0.1).max(2.0);
-    let mut group = Group::new(node.id, Kind::Body);
-    let is_on = node.condition != Condition::Down;
-    let paint = match ink {
-        _ if !is_on => {
-            let paper = Paint::fill(Ink::Paper);
-            paper.rim(Ink::Dead, rim).dashed(&[9.0, 8.0])
+fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> ShapeGroup {
+    let Disc { center: center, r } = disc;
+    let border_width = (r * 0.1).max(2.0);
+    let mut group = ShapeGroup::new(node.id, GroupKind::Body);
+    let is_up = node.status != NodeStatus::Down;
+    let paint = match color {
+        _ if !is_up => {
+            let background = Paint::fill(ColorToken::Background);
+            background
+                .with_stroke(ColorToken::Inactive, border_width)
+                .dashed(&[9.0, 8.0])
         }
-        Ink::Yes => Paint::fill(Ink::Yes).rim(Ink::Yes, rim),
-        ink => Paint::fill(Ink::Panel).rim(ink, rim),
+        ColorToken::Success => {
+            Paint::fill(ColorToken::Success).with_stroke(ColorToken::Success, border_width)
+        }
+        color => Paint::fill(ColorToken::Panel).with_stroke(color, border_width),
     };
-    group.draw(Outline::Circle(middle, r), paint);
-    let ink = match ink {
-        _ if !is_on => Ink::Dead,
-        Ink::Yes => Ink::Paper,
-        _ => Ink::Ink,
+    group.draw(Outline::Circle(center, r), paint);
+    let color = match color {
+        _ if !is_up => ColorToken::Inactive,
+        ColorToken::Success => ColorToken::Background,
+        _ => ColorToken::Foreground,
     };
-    let number = kept(node).map_or_else(String::new, |number| number.to_string());
-    let style = TextStyle::new(r * 0.76, Anchor::Middle, ink).halo(0.0);
-    group.write(middle.plus(at(0.0, r * 0.26)), number, style.bold());
-    if !is_on {
-        let style = TextStyle::new((r * 0.4).max(13.0), Anchor::Middle, Ink::No).halo(0.0);
-        let foot = middle.plus(at(0.0, r * 0.74));
-        group.write(foot, t(lang, key!("welcome.off")), style.bold());
+    let value = stored_value(node).map_or_else(String::new, |value| value.to_string());
+    let style = TextStyle::new(r * 0.76, Anchor::Middle, color).halo(0.0);
+    group.text(center.plus(point(0.0, r * 0.26)), value, style.bold());
+    if !is_up {
+        let style =
+            TextStyle::new((r * 0.4).max(13.0), Anchor::Middle, ColorToken::Danger).halo(0.0);
+        let baseline = center.plus(point(0.0, r * 0.74));
+        group.text(baseline, t(lang, key!("welcome.off")), style.bold());
     }
     group
 }
 
 /// Draws the committed value in the center, shifted towards the majority during a partition.
-fn total(stage: &Stage, plan: &Plan) -> Option<Group> {
-    let number = decided(stage)?;
-    let most = usize::from(stage.up().len()) * 2 > stage.nodes.len();
-    let mut sides = stage.islands.iter();
-    let side =
-        sides.find(|side| usize::from(side.intersection(stage.up()).len()) * 2 > stage.nodes.len());
-    let (place, goes_on) = match (stage.is_split(), side) {
-        (false, _) => (plan.centre, most),
-        (true, Some(side)) => {
-            let ways = side.iter().filter_map(|node| plan.node(node));
-            let sum = ways.fold(at(0.0, 0.0), |sum, disc| {
-                sum.plus(disc.at.minus(plan.centre))
+fn draw_committed_value(stage: &ClusterView, layout: &StageLayout) -> Option<ShapeGroup> {
+    let value = committed_value(stage)?;
+    let has_majority = usize::from(stage.running_nodes().len()) * 2 > stage.nodes.len();
+    let mut sides = stage.components.iter();
+    let majority_side = sides.find(|majority_side| {
+        usize::from(majority_side.intersection(stage.running_nodes()).len()) * 2 > stage.nodes.len()
+    });
+    let (position, is_available) = match (stage.is_partitioned(), majority_side) {
+        (false, _) => (layout.center, has_majority),
+        (true, Some(majority_side)) => {
+            let discs = majority_side.iter().filter_map(|node| layout.node(node));
+            let sum = discs.fold(point(0.0, 0.0), |sum, disc| {
+                sum.plus(disc.center.minus(layout.center))
             });
-            let ring = plan.node(NodeId(0))?.at.distance(plan.centre);
-            (plan.centre.plus(sum.unit().times(ring * ASIDE)), true)
+            let ring_radius = layout.node(NodeId(0))?.center.distance(layout.center);
+            (
+                layout
+                    .center
+                    .plus(sum.normalize().times(ring_radius * MAJORITY_SHIFT)),
+                true,
+            )
         }
         // With no majority side, the partition line runs through the center.
         (true, None) => return None,
     };
-    let is_news = stage
-        .gatherings
+    let just_committed = stage
+        .quorum_formations
         .iter()
-        .any(|it| it.outcome == Outcome::Decided);
-    let ink = match (goes_on, is_news) {
-        (false, _) => Ink::Wait,
-        (true, true) => Ink::Yes,
-        (true, false) => Ink::Ink,
+        .any(|formation| formation.state == QuorumState::Decided);
+    let color = match (is_available, just_committed) {
+        (false, _) => ColorToken::Pending,
+        (true, true) => ColorToken::Success,
+        (true, false) => ColorToken::Foreground,
     };
-    let size = plan.radius() * 1.75;
-    let mut group = Group::new(Owner::Nobody, Kind::Total);
-    let style = TextStyle::new(size, Anchor::Middle, ink).halo(size * 0.14);
-    group.write(
-        place.plus(at(0.0, size * 0.35)),
-        number.to_string(),
+    let size = layout.node_radius() * 1.75;
+    let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::CommittedValue);
+    let style = TextStyle::new(size, Anchor::Middle, color).halo(size * 0.14);
+    group.text(
+        position.plus(point(0.0, size * 0.35)),
+        value.to_string(),
         style.bold(),
     );
     Some(group)
 }
 
 /// Returns the last value in the node's log, whether or not it is committed.
-fn kept(node: &NodeDetail) -> Option<u32> {
-    last_written(node.face.log.as_ref()?, u32::MAX)
+fn stored_value(node: &NodeDetail) -> Option<u32> {
+    last_written(node.view.log.as_ref()?, u32::MAX)
 }
 
 /// Returns the last value that any node knows to be committed.
-pub fn decided(stage: &Stage) -> Option<u32> {
-    let logs = stage.nodes.iter().filter_map(|node| node.face.log.as_ref());
-    let furthest = logs.max_by_key(|log| log.commit)?;
-    last_written(furthest, furthest.commit)
+pub fn committed_value(stage: &ClusterView) -> Option<u32> {
+    let logs = stage.nodes.iter().filter_map(|node| node.view.log.as_ref());
+    let furthest = logs.max_by_key(|log| log.commit_index)?;
+    last_written(furthest, furthest.commit_index)
 }
 
-fn last_written(log: &LogFace, before: u32) -> Option<u32> {
-    let slots = (log.first..).zip(&log.entries);
-    let known = slots.take_while(|(slot, _)| *slot < before);
-    known.fold(None, |last, (_, entry)| match entry.command {
+fn last_written(log: &LogViewModel, end_slot: u32) -> Option<u32> {
+    let slots = (log.first_slot..).zip(&log.entries);
+    let prefix = slots.take_while(|(slot, _)| *slot < end_slot);
+    prefix.fold(None, |last, (_, entry)| match entry.command {
         Command::Write { value, .. } => Some(value),
         _ => last,
     })

@@ -16,116 +16,116 @@ pub mod partitions;
 pub mod quorum_highlight;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{NodeId, Peer};
-use quorate_run::view_model::Stage;
+use quorate_core::ids::{Endpoint, NodeId};
+use quorate_run::view_model::ClusterView;
 
 use crate::geometry::Rect;
 use crate::geometry::outline::Outline;
-use crate::layout::{Arrangement, Plan};
+use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Paint, Shape, TextStyle};
-pub use background::tally_words;
+pub use background::tally_text;
 pub use badge::Badge;
-pub use links::Net;
-pub use messages::{Backdrop, Flight, RADIUS};
+pub use links::NetworkView;
+pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 
 /// The object that a shape group belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Owner {
-    Nobody,
-    Peer(Peer),
+pub enum GroupOwner {
+    Stage,
+    Peer(Endpoint),
     /// A link, with the smaller endpoint first.
-    Link(Peer, Peer),
+    Link(Endpoint, Endpoint),
 }
 
-impl From<NodeId> for Owner {
-    fn from(node: NodeId) -> Owner {
-        Owner::Peer(node.into())
+impl From<NodeId> for GroupOwner {
+    fn from(node: NodeId) -> GroupOwner {
+        GroupOwner::Peer(node.into())
     }
 }
 
 /// The element of the stage that a shape group represents.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum GroupKind {
     /// The region around a network component.
-    Side,
-    Tear,
+    Component,
+    PartitionLine,
     /// The label of a network component.
-    Verdict,
+    ComponentLabel,
     /// All healthy links.
     Links,
     /// The links over which one twin of a Byzantine node communicates.
-    Story,
+    TwinLinks,
     /// The link of a pending client request.
-    Asked,
-    Cut,
+    PendingRequest,
+    CutLink,
     /// A slow or lossy link.
-    Trouble,
+    DegradedLink,
     /// The background of the chart layout.
     Chart,
-    Commit,
+    CommitBox,
     /// One node's log entries.
     Log,
     /// The slot numbers and legend of the log layout.
-    Slots,
+    LogGrid,
     /// The connectors between blocks.
-    Ribbons,
+    BlockEdges,
     Block,
     /// The region around nodes that build on the same block.
-    Crowd,
+    MinerGroup,
     /// The area of an attacker's private chain.
-    Hidden,
+    PrivateArea,
     /// A node or client. The first shape is its outline.
     Body,
     Votes,
     Badge(Badge),
-    Words,
+    Caption,
     /// The number of a client's queued requests.
     Queue,
     /// The committed value in the introductory scene.
-    Total,
+    CommittedValue,
 }
 
-impl Kind {
+impl GroupKind {
     /// Returns the CSS class name.
-    pub fn name(self) -> &'static str {
+    pub fn class_name(self) -> &'static str {
         match self {
-            Kind::Side => "side-area",
-            Kind::Tear => "tear",
-            Kind::Verdict => "side-verdict",
-            Kind::Links => "links",
-            Kind::Story => "story",
-            Kind::Asked => "asked",
-            Kind::Cut => "cut",
-            Kind::Trouble => "trouble",
-            Kind::Chart => "chart",
-            Kind::Commit => "commit",
-            Kind::Log => "log",
-            Kind::Slots => "slots",
-            Kind::Ribbons => "ribbons",
-            Kind::Block => "block",
-            Kind::Crowd => "crowd",
-            Kind::Hidden => "hidden",
-            Kind::Body => "body",
-            Kind::Votes => "votes",
-            Kind::Badge(_) => "badge",
-            Kind::Words => "words",
-            Kind::Queue => "queue",
-            Kind::Total => "total",
+            GroupKind::Component => "side-area",
+            GroupKind::PartitionLine => "tear",
+            GroupKind::ComponentLabel => "side-verdict",
+            GroupKind::Links => "links",
+            GroupKind::TwinLinks => "story",
+            GroupKind::PendingRequest => "asked",
+            GroupKind::CutLink => "cut",
+            GroupKind::DegradedLink => "trouble",
+            GroupKind::Chart => "chart",
+            GroupKind::CommitBox => "commit",
+            GroupKind::Log => "log",
+            GroupKind::LogGrid => "slots",
+            GroupKind::BlockEdges => "ribbons",
+            GroupKind::Block => "block",
+            GroupKind::MinerGroup => "crowd",
+            GroupKind::PrivateArea => "hidden",
+            GroupKind::Body => "body",
+            GroupKind::Votes => "votes",
+            GroupKind::Badge(_) => "badge",
+            GroupKind::Caption => "words",
+            GroupKind::Queue => "queue",
+            GroupKind::CommittedValue => "total",
         }
     }
 }
 
 /// Shapes that are drawn and styled together.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Group {
-    pub owner: Owner,
-    pub kind: Kind,
+pub struct ShapeGroup {
+    pub owner: GroupOwner,
+    pub kind: GroupKind,
     pub shapes: Vec<Shape>,
 }
 
-impl Group {
-    fn new(owner: impl Into<Owner>, kind: Kind) -> Group {
-        Group {
+impl ShapeGroup {
+    fn new(owner: impl Into<GroupOwner>, kind: GroupKind) -> ShapeGroup {
+        ShapeGroup {
             owner: owner.into(),
             kind,
             shapes: Vec::new(),
@@ -133,51 +133,75 @@ impl Group {
     }
 
     fn draw(&mut self, outline: Outline, paint: Paint) {
-        self.shapes.push(Shape::Drawn(outline, paint));
+        self.shapes.push(Shape::Path(outline, paint));
     }
 
-    fn write(&mut self, at: crate::geometry::Point, text: impl Into<String>, style: TextStyle) {
+    fn text(
+        &mut self,
+        position: crate::geometry::Point,
+        text: impl Into<String>,
+        style: TextStyle,
+    ) {
         let text = text.into();
-        self.shapes.push(Shape::Text { at, text, style });
+        self.shapes.push(Shape::Text {
+            position,
+            text,
+            style,
+        });
     }
 
-    fn with(mut self, outline: Outline, paint: Paint) -> Group {
+    fn with_shape(mut self, outline: Outline, paint: Paint) -> ShapeGroup {
         self.draw(outline, paint);
         self
     }
 }
 
-/// Draws everything that stays fixed between events. Moving objects are drawn by [`Flight`].
-pub fn picture(stage: &Stage, plan: &Plan, net: &Net, lang: Lang) -> Vec<Group> {
-    let mut groups = net.draw(plan, lang);
-    groups.extend(cluster(stage, plan, lang));
+/// Draws everything that stays fixed between events. Moving objects are drawn by [`MessageLayer`].
+pub fn draw_stage(
+    stage: &ClusterView,
+    layout: &StageLayout,
+    network: &NetworkView,
+    lang: Lang,
+) -> Vec<ShapeGroup> {
+    let mut groups = network.draw(layout, lang);
+    groups.extend(draw_cluster(stage, layout, lang));
     groups
 }
 
-/// Draws the parts that can change with every event, which is everything except the [`Net`].
-pub fn cluster(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
-    if plan.arrangement == Arrangement::Number {
-        return intro::draw(stage, plan, lang);
+/// Draws the parts that can change with every event, which is everything except the [`NetworkView`].
+pub fn draw_cluster(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+    if layout.arrangement == Arrangement::Intro {
+        return intro::draw(stage, layout, lang);
     }
-    let mut groups = background::chart(plan, &stage.scene, lang);
-    groups.extend(background::logs(plan, stage, lang));
-    groups.extend(blocktree::draw(plan, stage.blocktree.as_ref(), lang));
+    let mut groups = background::draw_chart(layout, &stage.summary, lang);
+    groups.extend(background::draw_logs(layout, stage, lang));
+    groups.extend(blocktree::draw(layout, stage.blocktree.as_ref(), lang));
     let clients = stage.clients.iter();
-    groups.extend(clients.flat_map(|client| client::draw(client, plan, lang)));
-    groups.extend(node::draw_all(stage, plan, lang));
+    groups.extend(clients.flat_map(|client| client::draw(client, layout, lang)));
+    groups.extend(node::draw_all(stage, layout, lang));
     groups
 }
 
 /// Returns the areas that further labels must avoid: existing text and partition lines.
-pub fn words(groups: &[Group]) -> impl Iterator<Item = Rect> {
-    let worded = |group: &&Group| matches!(group.kind, Kind::Words | Kind::Verdict | Kind::Trouble);
-    let shapes = groups.iter().filter(worded).flat_map(|group| &group.shapes);
-    let tears = groups.iter().filter(|group| group.kind == Kind::Tear);
-    let tears = tears.flat_map(|group| &group.shapes);
-    let edges = tears.flat_map(|shape| match shape {
-        Shape::Drawn(Outline::Polygon(corners), _) => corners.windows(2).collect(),
+pub fn occupied_areas(groups: &[ShapeGroup]) -> impl Iterator<Item = Rect> {
+    let has_text = |group: &&ShapeGroup| {
+        matches!(
+            group.kind,
+            GroupKind::Caption | GroupKind::ComponentLabel | GroupKind::DegradedLink
+        )
+    };
+    let shapes = groups
+        .iter()
+        .filter(has_text)
+        .flat_map(|group| &group.shapes);
+    let partition_lines = groups
+        .iter()
+        .filter(|group| group.kind == GroupKind::PartitionLine);
+    let partition_lines = partition_lines.flat_map(|group| &group.shapes);
+    let edges = partition_lines.flat_map(|shape| match shape {
+        Shape::Path(Outline::Polygon(corners), _) => corners.windows(2).collect(),
         _ => Vec::new(),
     });
-    let edges = edges.map(|ends| Rect::spanned(ends[0], ends[1]));
-    shapes.filter_map(Shape::words).chain(edges)
+    let edges = edges.map(|ends| Rect::from_corners(ends[0], ends[1]));
+    shapes.filter_map(Shape::text_bounds).chain(edges)
 }

@@ -2,74 +2,87 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeSet;
-use quorate_protocols::view_model::{Condition, Tally, Tone};
-use quorate_run::view_model::{NodeDetail, Outcome, Stage};
+use quorate_protocols::view_model::{NodeStatus, SemanticColor, Tally};
+use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
-use super::{Badge, Group, Kind, blocktree};
+use super::{Badge, GroupKind, ShapeGroup, blocktree};
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
-use crate::layout::caption::{Line, WORDS_SIZE, captions};
-use crate::layout::{Disc, Plan, Side};
-use crate::picture::{Anchor, Ink, Paint, TextStyle};
-use crate::quorum_gauge::Vote;
-use crate::quorum_gauge::arcs::Arcs;
+use crate::geometry::{Point, Rect, point};
+use crate::layout::caption::{CAPTION_FONT_SIZE, CaptionLine, captions};
+use crate::layout::{Disc, Side, StageLayout};
+use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::quorum_gauge::VoteState;
+use crate::quorum_gauge::arcs::VoteArcs;
 
-pub fn draw_all(stage: &Stage, plan: &Plan, lang: Lang) -> Vec<Group> {
-    let gatherings = stage.gatherings.iter();
-    let decided = gatherings.filter(|it| it.outcome == Outcome::Decided);
-    let decided = decided.fold(NodeSet::EMPTY, |all, it| all.union(it.members));
-    let nodes = stage.nodes.iter().zip(captions(stage, plan, lang));
+pub fn draw_all(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+    let formations = stage.quorum_formations.iter();
+    let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
+    let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {
+        nodes.union(formation.members)
+    });
+    let nodes = stage.nodes.iter().zip(captions(stage, layout, lang));
     let mut groups = Vec::with_capacity(4 * stage.nodes.len());
     for (node, lines) in nodes {
-        let Some(disc) = plan.node(node.id) else {
+        let Some(disc) = layout.node(node.id) else {
             continue;
         };
         let has_decided = decided.contains(node.id);
-        let branch = blocktree::rim(plan, stage, node.id);
-        groups.push(body(node, disc, branch, has_decided));
-        let is_up = node.condition != Condition::Down;
+        let branch_color = blocktree::node_border_color(layout, stage, node.id);
+        groups.push(draw_body(node, disc, branch_color, has_decided));
+        let is_up = node.status != NodeStatus::Down;
         // The block tree layout shows votes through blocks and quorum highlights instead.
-        let tally = node.face.tally.as_ref();
-        let tally = tally.filter(|_| is_up && branch.is_none());
-        groups.extend(tally.map(|tally| votes(node, disc, tally)));
+        let tally = node.view.tally.as_ref();
+        let tally = tally.filter(|_| is_up && branch_color.is_none());
+        groups.extend(tally.map(|tally| draw_votes(node, disc, tally)));
         // The check mark is redundant once the vote is part of a decision or the node is drawn at a
         // block.
-        let badge = Badge::of(node, stage.is_led)
-            .filter(|badge| *badge != Badge::Tick || !(has_decided || branch.is_some()));
+        let badge = Badge::for_node(node, stage.has_leader)
+            .filter(|badge| *badge != Badge::Accepted || !(has_decided || branch_color.is_some()));
         groups.extend(badge.map(|badge| badge.draw(node, disc)));
         if !lines.is_empty() {
             // Many lines pass behind captions in the chart layout, so use a wider halo.
-            let halo = if plan.chart.is_some() { 9.0 } else { 7.0 };
-            groups.push(words(node, &lines, halo));
+            let halo = if layout.chart.is_some() { 9.0 } else { 7.0 };
+            groups.push(draw_caption(node, &lines, halo));
         }
     }
     groups
 }
 
 /// Draws the disc and number. Green marks a decision, and amber a vote towards one.
-fn body(node: &NodeDetail, disc: Disc, branch: Option<Ink>, has_decided: bool) -> Group {
-    let Disc { at: middle, r } = disc;
-    let mut group = Group::new(node.id, Kind::Body);
-    let rim = (r * 0.105).clamp(1.4, 3.5);
-    let ink = branch.unwrap_or(match node.face.tone {
-        Tone::Plain => Ink::Dead,
-        Tone::Yes => Ink::Wait,
-        tone => Ink::of(tone),
+fn draw_body(
+    node: &NodeDetail,
+    disc: Disc,
+    branch_color: Option<ColorToken>,
+    has_decided: bool,
+) -> ShapeGroup {
+    let Disc { center: center, r } = disc;
+    let mut group = ShapeGroup::new(node.id, GroupKind::Body);
+    let border_width = (r * 0.105).clamp(1.4, 3.5);
+    let color = branch_color.unwrap_or(match node.view.tone {
+        SemanticColor::Neutral => ColorToken::Inactive,
+        SemanticColor::Yes => ColorToken::Pending,
+        tone => ColorToken::from_semantic(tone),
     });
-    let panel = Paint::fill(Ink::Panel);
-    let paint = match node.condition {
-        Condition::Up if has_decided => Paint::fill(Ink::Yes).rim(Ink::Yes, rim),
-        Condition::Up => panel.rim(ink, rim),
-        Condition::Paused => panel.rim(Ink::Wait, rim).dashed(&[9.0, 4.0]),
-        Condition::Down => {
-            let paper = Paint::fill(Ink::Paper);
-            paper.rim(Ink::Dead, rim).dashed(&[5.0, 4.0])
+    let panel = Paint::fill(ColorToken::Panel);
+    let paint = match node.status {
+        NodeStatus::Up if has_decided => {
+            Paint::fill(ColorToken::Success).with_stroke(ColorToken::Success, border_width)
+        }
+        NodeStatus::Up => panel.with_stroke(color, border_width),
+        NodeStatus::Paused => panel
+            .with_stroke(ColorToken::Pending, border_width)
+            .dashed(&[9.0, 4.0]),
+        NodeStatus::Down => {
+            let background = Paint::fill(ColorToken::Background);
+            background
+                .with_stroke(ColorToken::Inactive, border_width)
+                .dashed(&[5.0, 4.0])
         }
     };
     // External services are squares.
     let outline = match node.is_service {
-        true => Outline::Rect(Rect::around(middle, 1.8 * r, 1.8 * r), r * 0.25),
-        false => Outline::Circle(middle, r),
+        true => Outline::Rect(Rect::from_center(center, 1.8 * r, 1.8 * r), r * 0.25),
+        false => Outline::Circle(center, r),
     };
     group.draw(outline, paint);
     let size = if r >= 20.0 {
@@ -77,70 +90,75 @@ fn body(node: &NodeDetail, disc: Disc, branch: Option<Ink>, has_decided: bool) -
     } else {
         r * 0.82
     };
-    let mut number = TextStyle::new(size, Anchor::Middle, Ink::Ink)
+    let mut number_style = TextStyle::new(size, Anchor::Middle, ColorToken::Foreground)
         .bold()
         .halo(0.0);
-    if has_decided && node.condition == Condition::Up {
-        number.ink = Ink::Paper;
+    if has_decided && node.status == NodeStatus::Up {
+        number_style.color = ColorToken::Background;
     }
-    if node.condition == Condition::Down {
-        let hatch = Outline::Lines(hatch(middle, r - rim / 2.0));
-        group.draw(hatch, Paint::line(Ink::Dead, 1.6).faint(0.55));
-        number.ink = Ink::Soft;
-        number.halo = 4.0;
+    if node.status == NodeStatus::Down {
+        let hatch = Outline::Lines(hatch(center, r - border_width / 2.0));
+        group.draw(
+            hatch,
+            Paint::line(ColorToken::Inactive, 1.6).with_opacity(0.55),
+        );
+        number_style.color = ColorToken::Muted;
+        number_style.halo = 4.0;
     }
-    let foot = middle.plus(at(0.0, size * 0.36));
-    group.write(foot, node.id.label().to_string(), number);
+    let baseline = center.plus(point(0.0, size * 0.36));
+    group.text(baseline, node.id.label().to_string(), number_style);
     group
 }
 
 /// Returns diagonal hatching lines clipped to a circle.
-fn hatch(middle: Point, r: f64) -> Vec<(Point, Point)> {
+fn hatch(center: Point, r: f64) -> Vec<(Point, Point)> {
     const PITCH: f64 = 6.0;
-    let along = at(1.0, -1.0).unit();
-    let most = (r / PITCH) as i32;
-    let line = |number: i32| {
-        let aside = f64::from(number) * PITCH;
-        let half = along.times((r * r - aside * aside).sqrt());
-        let middle = middle.plus(along.left().times(aside));
-        (middle.minus(half), middle.plus(half))
+    let direction = point(1.0, -1.0).normalize();
+    let max_index = (r / PITCH) as i32;
+    let line = |index: i32| {
+        let offset = f64::from(index) * PITCH;
+        let half_chord = direction.times((r * r - offset * offset).sqrt());
+        let center = center.plus(direction.perp().times(offset));
+        (center.minus(half_chord), center.plus(half_chord))
     };
-    (-most..=most).map(line).collect()
+    (-max_index..=max_index).map(line).collect()
 }
 
 /// Draws the votes that the node has collected as arcs around it.
-fn votes(node: &NodeDetail, disc: Disc, tally: &Tally) -> Group {
-    let arcs = Arcs::around(disc, tally);
-    let mut group = Group::new(node.id, Kind::Votes);
+fn draw_votes(node: &NodeDetail, disc: Disc, tally: &Tally) -> ShapeGroup {
+    let arcs = VoteArcs::around(disc, tally);
+    let mut group = ShapeGroup::new(node.id, GroupKind::Votes);
     for (vote, arc) in arcs.arcs {
         let paint = match vote {
-            Vote::Yes if tally.met() => Paint::line(Ink::Yes, arcs.width),
-            Vote::Yes => Paint::line(Ink::Wait, arcs.width),
-            Vote::No => Paint::line(Ink::No, arcs.width).dashed(&[1.5, 5.0]),
-            Vote::Possible => Paint::line(Ink::Wait, 2.0),
-            Vote::Gone => Paint::line(Ink::Dead, 2.0).dashed(&[0.5, 4.0]),
+            VoteState::Yes if tally.is_reached() => Paint::line(ColorToken::Success, arcs.width),
+            VoteState::Yes => Paint::line(ColorToken::Pending, arcs.width),
+            VoteState::No => Paint::line(ColorToken::Danger, arcs.width).dashed(&[1.5, 5.0]),
+            VoteState::Pending => Paint::line(ColorToken::Pending, 2.0),
+            VoteState::Unavailable => Paint::line(ColorToken::Inactive, 2.0).dashed(&[0.5, 4.0]),
         };
-        group.draw(Outline::Arc(arc), paint.round());
+        group.draw(Outline::CircularArc(arc), paint.round_caps());
     }
     let (from, to) = arcs.notch;
-    let notch = Paint::line(Ink::Ink, 2.2).round();
-    group.with(Outline::line(from, to), notch)
+    let notch = Paint::line(ColorToken::Foreground, 2.2).round_caps();
+    group.with_shape(Outline::line(from, to), notch)
 }
 
-fn words(node: &NodeDetail, lines: &[Line], halo: f64) -> Group {
-    let mut group = Group::new(node.id, Kind::Words);
+fn draw_caption(node: &NodeDetail, lines: &[CaptionLine], halo: f64) -> ShapeGroup {
+    let mut group = ShapeGroup::new(node.id, GroupKind::Caption);
     for line in lines {
         let anchor = match line.side {
             Side::Above | Side::Below => Anchor::Middle,
             Side::Left => Anchor::End,
             Side::Right => Anchor::Start,
         };
-        let style = match (line.is_role, node.condition) {
-            (true, Condition::Down) => TextStyle::new(WORDS_SIZE, anchor, Ink::Soft).bold(),
-            (true, _) => TextStyle::new(WORDS_SIZE, anchor, Ink::Ink).bold(),
-            (false, _) => TextStyle::new(WORDS_SIZE, anchor, Ink::Soft),
+        let style = match (line.is_role, node.status) {
+            (true, NodeStatus::Down) => {
+                TextStyle::new(CAPTION_FONT_SIZE, anchor, ColorToken::Muted).bold()
+            }
+            (true, _) => TextStyle::new(CAPTION_FONT_SIZE, anchor, ColorToken::Foreground).bold(),
+            (false, _) => TextStyle::new(CAPTION_FONT_SIZE, anchor, ColorToken::Muted),
         };
-        group.write(line.foot, line.text.as_str(), style.halo(halo));
+        group.text(line.baseline, line.text.as_str(), style.halo(halo));
     }
     group
 }

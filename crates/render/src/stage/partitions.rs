@@ -6,79 +6,90 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
 use quorate_core::{key, say};
-use quorate_run::view_model::cut_off;
+use quorate_run::view_model::cut_off_components;
 
-use super::{Group, Kind, Net, Owner};
-use crate::blocktree::TreePlan;
-use crate::blocktree::lanes::Crowd;
+use super::{GroupKind, GroupOwner, NetworkView, ShapeGroup};
+use crate::blocktree::BlockTreeLayout;
+use crate::blocktree::lanes::MinerGroup;
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
-use crate::layout::labels::Room;
-use crate::layout::{Arrangement, CaptionPlace, Plan, Side};
-use crate::partition::hull::{Outline as Area, island};
-use crate::partition::line::tear;
-use crate::picture::{Anchor, Ink, PALE, Paint, Shape, TextStyle};
-use crate::text_metrics::width;
+use crate::geometry::{Point, Rect, point};
+use crate::layout::labels::LabelPlacer;
+use crate::layout::{Arrangement, CaptionSlot, Side, StageLayout};
+use crate::partition::hull::{RegionOutline as Area, component_region};
+use crate::partition::line::partition_line;
+use crate::picture::{Anchor, ColorToken, Paint, Shape, TINT_OPACITY, TextStyle};
+use crate::text_metrics::text_width;
 
-const NAMED_MAX: usize = 4;
+const MAX_COMPONENT_LABELS: usize = 4;
 
 /// Returns the partition line, if there are exactly two components and the layout allows one.
-fn torn(plan: &Plan, net: &Net) -> Option<Vec<Point>> {
-    match net.islands[..] {
-        [one, other] if plan.chart.is_none() && plan.slots.is_none() => tear(plan, one, other),
+fn two_way_partition_line(layout: &StageLayout, network: &NetworkView) -> Option<Vec<Point>> {
+    match network.components[..] {
+        [first, second] if layout.chart.is_none() && layout.log_grid.is_none() => {
+            partition_line(layout, first, second)
+        }
         _ => None,
     }
 }
 
 /// Returns the components to outline, each with whether it can make progress, if known. These are
 /// both sides of a partition line, or otherwise the isolated components.
-fn outlined(plan: &Plan, net: &Net) -> Vec<(NodeSet, Option<bool>)> {
+fn outlined_components(
+    layout: &StageLayout,
+    network: &NetworkView,
+) -> Vec<(NodeSet, Option<bool>)> {
     // The log layout has no space for outlines, and node groups in a block tree already have them.
-    if plan.slots.is_some() || plan.tree.is_some() {
+    if layout.log_grid.is_some() || layout.block_tree.is_some() {
         return Vec::new();
     }
-    let is_torn = torn(plan, net).is_some();
-    match net.able.filter(|_| is_torn) {
-        Some(able) => {
-            let can = |side: &NodeSet| !side.intersection(able).is_empty();
-            let sides = net.islands.iter();
-            sides.map(|side| (*side, Some(can(side)))).collect()
+    let has_line = two_way_partition_line(layout, network).is_some();
+    match network.available.filter(|_| has_line) {
+        Some(available) => {
+            let is_available = |side: &NodeSet| !side.intersection(available).is_empty();
+            let sides = network.components.iter();
+            sides
+                .map(|side| (*side, Some(is_available(side))))
+                .collect()
         }
-        None if is_torn => Vec::new(),
+        None if has_line => Vec::new(),
         None => {
-            let sides = cut_off(&net.islands).iter();
+            let sides = cut_off_components(&network.components).iter();
             sides.map(|side| (*side, None)).collect()
         }
     }
 }
 
 /// Draws the component regions, which go behind the links.
-pub fn areas(plan: &Plan, net: &Net) -> Vec<Group> {
+pub fn draw_regions(layout: &StageLayout, network: &NetworkView) -> Vec<ShapeGroup> {
     // The introductory scene shows only quorum highlights.
-    if plan.arrangement == Arrangement::Number {
+    if layout.arrangement == Arrangement::Intro {
         return Vec::new();
     }
-    let sides = outlined(plan, net).into_iter();
-    let areas = sides.filter_map(|(side, can)| area(plan, side, can));
-    areas.collect()
+    let sides = outlined_components(layout, network).into_iter();
+    let regions = sides.filter_map(|(side, is_available)| draw_region(layout, side, is_available));
+    regions.collect()
 }
 
-fn area(plan: &Plan, side: NodeSet, can: Option<bool>) -> Option<Group> {
-    let mut group = Group::new(Owner::Nobody, Kind::Side);
-    let (ink, soft) = match can {
-        Some(true) => (Ink::Yes, Ink::YesSoft),
-        _ => (Ink::No, Ink::NoSoft),
+fn draw_region(
+    layout: &StageLayout,
+    side: NodeSet,
+    is_available: Option<bool>,
+) -> Option<ShapeGroup> {
+    let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::Component);
+    let (color, soft_color) = match is_available {
+        Some(true) => (ColorToken::Success, ColorToken::SuccessSoft),
+        _ => (ColorToken::Danger, ColorToken::DangerSoft),
     };
-    match island(plan, side)?.outline {
+    match component_region(layout, side)?.outline {
         hull @ Area::Hull { .. } => {
             let path = Outline::Path(hull.hull_path()?);
-            let ground = match can {
-                Some(_) => Paint::fill(ink).faint(PALE),
-                None => Paint::fill(soft).faint(0.6),
+            let fill = match is_available {
+                Some(_) => Paint::fill(color).with_opacity(TINT_OPACITY),
+                None => Paint::fill(soft_color).with_opacity(0.6),
             };
-            group.draw(path.clone(), ground);
-            let rim = Paint::line(ink, 2.0).dashed(&[1.0, 7.0]).round();
-            group.draw(path, rim);
+            group.draw(path.clone(), fill);
+            let border = Paint::line(color, 2.0).dashed(&[1.0, 7.0]).round_caps();
+            group.draw(path, border);
         }
         // Draw all shapes in the border color, then slightly smaller in the fill color. What
         // remains of the first pass is the outline of their union.
@@ -87,13 +98,16 @@ fn area(plan: &Plan, side: NodeSet, can: Option<bool>) -> Option<Group> {
             corridors,
             width,
         } => {
-            for (ink, less) in [(ink, 0.0), (soft, 1.5)] {
-                for way in &corridors {
-                    let paint = Paint::line(ink, width - 2.0 * less).round();
-                    group.draw(Outline::Curve(*way), paint);
+            for (color, inset) in [(color, 0.0), (soft_color, 1.5)] {
+                for corridor in &corridors {
+                    let paint = Paint::line(color, width - 2.0 * inset).round_caps();
+                    group.draw(Outline::Curve(*corridor), paint);
                 }
                 for disc in &discs {
-                    group.draw(Outline::Circle(disc.at, disc.r - less), Paint::fill(ink));
+                    group.draw(
+                        Outline::Circle(disc.center, disc.r - inset),
+                        Paint::fill(color),
+                    );
                 }
             }
         }
@@ -102,124 +116,155 @@ fn area(plan: &Plan, side: NodeSet, can: Option<bool>) -> Option<Group> {
 }
 
 /// Draws the partition lines and component labels, which go in front of the links.
-pub fn words(plan: &Plan, net: &Net, lang: Lang) -> Vec<Group> {
-    let tears = match &plan.tree {
-        Some(tree) => between_crowds(plan, tree, net),
-        None => torn(plan, net).into_iter().collect(),
+pub fn draw_overlay(layout: &StageLayout, network: &NetworkView, lang: Lang) -> Vec<ShapeGroup> {
+    let lines = match &layout.block_tree {
+        Some(tree) => lines_between_groups(layout, tree, network),
+        None => two_way_partition_line(layout, network)
+            .into_iter()
+            .collect(),
     };
-    let tears = tears.into_iter().map(|corners| {
-        let paint = Paint::fill(Ink::NoSoft).rim(Ink::No, 1.5);
-        Group::new(Owner::Nobody, Kind::Tear).with(Outline::Polygon(corners), paint)
+    let lines = lines.into_iter().map(|corners| {
+        let paint = Paint::fill(ColorToken::DangerSoft).with_stroke(ColorToken::Danger, 1.5);
+        ShapeGroup::new(GroupOwner::Stage, GroupKind::PartitionLine)
+            .with_shape(Outline::Polygon(corners), paint)
     });
-    let sides = outlined(plan, net).into_iter().take(NAMED_MAX);
-    let words = sides.filter_map(|(side, can)| match can {
-        Some(can) => verdict(plan, net, side, can, lang),
-        None => name(plan, side, lang),
+    let sides = outlined_components(layout, network)
+        .into_iter()
+        .take(MAX_COMPONENT_LABELS);
+    let labels = sides.filter_map(|(side, is_available)| match is_available {
+        Some(is_available) => draw_availability_label(layout, network, side, is_available, lang),
+        None => draw_cut_off_label(layout, side, lang),
     });
     // If labels collide on a small stage, the larger component's label wins.
-    let mut room = Room::default();
-    for disc in &plan.nodes {
-        room.keep_free(Rect::around(disc.at, disc.r * 1.9, disc.r * 1.9));
+    let mut placer = LabelPlacer::default();
+    for disc in &layout.nodes {
+        placer.reserve(Rect::from_center(disc.center, disc.r * 1.9, disc.r * 1.9));
     }
     // Avoid captions beside nodes, which compete for the same space.
-    let beside = |place: &&CaptionPlace| matches!(place.side, Side::Left | Side::Right);
-    for place in plan.captions.iter().flatten().filter(beside) {
-        room.keep_free(place.usual());
+    let is_beside_node = |caption: &&CaptionSlot| matches!(caption.side, Side::Left | Side::Right);
+    for caption in layout.captions.iter().flatten().filter(is_beside_node) {
+        placer.reserve(caption.typical_bounds());
     }
-    let is_free = |group: &Group| {
-        let blocks = group.shapes.iter().filter_map(Shape::words);
-        let blocks: Vec<Rect> = blocks.collect();
-        let is_free = blocks.iter().all(|block| room.is_free(*block));
-        blocks.into_iter().for_each(|block| room.keep_free(block));
+    let is_free = |group: &ShapeGroup| {
+        let text_bounds = group.shapes.iter().filter_map(Shape::text_bounds);
+        let text_bounds: Vec<Rect> = text_bounds.collect();
+        let is_free = text_bounds.iter().all(|rect| placer.is_free(*rect));
+        text_bounds
+            .into_iter()
+            .for_each(|rect| placer.reserve(rect));
         is_free
     };
-    tears.chain(words.filter(is_free)).collect()
+    lines.chain(labels.filter(is_free)).collect()
 }
 
 /// Returns a partition line between each pair of adjacent node groups in different components.
-fn between_crowds(plan: &Plan, tree: &TreePlan, net: &Net) -> Vec<Vec<Point>> {
-    let island = |crowd: &Crowd| {
-        let mut islands = net.islands.iter();
-        islands.position(|island| !island.intersection(crowd.nodes).is_empty())
+fn lines_between_groups(
+    layout: &StageLayout,
+    tree: &BlockTreeLayout,
+    network: &NetworkView,
+) -> Vec<Vec<Point>> {
+    let component = |group: &MinerGroup| {
+        let mut components = network.components.iter();
+        components.position(|component| !component.intersection(group.nodes).is_empty())
     };
-    let pairs = tree.crowds.windows(2);
-    let apart = pairs.filter(|pair| island(&pair[0]) != island(&pair[1]));
-    let tears = apart.filter_map(|pair| tear(plan, pair[0].nodes, pair[1].nodes));
-    tears.collect()
+    let pairs = tree.groups.windows(2);
+    let separated = pairs.filter(|pair| component(&pair[0]) != component(&pair[1]));
+    let lines = separated.filter_map(|pair| partition_line(layout, pair[0].nodes, pair[1].nodes));
+    lines.collect()
 }
 
 /// Draws a label such as "3 of 5 can decide" beside a component. Crashed nodes are not counted.
-fn verdict(plan: &Plan, net: &Net, side: NodeSet, can: bool, lang: Lang) -> Option<Group> {
-    let up = side.intersection(net.up).len();
-    let discs: Vec<_> = side.iter().filter_map(|node| plan.node(node)).collect();
+fn draw_availability_label(
+    layout: &StageLayout,
+    network: &NetworkView,
+    side: NodeSet,
+    is_available: bool,
+    lang: Lang,
+) -> Option<ShapeGroup> {
+    let up = side.intersection(network.up).len();
+    let discs: Vec<_> = side.iter().filter_map(|node| layout.node(node)).collect();
     let sum = discs
         .iter()
-        .fold(at(0.0, 0.0), |sum, disc| sum.plus(disc.at));
-    let middle = sum.times(1.0 / (discs.len() as f64).max(1.0));
-    let (count, of) = (u32::from(up), plan.nodes.len() as u32);
-    let count = render(&say!("stage.side", count = count, of = of), lang);
-    let ink = if can { Ink::Yes } else { Ink::No };
-    let leads = !side.intersection(net.leaders).is_empty();
-    let word = match (can, net.leads_alone) {
-        (true, true) if leads => key!("stage.side.confirms"),
+        .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
+    let center = sum.times(1.0 / (discs.len() as f64).max(1.0));
+    let (count, total) = (u32::from(up), layout.nodes.len() as u32);
+    let count = render(&say!("stage.side", count = count, of = total), lang);
+    let color = if is_available {
+        ColorToken::Success
+    } else {
+        ColorToken::Danger
+    };
+    let has_leader = !side.intersection(network.leaders).is_empty();
+    let status = match (is_available, network.leader_commits_alone) {
+        (true, true) if has_leader => key!("stage.side.confirms"),
         (true, false) => key!("stage.side.can"),
         (false, false) => key!("stage.side.cannot"),
         (true, true) => key!("stage.side.can_choose"),
         (false, true) => key!("stage.side.cannot_choose"),
     };
-    let word = t(lang, word);
-    let long = width(&count, 20.0).max(width(word, 14.0));
-    let is_left = middle.x < plan.centre.x;
-    let rims = discs.iter().map(|disc| match is_left {
-        true => disc.at.x - disc.r - 34.0,
-        false => disc.at.x + disc.r + 34.0,
+    let status = t(lang, status);
+    let label_width = text_width(&count, 20.0).max(text_width(status, 14.0));
+    let is_left = center.x < layout.center.x;
+    let edges = discs.iter().map(|disc| match is_left {
+        true => disc.center.x - disc.r - 34.0,
+        false => disc.center.x + disc.r + 34.0,
     });
     let x = match is_left {
-        true => rims.fold(f64::INFINITY, f64::min),
-        false => rims.fold(0.0, f64::max),
+        true => edges.fold(f64::INFINITY, f64::min),
+        false => edges.fold(0.0, f64::max),
     };
     // Move outwards if the partition line curves around this side.
-    let torn = torn(plan, net).unwrap_or_default().into_iter();
-    let near =
-        torn.filter(|corner| (corner.y - middle.y).abs() < 36.0 && (corner.x - x).abs() < 40.0);
-    let x = near.fold(x, |x, corner| match is_left {
+    let line_corners = two_way_partition_line(layout, network)
+        .unwrap_or_default()
+        .into_iter();
+    let nearby = line_corners
+        .filter(|corner| (corner.y - center.y).abs() < 36.0 && (corner.x - x).abs() < 40.0);
+    let x = nearby.fold(x, |x, corner| match is_left {
         true => x.min(corner.x - 8.0),
         false => x.max(corner.x + 8.0),
     });
     // Without space for the label, the tint and the status line still convey the result.
-    let room = if is_left { x } else { plan.frame.width - x };
-    if room < long + 4.0 {
+    let space = if is_left {
+        x
+    } else {
+        layout.viewport.width - x
+    };
+    if space < label_width + 4.0 {
         return None;
     }
     // Move below any client box that is in the way.
-    let block = Rect {
-        x: if is_left { x - long } else { x },
-        y: middle.y - 20.0,
-        w: long,
+    let rect = Rect {
+        x: if is_left { x - label_width } else { x },
+        y: center.y - 20.0,
+        w: label_width,
         h: 44.0,
     };
-    let in_the_way = plan.clients.iter().filter(|client| client.overlaps(block));
-    let y = in_the_way.fold(middle.y, |y, client| y.max(client.bottom() + 24.0));
+    let obstacles = layout.clients.iter().filter(|client| client.overlaps(rect));
+    let y = obstacles.fold(center.y, |y, client| y.max(client.bottom() + 24.0));
     let anchor = if is_left { Anchor::End } else { Anchor::Start };
-    let style = |size| TextStyle::new(size, anchor, ink).bold().halo(5.0);
-    let mut group = Group::new(Owner::Nobody, Kind::Verdict);
-    group.write(at(x, y), count, style(20.0));
-    group.write(at(x, y + 18.0), word, style(14.0));
+    let style = |size| TextStyle::new(size, anchor, color).bold().halo(5.0);
+    let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::ComponentLabel);
+    group.text(point(x, y), count, style(20.0));
+    group.text(point(x, y + 18.0), status, style(14.0));
     Some(group)
 }
 
 /// Draws the "cut off" label of an isolated component.
-fn name(plan: &Plan, side: NodeSet, lang: Lang) -> Option<Group> {
+fn draw_cut_off_label(layout: &StageLayout, side: NodeSet, lang: Lang) -> Option<ShapeGroup> {
     let text = t(lang, key!("stage.cut_off"));
-    let label = island(plan, side)?.label;
+    let label = component_region(layout, side)?.label;
     // Keep the label inside the viewport.
-    let half = width(text, 13.0) / 2.0 + 4.0;
-    let x = label.x.clamp(half, (plan.frame.width - half).max(half));
-    let y = label.y.clamp(14.0, (plan.frame.height - 5.0).max(14.0));
-    let mut group = Group::new(Owner::Nobody, Kind::Verdict);
-    let style = TextStyle::new(13.0, Anchor::Middle, Ink::No)
+    let half = text_width(text, 13.0) / 2.0 + 4.0;
+    let x = label
+        .x
+        .clamp(half, (layout.viewport.width - half).max(half));
+    let y = label
+        .y
+        .clamp(14.0, (layout.viewport.height - 5.0).max(14.0));
+    let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::ComponentLabel);
+    let style = TextStyle::new(13.0, Anchor::Middle, ColorToken::Danger)
         .bold()
         .halo(7.0);
-    group.write(at(x, y + 4.0), text, style);
+    group.text(point(x, y + 4.0), text, style);
     Some(group)
 }

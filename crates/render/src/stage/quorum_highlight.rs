@@ -9,140 +9,151 @@ use std::f64::consts::TAU;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::say;
-use quorate_run::view_model::{Gathering, Outcome};
+use quorate_run::view_model::{QuorumFormation, QuorumState};
 
-use super::Backdrop;
+use super::DrawContext;
 use crate::geometry::outline::Outline;
-use crate::geometry::{Point, Rect, at};
-use crate::layout::{Arrangement, Disc, Plan};
-use crate::partition::hull::{Outline as Hull, convex_hull};
-use crate::picture::{Anchor, Ink, Paint, Picture, Shape, TextStyle};
-use crate::text_metrics::width;
+use crate::geometry::{Point, Rect, point};
+use crate::layout::{Arrangement, Disc, StageLayout};
+use crate::partition::hull::{RegionOutline as Hull, convex_hull};
+use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle};
+use crate::text_metrics::text_width;
 
 /// The simulated time that the region takes to extend to a new voter.
-const PULL: Micros = Micros::from_millis(12);
+const EXTEND_TIME: Micros = Micros::from_millis(12);
 /// The same for the deciding vote. It is shorter because playback slows down for this vote and the
 /// ripple.
-const SHUT: Micros = Micros::from_millis(5);
-const WAVE: Micros = Micros::from_millis(16);
+const CLOSE_TIME: Micros = Micros::from_millis(5);
+const RIPPLE_TIME: Micros = Micros::from_millis(16);
 /// The duration of the animation in which a failed quorum stretches towards another node and
 /// retracts.
-const REACH: Micros = Micros::from_millis(26);
+const STRETCH_TIME: Micros = Micros::from_millis(26);
 
 /// The highlights at one point in time.
 #[derive(Default, PartialEq)]
-pub struct Areas {
+pub struct QuorumHighlights {
     /// The regions, drawn behind the links.
-    pub ground: Picture,
+    pub regions: Picture,
     /// The vote counts, drawn in front of the links.
-    pub counts: Vec<Shape>,
+    pub labels: Vec<Shape>,
 }
 
-impl Areas {
-    pub fn words(&self) -> impl Iterator<Item = Rect> {
-        self.counts.iter().filter_map(Shape::words)
+impl QuorumHighlights {
+    pub fn text_bounds(&self) -> impl Iterator<Item = Rect> {
+        self.labels.iter().filter_map(Shape::text_bounds)
     }
 }
 
-pub fn draw(gatherings: &[Gathering], now: Micros, backdrop: Backdrop) -> Areas {
-    let Backdrop {
-        plan,
-        words,
+pub fn draw(formations: &[QuorumFormation], now: Micros, context: DrawContext) -> QuorumHighlights {
+    let DrawContext {
+        layout,
+        occupied,
         lang,
-        calm,
+        reduced_motion,
         ..
-    } = backdrop;
-    let mut areas = Areas::default();
-    (areas.ground.width, areas.ground.height) = (plan.frame.width, plan.frame.height);
-    let mut words = words.to_vec();
-    for gathering in gatherings {
-        let area = Area {
-            gathering,
-            plan,
-            words: &words,
+    } = context;
+    let mut highlights = QuorumHighlights::default();
+    (highlights.regions.width, highlights.regions.height) =
+        (layout.viewport.width, layout.viewport.height);
+    let mut occupied = occupied.to_vec();
+    for formation in formations {
+        let painter = HighlightPainter {
+            formation,
+            layout,
+            occupied: &occupied,
             now,
-            calm,
+            reduced_motion,
         };
-        let count = area.draw(&mut areas, lang);
-        words.extend(count);
+        let count = painter.draw(&mut highlights, lang);
+        occupied.extend(count);
     }
-    areas
+    highlights
 }
 
-struct Area<'a> {
-    gathering: &'a Gathering,
-    plan: &'a Plan,
-    words: &'a [Rect],
+struct HighlightPainter<'a> {
+    formation: &'a QuorumFormation,
+    layout: &'a StageLayout,
+    occupied: &'a [Rect],
     now: Micros,
-    calm: bool,
+    reduced_motion: bool,
 }
 
-impl Area<'_> {
+impl HighlightPainter<'_> {
     /// Draws the highlight and returns the bounds of its label, if it has one.
-    fn draw(&self, areas: &mut Areas, lang: Lang) -> Option<Rect> {
-        let Gathering { outcome, by, .. } = *self.gathering;
-        let disc = self.plan.node(by)?;
-        let pad = disc.r * 1.4;
-        let (ink, soft) = match outcome {
-            Outcome::Open => (Ink::Wait, Ink::WaitSoft),
-            Outcome::Short => (Ink::Dead, Ink::DeadSoft),
-            Outcome::Quorum => (Ink::Accent, Ink::AccentSoft),
-            Outcome::Decided => (Ink::Yes, Ink::YesSoft),
+    fn draw(&self, highlights: &mut QuorumHighlights, lang: Lang) -> Option<Rect> {
+        let QuorumFormation {
+            state, collector, ..
+        } = *self.formation;
+        let disc = self.layout.node(collector)?;
+        let padding = disc.r * 1.4;
+        let (color, soft_color) = match state {
+            QuorumState::Collecting => (ColorToken::Pending, ColorToken::PendingSoft),
+            QuorumState::Unreachable => (ColorToken::Inactive, ColorToken::InactiveSoft),
+            QuorumState::Reached => (ColorToken::Accent, ColorToken::AccentSoft),
+            QuorumState::Decided => (ColorToken::Success, ColorToken::SuccessSoft),
         };
-        let is_closed = matches!(outcome, Outcome::Quorum | Outcome::Decided);
-        let rim = if is_closed { 3.0 } else { 1.8 };
-        let picture = &mut areas.ground;
-        for outline in self.outlines(pad) {
-            let paint = Paint::fill(soft).rim(ink, rim);
+        let has_quorum = matches!(state, QuorumState::Reached | QuorumState::Decided);
+        let border_width = if has_quorum { 3.0 } else { 1.8 };
+        let picture = &mut highlights.regions;
+        for outline in self.outlines(padding) {
+            let paint = Paint::fill(soft_color).with_stroke(color, border_width);
             picture.draw(Outline::Path(outline), paint);
         }
-        let since = part(self.now, self.gathering.since, WAVE);
-        if is_closed && !self.calm && since < 1.0 {
+        let ripple_progress = elapsed_fraction(self.now, self.formation.since, RIPPLE_TIME);
+        if has_quorum && !self.reduced_motion && ripple_progress < 1.0 {
             // Quadratic ease-out.
-            let gone = 1.0 - (1.0 - since) * (1.0 - since);
-            let far = pad + disc.r * (0.25 + 1.9 * gone);
-            for outline in self.outlines(far) {
-                let paint = Paint::line(ink, disc.r * (0.3 - 0.2 * gone));
-                picture.draw(Outline::Path(outline), paint.faint(0.55 * (1.0 - since)));
+            let eased = 1.0 - (1.0 - ripple_progress) * (1.0 - ripple_progress);
+            let distance = padding + disc.r * (0.25 + 1.9 * eased);
+            for outline in self.outlines(distance) {
+                let paint = Paint::line(color, disc.r * (0.3 - 0.2 * eased));
+                picture.draw(
+                    Outline::Path(outline),
+                    paint.with_opacity(0.55 * (1.0 - ripple_progress)),
+                );
             }
         }
-        self.count(&mut areas.counts, (ink, soft), lang)
+        self.draw_label(&mut highlights.labels, (color, soft_color), lang)
     }
 
-    /// Returns SVG paths at distance `pad` from the nodes' centers: one hull in a ring layout, and
+    /// Returns SVG paths at distance `padding` from the nodes' centers: one hull in a ring layout, and
     /// one circle per node in a row layout.
-    fn outlines(&self, pad: f64) -> Vec<String> {
+    fn outlines(&self, padding: f64) -> Vec<String> {
         let points = self.points();
-        let path = |corners: Vec<Point>| Hull::Hull { corners, pad }.hull_path();
-        match self.stands_in_a_ring() {
+        let path = |corners: Vec<Point>| Hull::Hull { corners, padding }.hull_path();
+        match self.uses_hull() {
             true => path(convex_hull(points)).into_iter().collect(),
             false => points.into_iter().filter_map(|p| path(vec![p])).collect(),
         }
     }
 
-    fn stands_in_a_ring(&self) -> bool {
-        self.plan.chart.is_none() && self.plan.slots.is_none()
+    fn uses_hull(&self) -> bool {
+        self.layout.chart.is_none() && self.layout.log_grid.is_none()
     }
 
     /// Returns the points that the region must cover: the voters' centers, or points on the way to
     /// the most recent voters.
     fn points(&self) -> Vec<Point> {
-        let gathering = self.gathering;
-        let place = |node: NodeId| Some(self.plan.node(node)?.at);
-        let is_closed = gathering.have >= gathering.need;
-        let fresh = |node: NodeId| {
-            let mut fresh = gathering.fresh.iter();
-            let (_, counted) = fresh.find(|(vote, _)| *vote == node)?;
-            let time = if is_closed { SHUT } else { PULL };
-            Some(ease(part(self.now, *counted, time))).filter(|come| *come < 1.0 && !self.calm)
+        let formation = self.formation;
+        let position = |node: NodeId| Some(self.layout.node(node)?.center);
+        let has_quorum = formation.have >= formation.need;
+        let extension_progress = |node: NodeId| {
+            let mut extension_progress = formation.recent_votes.iter();
+            let (_, counted_at) = extension_progress.find(|(vote, _)| *vote == node)?;
+            let time = if has_quorum { CLOSE_TIME } else { EXTEND_TIME };
+            Some(ease_out_cubic(elapsed_fraction(
+                self.now,
+                *counted_at,
+                time,
+            )))
+            .filter(|progress| *progress < 1.0 && !self.reduced_motion)
         };
-        let (old, new): (Vec<_>, Vec<_>) = gathering
+        let (settled, recent): (Vec<_>, Vec<_>) = formation
             .members
             .iter()
-            .partition(|node| fresh(*node).is_none());
-        let mut points: Vec<Point> = old.into_iter().filter_map(place).collect();
+            .partition(|node| extension_progress(*node).is_none());
+        let mut points: Vec<Point> = settled.into_iter().filter_map(position).collect();
         if points.is_empty() {
-            points.extend(place(gathering.by));
+            points.extend(position(formation.collector));
         }
         let nearest = |to: Point, from: &[Point]| {
             let mut from = from.iter().copied();
@@ -154,164 +165,187 @@ impl Area<'_> {
                 }),
             )
         };
-        let pulled = new.into_iter().filter_map(|node| {
-            let to = place(node)?;
-            Some(nearest(to, &points)?.lerp(to, fresh(node)?))
+        let extending = recent.into_iter().filter_map(|node| {
+            let to = position(node)?;
+            Some(nearest(to, &points)?.lerp(to, extension_progress(node)?))
         });
-        let pulled: Vec<Point> = pulled.collect();
-        points.extend(pulled);
-        if gathering.outcome == Outcome::Short && !self.calm && self.stands_in_a_ring() {
-            points.extend(self.reach(&points));
+        let extending: Vec<Point> = extending.collect();
+        points.extend(extending);
+        if formation.state == QuorumState::Unreachable && !self.reduced_motion && self.uses_hull() {
+            points.extend(self.stretch_point(&points));
         }
         points
     }
 
     /// Returns the point to which a failed quorum currently stretches, on the way to the nearest
     /// non-member.
-    fn reach(&self, from: &[Point]) -> Option<Point> {
-        let come = part(self.now, self.gathering.since, REACH);
-        if come >= 1.0 {
+    fn stretch_point(&self, from: &[Point]) -> Option<Point> {
+        let progress = elapsed_fraction(self.now, self.formation.since, STRETCH_TIME);
+        if progress >= 1.0 {
             return None;
         }
-        let members = self.gathering.members;
-        let others = (0..self.plan.nodes.len() as u8).map(NodeId);
-        let others = others.filter(|node| !members.contains(*node));
-        let others = others.filter_map(|node| Some(self.plan.node(node)?.at));
-        let ways = others.flat_map(|to| from.iter().map(move |from| (*from, to)));
-        let (near, far) =
-            ways.min_by(|(a, b), (c, d)| a.distance(*b).total_cmp(&c.distance(*d)))?;
+        let members = self.formation.members;
+        let obstacles = (0..self.layout.nodes.len() as u8).map(NodeId);
+        let obstacles = obstacles.filter(|node| !members.contains(*node));
+        let obstacles = obstacles.filter_map(|node| Some(self.layout.node(node)?.center));
+        let pairs = obstacles.flat_map(|to| from.iter().map(move |from| (*from, to)));
+        let (origin, target) =
+            pairs.min_by(|(a, b), (c, d)| a.distance(*b).total_cmp(&c.distance(*d)))?;
         // Vibrate at full extension.
-        let out = libm::sin(come * std::f64::consts::PI).min(0.85);
-        let tremble = 0.03 * libm::sin(come * 60.0) * f64::from(u8::from(out >= 0.85));
-        Some(near.lerp(far, 0.45 * out + tremble))
+        let extension = libm::sin(progress * std::f64::consts::PI).min(0.85);
+        let vibration = 0.03 * libm::sin(progress * 60.0) * f64::from(u8::from(extension >= 0.85));
+        Some(origin.lerp(target, 0.45 * extension + vibration))
     }
 
     /// Draws a label such as "3 of 5" inside the region, if there is space.
-    fn count(&self, on: &mut Vec<Shape>, (ink, soft): (Ink, Ink), lang: Lang) -> Option<Rect> {
-        let Gathering {
+    fn draw_label(
+        &self,
+        shapes: &mut Vec<Shape>,
+        (color, soft_color): (ColorToken, ColorToken),
+        lang: Lang,
+    ) -> Option<Rect> {
+        let QuorumFormation {
             have,
-            of,
-            outcome,
+            total,
+            state,
             since,
             ..
-        } = *self.gathering;
+        } = *self.formation;
         // Show the label only once the region has almost finished moving.
-        let settles = match outcome {
-            Outcome::Short => REACH,
-            Outcome::Quorum | Outcome::Decided => SHUT,
-            Outcome::Open => PULL,
+        let duration = match state {
+            QuorumState::Unreachable => STRETCH_TIME,
+            QuorumState::Reached | QuorumState::Decided => CLOSE_TIME,
+            QuorumState::Collecting => EXTEND_TIME,
         };
-        let is_settled = self.calm || part(self.now, since, settles) >= 0.6;
-        if !is_settled || !self.stands_in_a_ring() {
+        let is_settled = self.reduced_motion || elapsed_fraction(self.now, since, duration) >= 0.6;
+        if !is_settled || !self.uses_hull() {
             return None;
         }
-        let count = say!("stage.side", count = u32::from(have), of = u32::from(of));
-        let word = match (outcome, self.gathering.need.saturating_sub(have)) {
-            (Outcome::Decided, _) => Some(say!("area.decided")),
-            (Outcome::Short, 1) => Some(say!("area.one_short")),
-            (Outcome::Short, missing) => Some(say!("area.short", n = u32::from(missing))),
-            (Outcome::Open | Outcome::Quorum, _) => None,
+        let count = say!("stage.side", count = u32::from(have), of = u32::from(total));
+        let status = match (state, self.formation.need.saturating_sub(have)) {
+            (QuorumState::Decided, _) => Some(say!("area.decided")),
+            (QuorumState::Unreachable, 1) => Some(say!("area.one_short")),
+            (QuorumState::Unreachable, missing) => Some(say!("area.short", n = u32::from(missing))),
+            (QuorumState::Collecting | QuorumState::Reached, _) => None,
         };
         let count = render(&count, lang);
-        let word = word.map(|word| render(&word, lang));
-        let (block, size) = self.place(&count, word.as_deref().unwrap_or_default())?;
-        let middle = at(block.x + block.w / 2.0, block.y + size);
-        let ink = match outcome {
-            Outcome::Short => Ink::No,
-            _ => ink,
+        let status = status.map(|status| render(&status, lang));
+        let (rect, size) = self.place_label(&count, status.as_deref().unwrap_or_default())?;
+        let center = point(rect.x + rect.w / 2.0, rect.y + size);
+        let color = match state {
+            QuorumState::Unreachable => ColorToken::Danger,
+            _ => color,
         };
         // Hide the links behind the label.
-        let behind = Outline::Rect(block.grown(3.0), 6.0);
-        on.push(Shape::Drawn(behind, Paint::fill(soft)));
-        let mut write = |at, text, size| {
-            let style = TextStyle::new(size, Anchor::Middle, ink).bold().halo(0.0);
-            on.push(Shape::Text { at, text, style });
+        let backing = Outline::Rect(rect.inflate(3.0), 6.0);
+        shapes.push(Shape::Path(backing, Paint::fill(soft_color)));
+        let mut write = |position, text, size| {
+            let style = TextStyle::new(size, Anchor::Middle, color).bold().halo(0.0);
+            shapes.push(Shape::Text {
+                position,
+                text,
+                style,
+            });
         };
-        write(middle, count, size);
-        if let Some(word) = word {
-            let small = small(size);
-            write(middle.plus(at(0.0, small * 1.3)), word, small);
+        write(center, count, size);
+        if let Some(status) = status {
+            let status_size = status_font_size(size);
+            write(
+                center.plus(point(0.0, status_size * 1.3)),
+                status,
+                status_size,
+            );
         }
-        Some(block)
+        Some(rect)
     }
 
     /// Returns the bounds and font size of the label, as close to the region's center as nodes and
     /// other text allow.
-    fn place(&self, count: &str, word: &str) -> Option<(Rect, f64)> {
-        let members = self.gathering.members.iter();
-        let discs: Vec<_> = members.filter_map(|node| self.plan.node(node)).collect();
+    fn place_label(&self, count: &str, status: &str) -> Option<(Rect, f64)> {
+        let members = self.formation.members.iter();
+        let discs: Vec<_> = members.filter_map(|node| self.layout.node(node)).collect();
         let r = discs.first()?.r;
-        let sum = discs.iter().fold(at(0.0, 0.0), |sum, it| sum.plus(it.at));
-        let middle = sum.times(1.0 / discs.len() as f64);
-        let usual = (r * 0.85).max(17.0);
+        let sum = discs
+            .iter()
+            .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
+        let center = sum.times(1.0 / discs.len() as f64);
+        let default_size = (r * 0.85).max(17.0);
         // Try the center and slightly below it, then rings of increasing radius.
-        let lower = [0.0, 0.3, 0.6].map(|down| at(0.0, down * usual));
-        let around = (1..=6).flat_map(|ring| {
-            let far = f64::from(ring) * r * 0.4;
-            (0..12).map(move |hour| Point::polar(at(0.0, 0.0), f64::from(hour) * TAU / 12.0, far))
+        let center_offsets = [0.0, 0.3, 0.6].map(|down| point(0.0, down * default_size));
+        let ring_offsets = (1..=6).flat_map(|ring| {
+            let distance = f64::from(ring) * r * 0.4;
+            (0..12).map(move |step| {
+                Point::polar(point(0.0, 0.0), f64::from(step) * TAU / 12.0, distance)
+            })
         });
         // In the introductory scene, the center is taken by the committed value.
-        let is_plain = self.plan.arrangement == Arrangement::Number;
-        let is_short = self.gathering.outcome == Outcome::Short;
-        if is_plain && (!is_short || middle.distance(self.plan.centre) < r * 1.8) {
+        let is_intro = self.layout.arrangement == Arrangement::Intro;
+        let is_short = self.formation.state == QuorumState::Unreachable;
+        if is_intro && (!is_short || center.distance(self.layout.center) < r * 1.8) {
             return None;
         }
-        let around = around.filter(|_| !is_plain);
-        let places: Vec<Point> = lower.into_iter().chain(around).collect();
-        let corners = convex_hull(discs.iter().map(|disc| disc.at).collect());
-        let hull = Hull::Hull { corners, pad: r };
-        for (size, keeps_room) in [(usual, true), (usual, false), (15.0, false)] {
-            let (w, small) = (width(count, size), small(size));
-            let below = if word.is_empty() { 0.2 } else { 1.5 };
-            let words = |middle: Point| {
-                let w = w.max(width(word, small));
+        let ring_offsets = ring_offsets.filter(|_| !is_intro);
+        let offsets: Vec<Point> = center_offsets.into_iter().chain(ring_offsets).collect();
+        let corners = convex_hull(discs.iter().map(|disc| disc.center).collect());
+        let hull = Hull::Hull {
+            corners,
+            padding: r,
+        };
+        for (size, avoid_captions) in [(default_size, true), (default_size, false), (15.0, false)] {
+            let (w, status_size) = (text_width(count, size), status_font_size(size));
+            let status_lines = if status.is_empty() { 0.2 } else { 1.5 };
+            let label_bounds = |center: Point| {
+                let w = w.max(text_width(status, status_size));
                 Rect {
-                    x: middle.x - w / 2.0,
-                    y: middle.y - size,
+                    x: center.x - w / 2.0,
+                    y: center.y - size,
                     w,
-                    h: size + small * below,
+                    h: size + status_size * status_lines,
                 }
             };
-            let is_free = |block: &Rect| {
-                hull.distance(block.centre()) == 0.0 && self.is_free(*block, keeps_room)
+            let is_free = |rect: &Rect| {
+                hull.distance(rect.center()) == 0.0 && self.is_free(*rect, avoid_captions)
             };
-            let mut blocks = places.iter().map(|off| words(middle.plus(*off)));
-            if let Some(block) = blocks.find(is_free) {
-                return Some((block, size));
+            let mut candidates = offsets
+                .iter()
+                .map(|offset| label_bounds(center.plus(*offset)));
+            if let Some(rect) = candidates.find(is_free) {
+                return Some((rect, size));
             }
         }
         None
     }
 
-    /// Returns whether `block` is clear of nodes, clients and text. With `keeps_room`, it must also
+    /// Returns whether `rect` is clear of nodes, clients and text. With `avoid_captions`, it must also
     /// avoid the space below nodes, where captions may appear.
-    fn is_free(&self, block: Rect, keeps_room: bool) -> bool {
-        let under = |disc: &Disc| Rect {
-            x: disc.at.x - 46.0,
-            y: disc.at.y,
+    fn is_free(&self, rect: Rect, avoid_captions: bool) -> bool {
+        let caption_area = |disc: &Disc| Rect {
+            x: disc.center.x - 46.0,
+            y: disc.center.y,
             w: 92.0,
             h: disc.r + 32.0,
         };
-        let mut nodes = self.plan.nodes.iter();
+        let mut nodes = self.layout.nodes.iter();
         let clear = |disc: &Disc| {
-            block.distance(disc.at) > disc.r + 3.0 && !(keeps_room && under(disc).overlaps(block))
+            rect.distance(disc.center) > disc.r + 3.0
+                && !(avoid_captions && caption_area(disc).overlaps(rect))
         };
-        let mut others = self.words.iter().chain(&self.plan.clients);
-        nodes.all(clear) && !others.any(|other| other.overlaps(block))
+        let mut obstacles = self.occupied.iter().chain(&self.layout.clients);
+        nodes.all(clear) && !obstacles.any(|other| other.overlaps(rect))
     }
 }
 
 /// Returns the font size of the status text below a count.
-fn small(size: f64) -> f64 {
+fn status_font_size(size: f64) -> f64 {
     (size * 0.5).max(13.0)
 }
 
 /// Returns the elapsed fraction of an animation, from 0 to 1.
-fn part(now: Micros, since: Micros, long: Micros) -> f64 {
-    (now.minus(since).0 as f64 / long.0 as f64).min(1.0)
+fn elapsed_fraction(now: Micros, since: Micros, duration: Micros) -> f64 {
+    (now.saturating_sub(since).0 as f64 / duration.0 as f64).min(1.0)
 }
 
-fn ease(part: f64) -> f64 {
-    let left = 1.0 - part;
-    1.0 - left * left * left
+fn ease_out_cubic(t: f64) -> f64 {
+    let remaining = 1.0 - t;
+    1.0 - remaining * remaining * remaining
 }

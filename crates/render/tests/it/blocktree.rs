@@ -6,16 +6,16 @@ use quorate_core::ids::Micros;
 use quorate_course::lesson;
 use quorate_protocols::params::ParamValue;
 use quorate_render::geometry::Rect;
-use quorate_render::layout::{Arrangement, Plan};
+use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
-use quorate_render::stage::{Kind, cluster};
-use quorate_render::viewport::Frame;
+use quorate_render::stage::{GroupKind, draw_cluster};
+use quorate_render::viewport::Viewport;
 use quorate_run::{Run, open};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{self, ENTRIES};
+use quorate_sim::scenario::catalog::{self, EMBEDDED_SCENARIOS};
 
 /// Stage sizes in pixels, from a phone to a projector.
-const STAGES: [(f64, f64); 7] = [
+const STAGE_SIZES: [(f64, f64); 7] = [
     (1020., 541.),
     (812., 520.),
     (1560., 860.),
@@ -25,114 +25,122 @@ const STAGES: [(f64, f64); 7] = [
     (768., 900.),
 ];
 /// The interval of simulated time between checks.
-const STEP: Micros = Micros::from_millis(190);
+const BLOCK_PITCH: Micros = Micros::from_millis(190);
 const END: Micros = Micros::from_millis(9_000);
 
 /// Returns the named blockchain scenarios from the catalog and the lessons, plus default ones of
 /// several sizes.
-fn runs() -> Vec<(String, Scenario)> {
-    let catalogue = ENTRIES
+fn chain_scenarios() -> Vec<(String, Scenario)> {
+    let from_catalog = EMBEDDED_SCENARIOS
         .iter()
         .map(|entry| (entry.id.to_owned(), entry.scenario()));
     let lessons = lesson::all().iter().flat_map(|lesson| {
-        let beats = lesson.beats.iter().enumerate();
-        beats.map(|(number, beat)| (format!("{}/{}", lesson.id, number + 1), beat.run.clone()))
+        let steps = lesson.steps.iter().enumerate();
+        steps.map(|(index, step)| (format!("{}/{}", lesson.id, index + 1), step.run.clone()))
     });
-    let mut runs: Vec<_> = catalogue.chain(lessons).collect();
+    let mut scenarios: Vec<_> = from_catalog.chain(lessons).collect();
     for nodes in [2, 3, 9, 21] {
-        let mut plain = catalog::plain("chain");
-        plain
+        let mut scenario = catalog::default_for_protocol("chain");
+        scenario
             .params
             .insert("nodes".to_owned(), ParamValue::Number(nodes));
-        runs.push((format!("{nodes} nodes"), plain));
+        scenarios.push((format!("{nodes} nodes"), scenario));
     }
-    runs.retain(|(_, scenario)| scenario.protocol == "chain");
-    runs
+    scenarios.retain(|(_, scenario)| scenario.protocol == "chain");
+    scenarios
 }
 
 #[test]
-fn nothing_lies_on_anything_else() {
-    let mut wrong = Vec::new();
-    for (what, scenario) in runs() {
+fn block_tree_layouts_have_no_overlaps() {
+    let mut problems = Vec::new();
+    for (name, scenario) in chain_scenarios() {
         let mut run = open(&scenario).expect("the scenario is valid");
-        while run.moment().at < END {
-            run.advance_to(run.moment().at.plus(STEP));
-            for (width, height) in STAGES {
-                let when = format!(
-                    "{what} at {} on {width}×{height}",
-                    run.moment().at.0 / 1_000
+        while run.position().at < END {
+            run.advance_to(run.position().at.saturating_add(BLOCK_PITCH));
+            for (width, height) in STAGE_SIZES {
+                let context = format!(
+                    "{name} at {} on {width}×{height}",
+                    run.position().at.0 / 1_000
                 );
-                let frame = Frame::of_pixels(width, height);
-                wrong.extend(
-                    overlaps(&run, frame)
+                let viewport = Viewport::from_pixels(width, height);
+                problems.extend(
+                    layout_problems(&run, viewport)
                         .into_iter()
-                        .map(|it| format!("{when}: {it}")),
+                        .map(|problem| format!("{context}: {problem}")),
                 );
             }
         }
     }
     assert!(
-        wrong.is_empty(),
+        problems.is_empty(),
         "{} layout problems: {:#?}",
-        wrong.len(),
-        &wrong[..wrong.len().min(40)]
+        problems.len(),
+        &problems[..problems.len().min(40)]
     );
 }
 
 /// Describes every element that overlaps another or leaves the viewport.
-fn overlaps(run: &Run, frame: Frame) -> Vec<String> {
-    let stage = run.stage();
-    let plan = Plan::of(frame, Arrangement::Ring, &stage, true);
-    let tree = plan.tree.as_ref().expect("the layout has a block tree");
-    let mut things: Vec<(String, Rect)> = Vec::new();
-    for (node, disc) in plan.nodes.iter().enumerate() {
+fn layout_problems(run: &Run, viewport: Viewport) -> Vec<String> {
+    let stage = run.cluster_view();
+    let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &stage, true);
+    let tree = layout
+        .block_tree
+        .as_ref()
+        .expect("the layout has a block tree");
+    let mut elements: Vec<(String, Rect)> = Vec::new();
+    for (node, disc) in layout.nodes.iter().enumerate() {
         // Use roughly the inscribed square, since the bounding boxes of separate discs may overlap.
         let side = disc.r * 1.5;
-        things.push((
+        elements.push((
             format!("node {}", node + 1),
-            Rect::around(disc.at, side, side),
+            Rect::from_center(disc.center, side, side),
         ));
     }
     for block in tree
         .blocks
         .iter()
-        .filter(|block| block.size > tree.size * 0.8)
+        .filter(|block| block.size > tree.block_size * 0.8)
     {
         let height = stage
             .blocktree
             .as_ref()
-            .and_then(|tree| tree.block(block.name));
+            .and_then(|tree| tree.block(block.id));
         let height = height.expect("the block exists").height;
-        things.push((
+        elements.push((
             format!("block {height}"),
-            Rect::around(block.at, block.size, block.size),
+            Rect::from_center(block.center, block.size, block.size),
         ));
     }
-    let clients = plan.clients.iter().enumerate();
-    things.extend(clients.map(|(client, room)| (format!("client {client}"), *room)));
-    let groups = cluster(&stage, &plan, Lang::En);
-    let words = groups.iter().filter(|group| group.kind == Kind::Words);
-    for shape in words.flat_map(|group| &group.shapes) {
+    let clients = layout.clients.iter().enumerate();
+    elements.extend(clients.map(|(client, rect)| (format!("client {client}"), *rect)));
+    let groups = draw_cluster(&stage, &layout, Lang::En);
+    let captions = groups
+        .iter()
+        .filter(|group| group.kind == GroupKind::Caption);
+    for shape in captions.flat_map(|group| &group.shapes) {
         if let Shape::Text { text, .. } = shape {
-            things.push((
+            elements.push((
                 format!("“{text}”"),
-                shape.words().expect("a text shape has bounds").grown(-1.5),
+                shape
+                    .text_bounds()
+                    .expect("a text shape has bounds")
+                    .inflate(-1.5),
             ));
         }
     }
-    let bounds = frame.bounds();
-    let mut found = Vec::new();
-    for (at, (what, room)) in things.iter().enumerate() {
-        if !bounds.holds(*room) {
-            found.push(format!("{what} is outside the viewport"));
+    let bounds = viewport.bounds();
+    let mut problems = Vec::new();
+    for (index, (name, rect)) in elements.iter().enumerate() {
+        if !bounds.contains_rect(*rect) {
+            problems.push(format!("{name} is outside the viewport"));
         }
-        for (other, its) in &things[at + 1..] {
+        for (other_name, other_rect) in &elements[index + 1..] {
             // A payment tag is meant to overlap the edge of its block.
-            let is_own = what.starts_with("block") && other.contains('=');
-            if !is_own && room.overlaps(*its) {
-                found.push(format!("{what} overlaps {other}"));
+            let is_payment_tag = name.starts_with("block") && other_name.contains('=');
+            if !is_payment_tag && rect.overlaps(*other_rect) {
+                problems.push(format!("{name} overlaps {other_name}"));
             }
         }
     }
-    found
+    problems
 }

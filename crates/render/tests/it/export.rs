@@ -3,44 +3,45 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_render::export::{Format, Options, export, picture};
+use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture};
 use quorate_render::geometry::Rect;
 use quorate_render::picture::{Anchor, Shape, Theme};
-use quorate_render::text_metrics::width;
+use quorate_render::text_metrics::text_width;
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::{ENTRIES, opening};
-use quorate_sim::scenario::file::Layout;
+use quorate_sim::scenario::catalog::{EMBEDDED_SCENARIOS, default_scenario};
+use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
 
-fn played(scenario: &quorate_sim::scenario::Scenario, until_ms: u64) -> Run {
-    let mut player = open(scenario).expect("the scenario is valid");
-    player.advance_to(Micros::from_millis(until_ms));
-    player
+fn run_until(scenario: &quorate_sim::scenario::Scenario, until_ms: u64) -> Run {
+    let mut run = open(scenario).expect("the scenario is valid");
+    run.advance_to(Micros::from_millis(until_ms));
+    run
 }
 
-fn whole(player: &Run) -> Options {
-    Options::all(player, Lang::En)
+fn default_options(run: &Run) -> RenderOptions {
+    RenderOptions::up_to_cursor(run, Lang::En)
 }
 
 /// Exports every catalog scenario in each of `formats`. The soak tier uses every combination of
 /// language and appearance; the quick tier uses one for each scenario, in rotation.
-fn for_each_export(formats: &[Format], check: impl Fn(&Run, Format, Lang, &str)) {
+fn for_each_export(formats: &[ExportFormat], check: impl Fn(&Run, ExportFormat, Lang, &str)) {
     let appearances = [
-        (Theme::Light, Layout::Ring),
-        (Theme::Dark, Layout::Chart),
-        (Theme::Light, Layout::Logs),
+        (Theme::Light, LayoutName::Ring),
+        (Theme::Dark, LayoutName::Chart),
+        (Theme::Light, LayoutName::Logs),
     ];
-    let combinations = [Lang::En, Lang::Zh].map(|lang| appearances.map(|look| (lang, look)));
+    let combinations =
+        [Lang::En, Lang::Zh].map(|lang| appearances.map(|appearance| (lang, appearance)));
     let combinations = combinations.as_flattened();
-    for (index, entry) in ENTRIES.iter().enumerate() {
-        let run = played(&entry.scenario(), 3_000);
+    for (index, entry) in EMBEDDED_SCENARIOS.iter().enumerate() {
+        let run = run_until(&entry.scenario(), 3_000);
         let selected = combinations.iter().cycle().skip(index);
         for &(lang, (theme, layout)) in selected.take(tier::scaled(1, combinations.len())) {
             for &format in formats {
-                let options = Options {
+                let options = RenderOptions {
                     theme,
                     layout,
-                    ..Options::all(&run, lang)
+                    ..RenderOptions::up_to_cursor(&run, lang)
                 };
                 check(&run, format, lang, &export(&run, format, options));
             }
@@ -49,38 +50,44 @@ fn for_each_export(formats: &[Format], check: impl Fn(&Run, Format, Lang, &str))
 }
 
 #[test]
-fn pictures_are_xml_and_show_every_node() {
-    for_each_export(&[Format::Diagram, Format::Stage], |player, _, _, text| {
-        let picture = roxmltree::Document::parse(text).expect("the SVG is well-formed XML");
-        let texts = picture
-            .descendants()
-            .filter(|node| node.has_tag_name("text"));
-        let words: Vec<&str> = texts.filter_map(|node| node.text()).collect();
-        let nodes = player.stage().nodes.len();
-        for node in 1..=nodes.min(9) {
-            assert!(
-                words.iter().any(|word| word.ends_with(&node.to_string())),
-                "node {node}: {words:?}"
-            );
-        }
-        for number in ["NaN", "inf"] {
-            assert!(!text.contains(number), "{number} in a picture");
-        }
-    });
+fn svg_is_well_formed_and_shows_every_node() {
+    for_each_export(
+        &[ExportFormat::Diagram, ExportFormat::Stage],
+        |run, _, _, text| {
+            let picture = roxmltree::Document::parse(text).expect("the SVG is well-formed XML");
+            let texts = picture
+                .descendants()
+                .filter(|node| node.has_tag_name("text"));
+            let labels: Vec<&str> = texts.filter_map(|node| node.text()).collect();
+            let nodes = run.cluster_view().nodes.len();
+            for node in 1..=nodes.min(9) {
+                assert!(
+                    labels
+                        .iter()
+                        .any(|label| label.ends_with(&node.to_string())),
+                    "node {node}: {labels:?}"
+                );
+            }
+            for number in ["NaN", "inf"] {
+                assert!(!text.contains(number), "{number} in a picture");
+            }
+        },
+    );
 }
 
 #[test]
-fn a_diagram_can_be_read() {
-    for entry in ENTRIES {
+fn diagram_labels_do_not_overlap() {
+    for entry in EMBEDDED_SCENARIOS {
         for until_ms in [300, 3_000] {
-            let player = played(&entry.scenario(), until_ms);
+            let run = run_until(&entry.scenario(), until_ms);
             for lang in [Lang::En, Lang::Zh] {
-                let options = Options::all(&player, lang);
-                let picture = picture(&player, Format::Diagram, options);
+                let options = RenderOptions::up_to_cursor(&run, lang);
+                let picture = export_picture(&run, ExportFormat::Diagram, options);
                 let picture = picture.expect("the diagram format has a picture");
-                let blocks: Vec<(Rect, &str)> = picture.shapes.iter().filter_map(block).collect();
-                for (i, (a, first)) in blocks.iter().enumerate() {
-                    for (b, second) in &blocks[..i] {
+                let labels: Vec<(Rect, &str)> =
+                    picture.shapes.iter().filter_map(text_bounds).collect();
+                for (i, (a, first)) in labels.iter().enumerate() {
+                    for (b, second) in &labels[..i] {
                         assert!(!a.overlaps(*b), "{}: {first} over {second}", entry.id);
                     }
                 }
@@ -90,48 +97,57 @@ fn a_diagram_can_be_read() {
 }
 
 /// Returns the tight bounds and the content of a text shape.
-fn block(shape: &Shape) -> Option<(Rect, &str)> {
-    let Shape::Text { at, text, style } = shape else {
+fn text_bounds(shape: &Shape) -> Option<(Rect, &str)> {
+    let Shape::Text {
+        position,
+        text,
+        style,
+    } = shape
+    else {
         return None;
     };
-    let w = width(text, style.size);
-    let part = match style.anchor {
+    let w = text_width(text, style.size);
+    let fraction = match style.anchor {
         Anchor::Start => 0.0,
         Anchor::Middle => 0.5,
         Anchor::End => 1.0,
     };
-    let (x, y, h) = (at.x - part * w, at.y - style.size * 0.75, style.size * 0.75);
+    let (x, y, h) = (
+        position.x - fraction * w,
+        position.y - style.size * 0.75,
+        style.size * 0.75,
+    );
     Some((Rect { x, y, w, h }, text))
 }
 
 #[test]
-fn data_is_json_and_repeats_the_run() {
-    for_each_export(&[Format::Json], |player, _, _, text| {
+fn json_export_matches_run() {
+    for_each_export(&[ExportFormat::Json], |run, _, _, text| {
         let data: serde_json::Value = serde_json::from_str(text).expect("the export is valid JSON");
         let events = data["events"].as_array().expect("events are a list");
-        assert_eq!(events.len() as u64, player.moment().step);
-        assert_eq!(data["hash"], format!("{:016x}", player.hash()));
+        assert_eq!(events.len() as u64, run.position().step);
+        assert_eq!(data["hash"], format!("{:016x}", run.hash()));
         let history = data["history"].as_array().expect("history is a list");
-        let seen = player.history(usize::MAX);
-        assert_eq!(history.len(), seen.len());
-        for (told, seen) in history.iter().zip(seen) {
-            let (outcome, value) = seen.outcome();
-            assert_eq!(told["outcome"], outcome);
-            assert_eq!(told["value"].as_u64(), value.map(u64::from));
+        let expected = run.history(usize::MAX);
+        assert_eq!(history.len(), expected.len());
+        for (exported, expected) in history.iter().zip(expected) {
+            let (outcome, value) = expected.outcome();
+            assert_eq!(exported["outcome"], outcome);
+            assert_eq!(exported["value"].as_u64(), value.map(u64::from));
         }
         let link = data["scenario_link"]
             .as_str()
             .expect("the link is a string");
         let scenario = quorate_sim::scenario::permalink::decode(link).expect("the link decodes");
-        assert_eq!(scenario, player.scenario());
+        assert_eq!(scenario, run.scenario());
     });
 }
 
 #[test]
-fn tables_have_as_many_cells_in_every_line() {
-    for_each_export(&[Format::Csv], |player, _, _, text| {
+fn csv_rows_have_seven_cells() {
+    for_each_export(&[ExportFormat::Csv], |run, _, _, text| {
         let lines: Vec<&str> = text.lines().collect();
-        assert_eq!(lines.len(), player.history(usize::MAX).len() + 1);
+        assert_eq!(lines.len(), run.history(usize::MAX).len() + 1);
         assert!(
             lines.iter().all(|line| line.split(',').count() == 7),
             "{text}"
@@ -140,9 +156,9 @@ fn tables_have_as_many_cells_in_every_line() {
 }
 
 #[test]
-fn a_sequence_diagram_tells_the_opening_story() {
-    let player = played(&opening(), 400);
-    let text = export(&player, Format::Sequence, whole(&player));
+fn sequence_diagram_shows_default_scenario() {
+    let run = run_until(&default_scenario(), 400);
+    let text = export(&run, ExportFormat::Sequence, default_options(&run));
     for line in [
         "sequenceDiagram",
         "    actor clientA as Client A",
@@ -152,59 +168,74 @@ fn a_sequence_diagram_tells_the_opening_story() {
         "    n1->>clientA: done",
     ] {
         assert!(
-            text.lines().any(|has| has == line),
+            text.lines().any(|actual| actual == line),
             "{line} is not in\n{text}"
         );
     }
-    let chinese = export(&player, Format::Sequence, Options::all(&player, Lang::Zh));
+    let chinese = export(
+        &run,
+        ExportFormat::Sequence,
+        RenderOptions::up_to_cursor(&run, Lang::Zh),
+    );
     assert!(chinese.contains("participant n1 as 节点 1"), "{chinese}");
     assert!(!chinese.contains("Node"), "{chinese}");
 }
 
 #[test]
-fn heartbeats_are_folded_if_wanted() {
-    let entry = ENTRIES.iter().find(|entry| entry.id == "raft-figure-8");
-    let player = played(
+fn heartbeats_can_be_collapsed_into_notes() {
+    let entry = EMBEDDED_SCENARIOS
+        .iter()
+        .find(|entry| entry.id == "raft-figure-8");
+    let run = run_until(
         &entry.expect("the scenario is in the catalog").scenario(),
         3_000,
     );
-    let lines = |folded| {
-        let options = Options {
-            folded,
-            ..whole(&player)
+    let count_lines_and_notes = |collapse_background| {
+        let options = RenderOptions {
+            collapse_background,
+            ..default_options(&run)
         };
-        let text = export(&player, Format::Sequence, options);
+        let text = export(&run, ExportFormat::Sequence, options);
         let notes = text.matches("background message").count();
         (text.lines().count(), notes)
     };
-    let ((few, notes), (many, none)) = (lines(true), lines(false));
-    assert!(few + 10 < many, "{few} lines of {many}");
-    assert!(notes > 0 && none == 0, "{notes} and {none} notes");
+    let ((collapsed_lines, notes), (expanded_lines, expanded_notes)) =
+        (count_lines_and_notes(true), count_lines_and_notes(false));
+    assert!(
+        collapsed_lines + 10 < expanded_lines,
+        "{collapsed_lines} lines of {expanded_lines}"
+    );
+    assert!(
+        notes > 0 && expanded_notes == 0,
+        "{notes} and {expanded_notes} notes"
+    );
 }
 
 /// As on the page, a property violation takes priority in the status line and is marked by a symbol
 /// as well as by color.
 #[test]
-fn a_picture_says_what_is_broken() {
-    let entry = ENTRIES.iter().find(|entry| entry.id == "raft-figure-8");
-    let player = played(
+fn stage_export_shows_property_violation() {
+    let entry = EMBEDDED_SCENARIOS
+        .iter()
+        .find(|entry| entry.id == "raft-figure-8");
+    let run = run_until(
         &entry.expect("the scenario is in the catalog").scenario(),
         3_000,
     );
-    let text = export(&player, Format::Stage, whole(&player));
-    for words in ["✕ A guarantee is broken.", "Meanwhile: Committed."] {
-        assert!(text.contains(words), "{words} is not in\n{text}");
+    let text = export(&run, ExportFormat::Stage, default_options(&run));
+    for expected in ["✕ A guarantee is broken.", "Meanwhile: Committed."] {
+        assert!(text.contains(expected), "{expected} is not in\n{text}");
     }
 }
 
 #[test]
-fn a_flowchart_marks_the_phase_of_the_moment() {
-    let player = played(&opening(), 150);
-    let text = export(&player, Format::Phases, whole(&player));
-    let progress = player.stage().scene.progress;
-    let lit = (0..player.spec().phases.len()).find(|at| progress.is_lit(*at));
-    let phase = lit.expect("a vote is in progress");
+fn flowchart_highlights_current_phase() {
+    let run = run_until(&default_scenario(), 150);
+    let text = export(&run, ExportFormat::Phases, default_options(&run));
+    let progress = run.cluster_view().summary.progress;
+    let active = (0..run.spec().phases.len()).find(|index| progress.is_active(*index));
+    let phase = active.expect("a vote is in progress");
     assert!(text.contains(&format!("class p{phase} now")), "{text}");
-    let names = player.spec().phases.len();
-    assert_eq!(text.matches("-->").count(), names - 1);
+    let phase_count = run.spec().phases.len();
+    assert_eq!(text.matches("-->").count(), phase_count - 1);
 }

@@ -4,7 +4,7 @@
 mod stateright_adapter;
 
 use quorate_check::cluster::budgets::Budgets;
-use quorate_check::model_checker::search::{Explorer, Limits, Order};
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 
@@ -15,7 +15,7 @@ pub const STATES: u32 = 1_194_428;
 /// Explores the whole state space on one thread.
 pub fn explore_with_quorate() {
     let model = register::model(PAXOS, CLIENTS, Budgets::NONE);
-    let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
+    let mut explorer = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
     assert_eq!(explorer.run(u64::MAX).unique, STATES);
 }
 

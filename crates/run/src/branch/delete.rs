@@ -1,56 +1,60 @@
 //! Deleting branches and restoring the last deleted one.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_sim::scenario::tree::BRANCHES_MAX;
+use quorate_sim::scenario::tree::MAX_BRANCHES;
 
 use crate::tree::Run;
 use crate::view_model::BranchId;
 
 impl Run {
     /// Deletes a branch. Fails for the root branch and for a branch that has children.
-    pub fn remove_lane(&mut self, branch: BranchId) -> Result<(), Say> {
-        let number = branch.0 as usize;
-        let Some(parting) = self.branches.get(number).and_then(|branch| branch.parting) else {
+    pub fn delete_branch(&mut self, branch: BranchId) -> Result<(), LocalizedMsg> {
+        let index = branch.0 as usize;
+        let Some(fork_point) = self
+            .branches
+            .get(index)
+            .and_then(|branch| branch.fork_point)
+        else {
             return Err(say!("branches.first_stays"));
         };
-        let left_it = |branch: &super::Branch| {
+        let is_child = |branch: &super::Branch| {
             branch
-                .parting
-                .is_some_and(|parting| parting.parent == number)
+                .fork_point
+                .is_some_and(|fork_point| fork_point.parent == index)
         };
-        if self.branches.iter().any(left_it) {
+        if self.branches.iter().any(is_child) {
             return Err(say!("branches.others_left"));
         }
-        if self.current == number {
-            self.switch_to(parting.parent);
+        if self.current == index {
+            self.switch_to(fork_point.parent);
         }
-        self.removed = Some((number, self.take_out(number)));
+        self.last_deleted = Some((index, self.remove_branch_at(index)));
         Ok(())
     }
 
     /// Restores the most recently deleted branch at its former index. Returns `false` if there is
     /// none or the branch limit is reached.
-    pub fn bring_back_lane(&mut self) -> bool {
-        if self.branches.len() >= BRANCHES_MAX {
+    pub fn restore_branch(&mut self) -> bool {
+        if self.branches.len() >= MAX_BRANCHES {
             return false;
         }
-        let Some((number, mut branch)) = self.removed.take() else {
+        let Some((index, mut branch)) = self.last_deleted.take() else {
             return false;
         };
         // The user asked for this branch, so protect it from eviction.
-        branch.left_behind = false;
-        let raise = |place: &mut usize| *place += usize::from(*place >= number);
+        branch.evictable = false;
+        let shift_up = |other_index: &mut usize| *other_index += usize::from(*other_index >= index);
         for branch in &mut self.branches {
-            if let Some(parting) = &mut branch.parting {
-                raise(&mut parting.parent);
+            if let Some(fork_point) = &mut branch.fork_point {
+                shift_up(&mut fork_point.parent);
             }
         }
-        raise(&mut self.current);
-        for (branch, _) in &mut self.undone {
-            raise(branch);
+        shift_up(&mut self.current);
+        for (branch, _) in &mut self.redo_stack {
+            shift_up(branch);
         }
-        self.branches.insert(number, branch);
+        self.branches.insert(index, branch);
         self.revision += 1;
         true
     }

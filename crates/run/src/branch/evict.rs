@@ -1,74 +1,78 @@
 //! Evicts branches abandoned by undo or redo when the branch limit is reached.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_sim::scenario::tree::{BRANCHES_MAX, Made, Parting};
+use quorate_sim::scenario::tree::{ForkCause, ForkPoint, MAX_BRANCHES};
 
 use super::Branch;
-use crate::tree::{Redo, Run};
-use crate::view_model::Moment;
+use crate::tree::{RedoPolicy, Run};
+use crate::view_model::RunPosition;
 
 impl Run {
     /// Makes room for one more branch by evicting the oldest evictable one if necessary. Fails if
     /// there is none.
     ///
     /// Named and revisited branches are never evicted. `redo` decides whether redo targets are.
-    pub(crate) fn room_for_a_branch(&mut self, redo: Redo) -> Result<(), Say> {
-        if self.branches.len() < BRANCHES_MAX {
+    pub(crate) fn ensure_branch_capacity(&mut self, redo: RedoPolicy) -> Result<(), LocalizedMsg> {
+        if self.branches.len() < MAX_BRANCHES {
             return Ok(());
         }
-        for number in 1..self.branches.len() {
-            if let Some(partings) = self.can_spare(number, redo) {
-                for (child, parting) in partings {
-                    self.branches[child].parting = Some(parting);
+        for index in 1..self.branches.len() {
+            if let Some(fork_points) = self.plan_eviction(index, redo) {
+                for (child, fork_point) in fork_points {
+                    self.branches[child].fork_point = Some(fork_point);
                 }
-                self.take_out(number);
+                self.remove_branch_at(index);
                 // The deleted branch may be a child of the evicted one, and there is no room to
                 // restore it.
-                self.removed = None;
+                self.last_deleted = None;
                 return Ok(());
             }
         }
-        Err(say!("refused.branches", most = BRANCHES_MAX as u32))
+        Err(say!("refused.branches", most = MAX_BRANCHES as u32))
     }
 
     /// Returns the fork points that reattach a branch's children to its parent, or `None` if the
     /// branch cannot be evicted.
-    fn can_spare(&self, number: usize, redo: Redo) -> Option<Vec<(usize, Parting)>> {
-        let branch = &self.branches[number];
-        if branch.words.is_some() {
+    fn plan_eviction(&self, index: usize, redo: RedoPolicy) -> Option<Vec<(usize, ForkPoint)>> {
+        let branch = &self.branches[index];
+        if branch.name.is_some() {
             return None;
         }
         let redoable =
-            redo == Redo::Kept && self.undone.iter().any(|(undone, _)| *undone == number);
-        if !branch.left_behind || redoable || number == self.current {
+            redo == RedoPolicy::Keep && self.redo_stack.iter().any(|(target, _)| *target == index);
+        if !branch.evictable || redoable || index == self.current {
             return None;
         }
-        let gone = branch.parting?;
-        let mut partings = Vec::new();
+        let evicted = branch.fork_point?;
+        let mut fork_points = Vec::new();
         for (child, other) in self.branches.iter().enumerate() {
-            if let Some(parting) = other.parting.filter(|parting| parting.parent == number) {
-                partings.push((child, inherited(gone, parting)?));
+            if let Some(fork_point) = other
+                .fork_point
+                .filter(|fork_point| fork_point.parent == index)
+            {
+                fork_points.push((child, reparent(evicted, fork_point)?));
             }
         }
-        Some(partings)
+        Some(fork_points)
     }
 
     /// Removes a childless branch and adjusts all stored branch indices.
-    pub(crate) fn take_out(&mut self, number: usize) -> Branch {
-        let lower = |place: &mut usize| *place -= usize::from(*place > number);
-        let branch = self.branches.remove(number);
+    pub(crate) fn remove_branch_at(&mut self, index: usize) -> Branch {
+        let shift_down =
+            |other_index: &mut usize| *other_index -= usize::from(*other_index > index);
+        let branch = self.branches.remove(index);
         for branch in &mut self.branches {
-            if let Some(parting) = &mut branch.parting {
-                lower(&mut parting.parent);
+            if let Some(fork_point) = &mut branch.fork_point {
+                shift_down(&mut fork_point.parent);
             }
         }
-        lower(&mut self.current);
+        shift_down(&mut self.current);
         // The cache key contains a branch index.
-        self.expected.set(None);
-        self.undone.retain(|(branch, _)| *branch != number);
-        for (branch, _) in &mut self.undone {
-            lower(branch);
+        self.prognosis_cache.set(None);
+        self.redo_stack.retain(|(branch, _)| *branch != index);
+        for (branch, _) in &mut self.redo_stack {
+            shift_down(branch);
         }
         self.revision += 1;
         branch
@@ -77,28 +81,32 @@ impl Run {
 
 /// Returns the child's fork point relative to its grandparent, given the evicted parent's fork
 /// point, or `None` if it cannot be expressed.
-fn inherited(gone: Parting, child: Parting) -> Option<Parting> {
-    if child.shared > gone.shared {
+fn reparent(evicted: ForkPoint, child: ForkPoint) -> Option<ForkPoint> {
+    if child.shared_len > evicted.shared_len {
         // The child includes the change that distinguished the evicted branch.
-        return Some(gone);
+        return Some(evicted);
     }
-    if child.shared < gone.shared {
-        return Some(Parting {
-            parent: gone.parent,
+    if child.shared_len < evicted.shared_len {
+        return Some(ForkPoint {
+            parent: evicted.parent,
             ..child
         });
     }
-    let made = match (gone.made, child.made) {
-        (Made::Did, Made::Did) => Made::Did,
+    let kind = match (evicted.cause, child.cause) {
+        (ForkCause::Added, ForkCause::Added) => ForkCause::Added,
         // The child omits an action that the grandparent does not have.
-        (Made::Did, Made::Without) => return None,
-        (Made::Without, _) => Made::Without,
+        (ForkCause::Added, ForkCause::Omitted) => return None,
+        (ForkCause::Omitted, _) => ForkCause::Omitted,
     };
-    let order = |moment: Moment| (moment.at, moment.step);
-    let earlier = order(child.moment) < order(gone.moment);
-    Some(Parting {
-        moment: if earlier { child.moment } else { gone.moment },
-        made,
-        ..gone
+    let sort_key = |position: RunPosition| (position.at, position.step);
+    let earlier = sort_key(child.position) < sort_key(evicted.position);
+    Some(ForkPoint {
+        position: if earlier {
+            child.position
+        } else {
+            evicted.position
+        },
+        cause: kind,
+        ..evicted
     })
 }

@@ -1,14 +1,14 @@
 //! Attaches an externally computed plan, such as a counterexample, to a run as a new branch.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
-use quorate_sim::action::Intervention;
-use quorate_sim::scenario::tree::{Made, NAME_MAX};
+use quorate_core::localized::LocalizedMsg;
+use quorate_sim::action::TimedAction;
+use quorate_sim::scenario::tree::{ForkCause, MAX_BRANCH_NAME_CHARS};
 
-use crate::tree::{Redo, Run};
+use crate::tree::{RedoPolicy, Run};
 
 impl Run {
-    /// Forks a branch named `words` at `from`, replaces its remaining actions with `plan`,
+    /// Forks a branch named `name` at `from`, replaces its remaining actions with `plan`,
     /// simulates it to `until`, and leaves the cursor at the fork. The whole plan is one undo step.
     ///
     /// # Panics
@@ -17,32 +17,32 @@ impl Run {
     pub fn graft(
         &mut self,
         (from, until): (Micros, Micros),
-        plan: &[Intervention],
-        words: String,
-    ) -> Result<(), Say> {
+        plan: &[TimedAction],
+        name: String,
+    ) -> Result<(), LocalizedMsg> {
         assert!(!plan.is_empty(), "the grafted plan must not be empty");
         assert!(
-            plan.is_sorted_by_key(|planned| planned.at) && plan[0].at >= from,
+            plan.is_sorted_by_key(|entry| entry.at) && plan[0].at >= from,
             "the grafted plan must be sorted and must not start before the fork"
         );
-        self.room_for_a_branch(Redo::Dropped)?;
+        self.ensure_branch_capacity(RedoPolicy::Discard)?;
         self.advance_to(from);
-        self.go_to_time(from);
-        self.fork(Made::Did);
-        let (begun, step) = (self.here.planned, self.here.world.steps());
+        self.seek_to_time(from);
+        self.fork(ForkCause::Added);
+        let (start, step) = (self.cursor.plan_index, self.cursor.world.steps());
         let branch = &mut self.branches[self.current];
-        branch.words = Some(words.chars().take(NAME_MAX).collect());
-        branch.plan.truncate(begun);
+        branch.name = Some(name.chars().take(MAX_BRANCH_NAME_CHARS).collect());
+        branch.plan.truncate(start);
         branch.plan.extend(plan);
-        let grafted = begun..branch.plan.len();
-        branch.by_hand.extend(grafted.clone());
-        branch.together.push(grafted);
-        self.undone.clear();
+        let grafted = start..branch.plan.len();
+        branch.user_actions.extend(grafted.clone());
+        branch.undo_groups.push(grafted);
+        self.redo_stack.clear();
         self.advance_to(until);
-        self.go_to_time(from);
+        self.seek_to_time(from);
         // Rewind past grafted actions scheduled exactly at `from`.
-        self.go_to_step(step);
-        self.here.at = self.here.at.max(from);
+        self.seek_to_step(step);
+        self.cursor.at = self.cursor.at.max(from);
         Ok(())
     }
 }

@@ -1,68 +1,68 @@
 //! Listing, selecting and renaming branches.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_sim::scenario::tree::{Made, check_words};
+use quorate_sim::scenario::tree::{ForkCause, validate_branch_name};
 
 use super::Branch;
 use crate::tree::Run;
-use crate::view_model::{BranchId, Lane};
+use crate::view_model::{BranchId, BranchSummary};
 
 impl Run {
     /// Returns a summary of every branch, in creation order.
-    pub fn lanes(&self) -> Vec<Lane> {
+    pub fn branch_summaries(&self) -> Vec<BranchSummary> {
         let numbered = self.branches.iter().enumerate();
         numbered
-            .map(|(i, branch)| Lane {
+            .map(|(i, branch)| BranchSummary {
                 id: BranchId(i as u32),
                 parent: branch
-                    .parting
-                    .map(|parting| (BranchId(parting.parent as u32), parting.moment)),
-                name: self.name_of(branch),
-                end: branch.end.moment(),
+                    .fork_point
+                    .map(|fork_point| (BranchId(fork_point.parent as u32), fork_point.position)),
+                name: self.branch_name(branch),
+                end: branch.end.position(),
             })
             .collect()
     }
 
     /// Returns the current branch.
-    pub fn lane(&self) -> BranchId {
+    pub fn current_branch_id(&self) -> BranchId {
         BranchId(self.current as u32)
     }
 
     /// Makes `branch` the current branch, keeping the simulated time where possible.
-    pub fn switch_lane(&mut self, branch: BranchId) {
+    pub fn switch_branch(&mut self, branch: BranchId) {
         self.switch_to(branch.0 as usize);
     }
 
     /// Renames a branch. A blank name restores the default.
-    pub fn call_lane(&mut self, branch: BranchId, name: &str) -> Result<(), Say> {
+    pub fn rename_branch(&mut self, branch: BranchId, name: &str) -> Result<(), LocalizedMsg> {
         let name = name.trim();
         if !name.is_empty() {
-            check_words(name)?;
+            validate_branch_name(name)?;
         }
         if let Some(branch) = self.branches.get_mut(branch.0 as usize) {
-            branch.words = (!name.is_empty()).then(|| name.to_owned());
+            branch.name = (!name.is_empty()).then(|| name.to_owned());
             self.revision += 1;
         }
         Ok(())
     }
 
     /// Returns the user's name for a branch, or a default such as "node 2 killed at 318 ms".
-    fn name_of(&self, branch: &Branch) -> Option<Say> {
-        if let Some(words) = &branch.words {
-            return Some(say!("sheet.branch", words = words.as_str()));
+    fn branch_name(&self, branch: &Branch) -> Option<LocalizedMsg> {
+        if let Some(name) = &branch.name {
+            return Some(say!("sheet.branch", words = name.as_str()));
         }
-        let parting = branch.parting?;
-        let plan = match parting.made {
-            Made::Did => &branch.plan,
-            Made::Without => &self.branches[parting.parent].plan,
+        let fork_point = branch.fork_point?;
+        let plan = match fork_point.cause {
+            ForkCause::Added => &branch.plan,
+            ForkCause::Omitted => &self.branches[fork_point.parent].plan,
         };
-        let made = plan.get(parting.shared)?;
-        let what = crate::view_model::timeline::describe(&made.action);
-        let what = say!("branch.name", what = what, at = made.at);
-        Some(match parting.made {
-            Made::Did => what,
-            Made::Without => say!("branch.without", what = what),
+        let entry = plan.get(fork_point.shared_len)?;
+        let label = crate::view_model::timeline::describe_action(&entry.action);
+        let label = say!("branch.name", what = label, at = entry.at);
+        Some(match fork_point.cause {
+            ForkCause::Added => label,
+            ForkCause::Omitted => say!("branch.without", what = label),
         })
     }
 }

@@ -10,129 +10,130 @@ pub mod serialize;
 use std::ops::Range;
 use std::rc::Rc;
 
-use quorate_check::consistency::Judge;
+use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::Micros;
 use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Teach;
-use quorate_sim::action::{Action, Intervention};
+use quorate_protocols::inspect::Inspect;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::tree::Parting;
+use quorate_sim::scenario::tree::ForkPoint;
 
 use crate::cursor::Cursor;
-use crate::record::{MarkedWhat, Record};
-use crate::view_model::Moment;
+use crate::record::{MarkerEvent, Trace};
+use crate::view_model::RunPosition;
 
 /// Initial number of events between snapshots. Whenever there are too many snapshots, every other
 /// one is dropped and the interval doubles.
-const SNAPSHOT_EVERY: u64 = 512;
-const SNAPSHOTS_MAX: usize = 256;
+const INITIAL_SNAPSHOT_INTERVAL: u64 = 512;
+const MAX_SNAPSHOTS: usize = 256;
 
 /// One linear execution within a run.
 #[derive(Debug)]
 pub(crate) struct Branch {
     /// `None` for the root branch.
-    pub parting: Option<Parting>,
+    pub fork_point: Option<ForkPoint>,
     /// The name given by the user.
-    pub words: Option<String>,
+    pub name: Option<String>,
     /// All scheduled and user actions, sorted by time.
-    pub plan: Vec<Intervention>,
+    pub plan: Vec<TimedAction>,
     /// Ascending indices of the user's actions in `plan`.
-    pub by_hand: Vec<usize>,
+    pub user_actions: Vec<usize>,
     /// Ranges of `plan` that are undone as a unit.
-    pub together: Vec<Range<usize>>,
+    pub undo_groups: Vec<Range<usize>>,
     /// Undo or redo left this branch, nothing would be lost with it, and the user has not revisited
     /// it.
-    pub left_behind: bool,
-    pub record: Record,
+    pub evictable: bool,
+    pub trace: Trace,
     /// Ordered by step and never empty.
     pub snapshots: Vec<Cursor>,
-    snapshot_every: u64,
+    snapshot_interval: u64,
     /// The furthest state simulated.
     pub end: Cursor,
 }
 
 impl Branch {
     /// Creates a branch at time zero with the scenario's plan.
-    pub fn begin(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
-        let mut record = Record::default();
-        let promises = protocol.spec().promises;
-        if promises
+    pub fn new(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
+        let mut trace = Trace::default();
+        let properties = protocol.info().properties;
+        if properties
             .iter()
-            .any(|promise| promise.id == PropertyId::Linearizable)
+            .any(|property| property.id == PropertyId::Linearizable)
         {
-            record.judge = Judge::begin();
+            trace.consistency = ConsistencyMonitor::begin();
         }
-        let end = Cursor::new(Rc::clone(protocol), scenario, &mut record);
+        let end = Cursor::new(Rc::clone(protocol), scenario, &mut trace);
         Branch {
-            parting: None,
-            words: None,
+            fork_point: None,
+            name: None,
             plan: scenario.plan.clone(),
-            by_hand: Vec::new(),
-            together: Vec::new(),
-            left_behind: false,
-            record,
+            user_actions: Vec::new(),
+            undo_groups: Vec::new(),
+            evictable: false,
+            trace,
             snapshots: vec![end.clone()],
-            snapshot_every: SNAPSHOT_EVERY,
+            snapshot_interval: INITIAL_SNAPSHOT_INTERVAL,
             end,
         }
     }
 
-    /// Creates a child branch that shares this branch's history up to `here`.
-    pub fn part(&self, parting: Parting, here: &Cursor) -> Branch {
-        let (steps, shared) = (parting.moment.step, parting.shared);
+    /// Creates a child branch that shares this branch's history up to `cursor`.
+    pub fn fork(&self, fork_point: ForkPoint, cursor: &Cursor) -> Branch {
+        let (steps, shared) = (fork_point.position.step, fork_point.shared_len);
         // The child drops later user actions but keeps those scheduled by the scenario.
-        let kept = (0..self.plan.len()).filter(|i| *i < shared || !self.by_hand.contains(i));
-        let by_hand = self.by_hand.iter().copied();
-        let together = self.together.iter().cloned();
+        let inherited =
+            (0..self.plan.len()).filter(|i| *i < shared || !self.user_actions.contains(i));
+        let user_actions = self.user_actions.iter().copied();
+        let undo_groups = self.undo_groups.iter().cloned();
         let snapshots = self.snapshots.iter();
-        let mut record = self.record.up_to(&here.world, here.at);
-        record.work.back_to(&here.world);
+        let mut trace = self.trace.rewound_to(&cursor.world, cursor.at);
+        trace.blocks.rewind_to(&cursor.world);
         Branch {
-            parting: Some(parting),
-            words: None,
-            plan: kept.map(|i| self.plan[i]).collect(),
-            by_hand: by_hand.filter(|i| *i < shared).collect(),
-            together: together
-                .map(|them| them.start..them.end.min(shared))
-                .filter(|them| them.len() > 1)
+            fork_point: Some(fork_point),
+            name: None,
+            plan: inherited.map(|i| self.plan[i]).collect(),
+            user_actions: user_actions.filter(|i| *i < shared).collect(),
+            undo_groups: undo_groups
+                .map(|group| group.start..group.end.min(shared))
+                .filter(|group| group.len() > 1)
                 .collect(),
-            left_behind: false,
-            record,
+            evictable: false,
+            trace,
             snapshots: snapshots
                 .filter(|snapshot| snapshot.world.steps() <= steps)
                 .cloned()
                 .collect(),
-            snapshot_every: self.snapshot_every,
-            end: here.clone(),
+            snapshot_interval: self.snapshot_interval,
+            end: cursor.clone(),
         }
     }
 
     /// Takes a snapshot if one is due, and returns whether it did.
-    pub fn take_snapshot(&mut self, here: &Cursor) -> bool {
+    pub fn snapshot_if_due(&mut self, cursor: &Cursor) -> bool {
         let last = self.snapshots.last().map_or(0, |last| last.world.steps());
-        if here.world.steps() < last + self.snapshot_every {
+        if cursor.world.steps() < last + self.snapshot_interval {
             return false;
         }
-        self.snapshots.push(here.clone());
-        self.forget_old_snapshots();
-        if self.snapshots.len() > SNAPSHOTS_MAX {
+        self.snapshots.push(cursor.clone());
+        self.prune_snapshots();
+        if self.snapshots.len() > MAX_SNAPSHOTS {
             let mut index = 0;
             self.snapshots.retain(|_| {
                 index += 1;
                 index % 2 == 1
             });
-            self.snapshot_every *= 2;
+            self.snapshot_interval *= 2;
         }
         true
     }
 
     /// Drops snapshots that precede the oldest retained event.
-    pub fn forget_old_snapshots(&mut self) {
-        let kept_from = self.record.first_step();
-        if self.snapshots[0].world.steps() < kept_from {
+    pub fn prune_snapshots(&mut self) {
+        let first_step = self.trace.first_step();
+        if self.snapshots[0].world.steps() < first_step {
             self.snapshots
-                .retain(|snapshot| snapshot.world.steps() >= kept_from);
+                .retain(|snapshot| snapshot.world.steps() >= first_step);
         }
         if self.snapshots.is_empty() {
             self.snapshots.push(self.end.clone());
@@ -140,21 +141,24 @@ impl Branch {
     }
 
     /// Returns `true` if plan entry `index` is in the same undo group as the previous entry.
-    pub fn is_with_last(&self, index: usize) -> bool {
-        let mut together = self.together.iter();
-        together.any(|them| them.contains(&index) && them.start < index)
+    pub fn is_grouped_with_previous(&self, index: usize) -> bool {
+        let mut undo_groups = self.undo_groups.iter();
+        undo_groups.any(|group| group.contains(&index) && group.start < index)
     }
 
     /// Returns the earliest position that can still be reached.
-    pub fn beginning(&self) -> Moment {
-        self.snapshots[0].moment()
+    pub fn earliest_position(&self) -> RunPosition {
+        self.snapshots[0].position()
     }
 
     /// Returns the recorded actions in order, each with its step and time.
     pub fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
-        self.record.marks.iter().filter_map(|mark| match mark.what {
-            MarkedWhat::Acted(action) => Some((mark.step, mark.at, action)),
-            _ => None,
-        })
+        self.trace
+            .markers
+            .iter()
+            .filter_map(|marker| match marker.event {
+                MarkerEvent::Action(action) => Some((marker.step, marker.at, action)),
+                _ => None,
+            })
     }
 }

@@ -6,40 +6,42 @@
 use crate::tree::Run;
 
 /// Limit on retained events across all branches: three full traces, or many short ones.
-pub const EVENTS_OF_ALL: usize = 360_000;
+pub const MAX_TOTAL_EVENTS: usize = 360_000;
 
 /// Branches with at most this many events are not trimmed.
-const ALWAYS_KEPT: usize = 2_000;
+const MIN_RETAINED_EVENTS: usize = 2_000;
 
 impl Run {
-    pub(crate) fn kept_events(&self) -> usize {
+    pub(crate) fn retained_events(&self) -> usize {
         let branches = self.branches.iter();
-        let branches = branches.chain(self.removed.as_ref().map(|(_, branch)| branch));
-        branches.map(|branch| branch.record.kept()).sum()
+        let branches = branches.chain(self.last_deleted.as_ref().map(|(_, branch)| branch));
+        branches.map(|branch| branch.trace.retained_events()).sum()
     }
 
-    /// Discards the oldest events of the longest branches until at most `most` remain in total. The
+    /// Discards the oldest events of the longest branches until at most `limit` remain in total. The
     /// current branch has its own limit and is not trimmed.
-    pub(crate) fn keep_within(&mut self, most: usize) {
+    pub(crate) fn trim_history(&mut self, limit: usize) {
         loop {
-            let over = self.kept_events().saturating_sub(most);
+            let excess = self.retained_events().saturating_sub(limit);
             // Drop the deleted branch before trimming live ones.
-            if over > 0 && self.removed.take().is_some() {
+            if excess > 0 && self.last_deleted.take().is_some() {
                 continue;
             }
             let others = self.branches.iter_mut().enumerate();
-            let others = others.filter(|(number, _)| *number != self.current);
-            let longest = others.max_by_key(|(_, branch)| branch.record.kept());
-            let Some((_, branch)) = longest.filter(|_| over > 0) else {
+            let others = others.filter(|(index, _)| *index != self.current);
+            let longest = others.max_by_key(|(_, branch)| branch.trace.retained_events());
+            let Some((_, branch)) = longest.filter(|_| excess > 0) else {
                 return;
             };
-            let kept = branch.record.kept();
-            if kept <= ALWAYS_KEPT {
+            let retained = branch.trace.retained_events();
+            if retained <= MIN_RETAINED_EVENTS {
                 return;
             }
             // Trim at most a tenth at a time to spread the loss over all long branches.
-            branch.record.let_go(over.min(kept / 10).max(1));
-            branch.forget_old_snapshots();
+            branch
+                .trace
+                .discard_oldest(excess.min(retained / 10).max(1));
+            branch.prune_snapshots();
         }
     }
 }
@@ -54,13 +56,13 @@ mod tests {
     use crate::view_model::BranchId;
 
     fn long_run() -> Run {
-        let mut scenario = catalog::opening();
-        scenario.clients.busy_every = Some(Micros::from_millis(20));
-        let protocol = crate::protocol_of(&scenario).expect("the default scenario is valid");
+        let mut scenario = catalog::default_scenario();
+        scenario.clients.request_interval = Some(Micros::from_millis(20));
+        let protocol = crate::build_protocol(&scenario).expect("the default scenario is valid");
         let mut run = Run::new(protocol, scenario);
         run.advance_to(Micros::from_millis(90_000));
         for node in 1..3 {
-            run.go_to_time(Micros::from_millis(45_000));
+            run.seek_to_time(Micros::from_millis(45_000));
             run.act(Action::Kill(NodeId(node))).expect("the node is up");
             run.advance_to(Micros::from_millis(90_000));
         }
@@ -68,50 +70,56 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_of_long_branches_goes_and_the_rest_can_be_gone_to() {
+    fn trimmed_branches_remain_seekable() {
         let mut run = long_run();
-        let all = run.kept_events();
-        let here = run.branch().record.kept();
-        assert!(here > 2 * ALWAYS_KEPT, "{here}");
-        let ends: Vec<u64> = (0..3)
-            .map(|lane| {
-                run.switch_lane(BranchId(lane));
-                run.go_to_time(Micros::from_millis(90_000));
+        let total = run.retained_events();
+        let branch_len = run.branch().trace.retained_events();
+        assert!(branch_len > 2 * MIN_RETAINED_EVENTS, "{branch_len}");
+        let end_hashes: Vec<u64> = (0..3)
+            .map(|branch_index| {
+                run.switch_branch(BranchId(branch_index));
+                run.seek_to_time(Micros::from_millis(90_000));
                 run.hash()
             })
             .collect();
-        let shown = run.branch().record.kept();
-        run.keep_within(all);
+        let current_len = run.branch().trace.retained_events();
+        run.trim_history(total);
         assert_eq!(
-            run.kept_events(),
-            all,
+            run.retained_events(),
+            total,
             "nothing is trimmed within the limit"
         );
-        let most = all * 2 / 3;
-        run.keep_within(most);
-        assert!(run.kept_events() <= most);
+        let limit = total * 2 / 3;
+        run.trim_history(limit);
+        assert!(run.retained_events() <= limit);
         assert_eq!(
-            run.branch().record.kept(),
-            shown,
+            run.branch().trace.retained_events(),
+            current_len,
             "the current branch is not trimmed"
         );
-        for (lane, end) in ends.into_iter().enumerate() {
-            run.switch_lane(BranchId(lane as u32));
-            let beginning = run.beginning();
-            run.go_to_time(Micros::ZERO);
-            assert_eq!(run.moment(), beginning);
-            run.go_to_time(Micros::from_millis(90_000));
+        for (branch_index, end_hash) in end_hashes.into_iter().enumerate() {
+            run.switch_branch(BranchId(branch_index as u32));
+            let beginning = run.earliest_position();
+            run.seek_to_time(Micros::ZERO);
+            assert_eq!(run.position(), beginning);
+            run.seek_to_time(Micros::from_millis(90_000));
             assert_eq!(
                 run.hash(),
-                end,
-                "branch {lane} should replay to the same hash"
+                end_hash,
+                "branch {branch_index} should replay to the same hash"
             );
         }
-        run.switch_lane(BranchId(0));
-        assert!(run.kept().gone > 0, "inactive branches are trimmed");
+        run.switch_branch(BranchId(0));
+        assert!(
+            run.retention().discarded > 0,
+            "inactive branches are trimmed"
+        );
         // Even a limit of zero leaves part of every branch.
-        run.keep_within(0);
-        let kept = run.branches.iter().map(|branch| branch.record.kept());
-        assert!(kept.min() >= Some(ALWAYS_KEPT * 8 / 10));
+        run.trim_history(0);
+        let retained = run
+            .branches
+            .iter()
+            .map(|branch| branch.trace.retained_events());
+        assert!(retained.min() >= Some(MIN_RETAINED_EVENTS * 8 / 10));
     }
 }

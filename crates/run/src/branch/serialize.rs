@@ -1,157 +1,170 @@
-//! Converts a run and its branches to and from the serializable [`Tree`].
+//! Converts a run and its branches to and from the serializable [`BranchTree`].
 //!
 //! Loading replays each branch from time zero. Actions beyond the replay budget stay in the plan
 //! and execute when time advances.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::tree::{BranchPlan, Deed, STEP_MAX, Tree};
-use quorate_sim::scenario::validate::TIME_MAX;
+use quorate_sim::scenario::tree::{BranchAction, BranchPlan, BranchTree, MAX_STEPS};
+use quorate_sim::scenario::validate::MAX_TIME;
 
 use super::Branch;
-use crate::open::protocol_of;
+use crate::open::build_protocol;
 use crate::tree::Run;
-use crate::view_model::{BranchId, Lane, Moment};
+use crate::view_model::{BranchId, BranchSummary, RunPosition};
 
 /// Budget of events for one blocking replay, about a second of work. A link can describe branches
 /// that are hours long.
-pub const EVENTS_AT_ONCE: u64 = 120_000;
+pub const MAX_REPLAY_EVENTS: u64 = 120_000;
 
-/// A run restored from a [`Tree`].
-pub struct Grown {
+/// A run restored from a [`BranchTree`].
+pub struct RestoredRun {
     pub run: Run,
     /// The replay budget ran out before some branch reached its saved end.
-    pub cut_short: bool,
+    pub truncated: bool,
 }
 
-/// Validates `tree` and restores its run, replaying at most `events` events in total, starting with
+/// Validates `tree` and restores its run, replaying at most `max_events` events in total, starting with
 /// the selected branch.
-pub fn open_tree(tree: &Tree, events: u64) -> Result<Grown, Say> {
-    tree.check()?;
-    let protocol = protocol_of(&tree.setup)?;
+pub fn restore_run(tree: &BranchTree, max_events: u64) -> Result<RestoredRun, LocalizedMsg> {
+    tree.validate()?;
+    let protocol = build_protocol(&tree.setup)?;
     // User actions belong to the branches, not to the base scenario.
-    let planned = tree.branches[0].plan.iter().filter(|deed| !deed.by_hand);
+    let scheduled = tree.branches[0].plan.iter().filter(|entry| !entry.manual);
     let scenario = Scenario {
-        plan: planned.map(|deed| deed.what).collect(),
+        plan: scheduled.map(|entry| entry.timed_action).collect(),
         ..tree.setup.clone()
     };
     let mut run = Run::new(protocol, scenario);
-    let mut left = events;
-    run.grow(tree);
-    let shown = std::iter::once(tree.shown);
-    let others = (0..tree.branches.len()).filter(|number| *number != tree.shown);
-    let mut cut_short = false;
-    for number in shown.chain(others) {
-        run.put_on(number);
-        cut_short |= !run.replay(tree.branches[number].end, &mut left);
+    let mut budget = max_events;
+    run.create_branches(tree);
+    let selected = std::iter::once(tree.active);
+    let others = (0..tree.branches.len()).filter(|branch_index| *branch_index != tree.active);
+    let mut truncated = false;
+    for branch_index in selected.chain(others) {
+        run.select_branch_end(branch_index);
+        truncated |= !run.replay(tree.branches[branch_index].end, &mut budget);
     }
-    run.put_on(tree.shown);
-    Ok(Grown { run, cut_short })
+    run.select_branch_end(tree.active);
+    Ok(RestoredRun { run, truncated })
 }
 
 impl Run {
     /// Returns the serializable form of the run.
-    pub fn tree(&self) -> Tree {
+    pub fn to_tree(&self) -> BranchTree {
         let mut setup = self.scenario.clone();
         setup.plan = Vec::new();
-        Tree {
+        BranchTree {
             setup,
-            branches: self.branches.iter().map(Branch::plan).collect(),
-            shown: self.current,
+            branches: self.branches.iter().map(Branch::to_branch_plan).collect(),
+            active: self.current,
         }
     }
 
     /// Creates the branches of a validated tree without simulating them.
-    fn grow(&mut self, tree: &Tree) {
-        let made = tree.branches.iter().enumerate().map(|(number, planned)| {
-            let mut branch = Branch::begin(&self.protocol, &tree.scenario(number));
-            branch.parting = planned.parting;
-            branch.words.clone_from(&planned.words);
-            let numbered = planned.plan.iter().enumerate();
-            let by_hand = numbered.filter(|(_, deed)| deed.by_hand);
-            branch.by_hand = by_hand.map(|(index, _)| index).collect();
-            for (index, deed) in planned.plan.iter().enumerate() {
-                match branch.together.last_mut() {
-                    _ if !deed.with_last => {}
-                    Some(them) if them.end == index => them.end = index + 1,
-                    _ => branch.together.push(index - 1..index + 1),
+    fn create_branches(&mut self, tree: &BranchTree) {
+        let branches = tree
+            .branches
+            .iter()
+            .enumerate()
+            .map(|(branch_index, saved)| {
+                let mut branch = Branch::new(&self.protocol, &tree.scenario(branch_index));
+                branch.fork_point = saved.fork;
+                branch.name.clone_from(&saved.name);
+                let numbered = saved.plan.iter().enumerate();
+                let user_actions = numbered.filter(|(_, entry)| entry.manual);
+                branch.user_actions = user_actions.map(|(index, _)| index).collect();
+                for (index, entry) in saved.plan.iter().enumerate() {
+                    match branch.undo_groups.last_mut() {
+                        _ if !entry.grouped_with_previous => {}
+                        Some(group) if group.end == index => group.end = index + 1,
+                        _ => branch.undo_groups.push(index - 1..index + 1),
+                    }
                 }
-            }
-            branch
-        });
-        self.branches = made.collect();
+                branch
+            });
+        self.branches = branches.collect();
     }
 
     /// Makes a branch current and moves the cursor to its end.
-    fn put_on(&mut self, number: usize) {
-        self.current = number;
-        self.here = self.branch().end.clone();
+    fn select_branch_end(&mut self, branch_index: usize) {
+        self.current = branch_index;
+        self.cursor = self.branch().end.clone();
         self.revision += 1;
     }
 
     /// Simulates the current branch up to `end`. Returns `false` if the budget runs out first.
-    fn replay(&mut self, end: Moment, left: &mut u64) -> bool {
+    fn replay(&mut self, end: RunPosition, budget: &mut u64) -> bool {
         // `end` may lie between events with the same timestamp.
-        let not_yet = |run: &Self| {
-            let next = run.here.next_at(&run.branch().plan);
-            let more = run.here.world.steps() < end.step;
-            next.is_some_and(|next| next < end.at || (next == end.at && more))
+        let is_before_end = |run: &Self| {
+            let next = run.cursor.next_at(&run.branch().plan);
+            let has_more_steps = run.cursor.world.steps() < end.step;
+            next.is_some_and(|next| next < end.at || (next == end.at && has_more_steps))
         };
-        while not_yet(self) && *left > 0 {
-            *left -= 1;
-            self.one_step();
+        while is_before_end(self) && *budget > 0 {
+            *budget -= 1;
+            self.execute_next();
         }
-        let there = !not_yet(self);
-        if there {
-            self.here.at = self.here.at.max(end.at);
+        let reached = !is_before_end(self);
+        if reached {
+            self.cursor.at = self.cursor.at.max(end.at);
         }
-        self.branches[self.current].end = self.here.clone();
-        there
+        self.branches[self.current].end = self.cursor.clone();
+        reached
     }
 }
 
 impl Branch {
     /// Returns the serializable form of the branch. Its end is never before its fork point, even if
     /// replay stopped earlier.
-    fn plan(&self) -> BranchPlan {
-        let parted = self.parting.map_or(Moment::default(), |it| it.moment);
-        let end = self.end.moment();
+    fn to_branch_plan(&self) -> BranchPlan {
+        let forked_at = self
+            .fork_point
+            .map_or(RunPosition::default(), |fork_point| fork_point.position);
+        let end = self.end.position();
         let numbered = self.plan.iter().enumerate();
         BranchPlan {
-            parting: self.parting,
-            words: self.words.clone(),
+            fork: self.fork_point,
+            name: self.name.clone(),
             plan: numbered
-                .map(|(index, what)| Deed {
-                    what: *what,
-                    by_hand: self.by_hand.contains(&index),
-                    with_last: self.is_with_last(index),
+                .map(|(index, action)| BranchAction {
+                    timed_action: *action,
+                    manual: self.user_actions.contains(&index),
+                    grouped_with_previous: self.is_grouped_with_previous(index),
                 })
                 .collect(),
-            end: Moment {
-                step: end.step.max(parted.step).min(STEP_MAX),
-                at: end.at.max(parted.at).min(TIME_MAX),
+            end: RunPosition {
+                step: end.step.max(forked_at.step).min(MAX_STEPS),
+                at: end.at.max(forked_at.at).min(MAX_TIME),
             },
         }
     }
 }
 
 /// Returns the last position that two branches have in common.
-pub fn parting(lanes: &[Lane], a: BranchId, b: BranchId) -> Moment {
+pub fn last_common_position(branches: &[BranchSummary], a: BranchId, b: BranchId) -> RunPosition {
     // The path to the root, with the position at which the path forks off each ancestor.
-    let way = |mut lane: BranchId| {
-        let mut way = vec![(lane, None::<Moment>)];
-        while let Some((parent, left)) = lanes.get(lane.0 as usize).and_then(|lane| lane.parent) {
-            way.push((parent, Some(left)));
-            lane = parent;
+    let ancestry = |mut branch: BranchId| {
+        let mut ancestry = vec![(branch, None::<RunPosition>)];
+        while let Some((parent, forked_at)) = branches
+            .get(branch.0 as usize)
+            .and_then(|branch| branch.parent)
+        {
+            ancestry.push((parent, Some(forked_at)));
+            branch = parent;
         }
-        way
+        ancestry
     };
-    let (of_a, of_b) = (way(a), way(b));
-    let common = of_a.iter().find_map(|(lane, left)| {
-        let (_, other) = of_b.iter().find(|(other, _)| other == lane)?;
-        Some(match (left, other) {
-            (Some(one), Some(other)) => Some(if one.step < other.step { *one } else { *other }),
-            (one, other) => one.or(*other),
+    let (path_a, path_b) = (ancestry(a), ancestry(b));
+    let common = path_a.iter().find_map(|(branch, forked_at)| {
+        let (_, other) = path_b.iter().find(|(other, _)| other == branch)?;
+        Some(match (forked_at, other) {
+            (Some(fork), Some(other)) => Some(if fork.step < other.step {
+                *fork
+            } else {
+                *other
+            }),
+            (fork, other) => fork.or(*other),
         })
     });
     common.flatten().unwrap_or_default()
@@ -164,23 +177,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn branches_part_where_the_first_of_them_left() {
-        let moment = |step| Moment {
+    fn common_position_is_the_earlier_fork() {
+        let position = |step| RunPosition {
             step,
             at: Micros(step * 10),
         };
-        let lane = |id, parent: Option<(u32, u64)>| Lane {
+        let branch = |id, parent: Option<(u32, u64)>| BranchSummary {
             id: BranchId(id),
-            parent: parent.map(|(parent, step)| (BranchId(parent), moment(step))),
+            parent: parent.map(|(parent, step)| (BranchId(parent), position(step))),
             name: None,
-            end: moment(99),
+            end: position(99),
         };
         // 1 forks from 0 at step 20, 2 from 0 at 30, and 3 from 1 at 40.
-        let lanes = [
-            lane(0, None),
-            lane(1, Some((0, 20))),
-            lane(2, Some((0, 30))),
-            lane(3, Some((1, 40))),
+        let branches = [
+            branch(0, None),
+            branch(1, Some((0, 20))),
+            branch(2, Some((0, 30))),
+            branch(3, Some((1, 40))),
         ];
         for (a, b, step) in [
             (0, 1, 20),
@@ -190,8 +203,14 @@ mod tests {
             (3, 0, 20),
             (2, 0, 30),
         ] {
-            assert_eq!(parting(&lanes, BranchId(a), BranchId(b)), moment(step));
-            assert_eq!(parting(&lanes, BranchId(b), BranchId(a)), moment(step));
+            assert_eq!(
+                last_common_position(&branches, BranchId(a), BranchId(b)),
+                position(step)
+            );
+            assert_eq!(
+                last_common_position(&branches, BranchId(b), BranchId(a)),
+                position(step)
+            );
         }
     }
 }

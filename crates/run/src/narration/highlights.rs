@@ -2,180 +2,196 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_core::say;
-use quorate_protocols::Note;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::ProtocolEvent;
+use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::Action;
 
-use super::TOGETHER;
-use crate::record::{Marked, MarkedWhat, Operation};
+use super::GROUPING_WINDOW;
+use crate::record::{MarkerEvent, Operation, TraceMarker};
 use crate::tree::Run;
-use crate::view_model::{Standing, timeline};
+use crate::view_model::{PropertyStatus, timeline};
 
 /// Only this many markers from the start of the trace are examined.
-const MARKS_MAX: usize = 1_000;
+const MAX_MARKERS: usize = 1_000;
 
 /// Requests pending for this long are reported as stalled.
-const LONG: Micros = Micros::from_millis(500);
+const STALL_THRESHOLD: Micros = Micros::from_millis(500);
 
-pub(super) struct News {
+pub(super) struct TimedHighlight {
     pub at: Micros,
-    pub what: Told,
+    pub highlight: Highlight,
 }
 
 /// A notable event.
 #[derive(PartialEq)]
-pub(super) enum Told {
+pub(super) enum Highlight {
     /// The same event affects one or more nodes.
-    To(NodeSet, Fate),
+    Nodes(NodeSet, NodeEvent),
     /// A decision, write or read, of which a run may have many.
-    Routine(Say),
+    Routine(LocalizedMsg),
     BlockMined(NodeId),
     /// A property was violated; holds the key of its name.
     Violation(TextKey),
     /// An intervention that has no sentence of its own.
-    Intervention(Say),
-    Other(Say),
+    Action(LocalizedMsg),
+    Other(LocalizedMsg),
 }
 
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Fate {
-    Down,
-    Back,
+pub(super) enum NodeEvent {
+    Crashed,
+    Restarted,
     Paused,
     Resumed,
-    Lies,
-    CutOff,
+    TurnedByzantine,
+    Partitioned,
     /// The node rolls back this command.
-    Undoes(Command),
+    RolledBack(Command),
 }
 
 impl Run {
     /// Returns the highlights of the current branch in time order, except for setup at time zero.
-    pub(super) fn news(&self) -> Vec<News> {
-        let mut so_far = SoFar::default();
-        let mut news = Vec::new();
-        for mark in self.branch().record.marks.iter().take(MARKS_MAX) {
-            let told = self.told(mark, &mut so_far);
-            if let Some(what) = told.filter(|_| mark.at > Micros::ZERO) {
-                news.push(News { at: mark.at, what });
-            }
-        }
-        for state in self.promises() {
-            let broken = state
-                .broken_at
-                .filter(|_| state.standing == Standing::Broken);
-            if let Some(moment) = broken {
-                let what = Told::Violation(state.promise.name);
-                news.push(News {
-                    at: moment.at,
-                    what,
+    pub(super) fn highlights(&self) -> Vec<TimedHighlight> {
+        let mut state = NarrationState::default();
+        let mut highlights = Vec::new();
+        for marker in self.branch().trace.markers.iter().take(MAX_MARKERS) {
+            let candidate = self.highlight_for(marker, &mut state);
+            if let Some(highlight) = candidate.filter(|_| marker.at > Micros::ZERO) {
+                highlights.push(TimedHighlight {
+                    at: marker.at,
+                    highlight,
                 });
             }
         }
-        news.extend(self.waits());
-        news.sort_by_key(|one| one.at);
-        news
+        for property in self.properties() {
+            let violated_at = property
+                .violated_at
+                .filter(|_| property.status == PropertyStatus::Violated);
+            if let Some(position) = violated_at {
+                let highlight = Highlight::Violation(property.property.name);
+                highlights.push(TimedHighlight {
+                    at: position.at,
+                    highlight,
+                });
+            }
+        }
+        highlights.extend(self.stalled_requests());
+        highlights.sort_by_key(|item| item.at);
+        highlights
     }
 
-    /// Reports requests that have been pending for at least `LONG` when the next fault or repair
+    /// Reports requests that have been pending for at least `STALL_THRESHOLD` when the next fault or repair
     /// occurs.
-    fn waits(&self) -> Vec<News> {
-        let record = &self.branch().record;
-        let deeds = record.marks.iter().take(MARKS_MAX);
-        let deeds = deeds.filter_map(|mark| match mark.what {
-            MarkedWhat::Acted(Action::Request { .. } | Action::Ring { .. }) => None,
-            MarkedWhat::Acted(_) => Some(mark.at),
+    fn stalled_requests(&self) -> Vec<TimedHighlight> {
+        let trace = &self.branch().trace;
+        let action_times = trace.markers.iter().take(MAX_MARKERS);
+        let action_times = action_times.filter_map(|marker| match marker.event {
+            MarkerEvent::Action(Action::Request { .. } | Action::FireTimer { .. }) => None,
+            MarkerEvent::Action(_) => Some(marker.at),
             _ => None,
         });
-        let deeds: Vec<Micros> = deeds.collect();
-        let news = record.operations.iter().filter_map(|one| {
-            let next = deeds.iter().find(|at| **at > one.asked)?;
-            let waits = one.answered.is_none_or(|(at, _)| at >= *next);
-            let long = next.minus(one.asked) >= LONG;
-            let (who, what) = (one.id.client, one.command);
-            (waits && long).then(|| News {
-                at: next.minus(TOGETHER).minus(TOGETHER),
-                what: Told::Other(say!("story.waits", who = who, what = what)),
+        let action_times: Vec<Micros> = action_times.collect();
+        let highlights = trace.operations.iter().filter_map(|op| {
+            let next = action_times.iter().find(|at| **at > op.invoked_at)?;
+            let is_pending = op.answered.is_none_or(|(at, _)| at >= *next);
+            let is_stalled = next.saturating_sub(op.invoked_at) >= STALL_THRESHOLD;
+            let (who, what) = (op.id.client, op.command);
+            (is_pending && is_stalled).then(|| TimedHighlight {
+                at: next
+                    .saturating_sub(GROUPING_WINDOW)
+                    .saturating_sub(GROUPING_WINDOW),
+                highlight: Highlight::Other(say!("story.waits", who = who, what = what)),
             })
         });
-        news.collect()
+        highlights.collect()
     }
 
     /// Returns the highlight for a marker, if any. Every node reports each decision, so repeats are
     /// suppressed.
-    fn told(&self, mark: &Marked, so_far: &mut SoFar) -> Option<Told> {
-        let mut first = |what: Say| {
-            let is_new = !so_far.decided.contains(&what);
-            so_far.decided.push(what.clone());
-            is_new.then_some(Told::Routine(what))
+    fn highlight_for(&self, marker: &TraceMarker, state: &mut NarrationState) -> Option<Highlight> {
+        let mut report_once = |what: LocalizedMsg| {
+            let is_new = !state.decided.contains(&what);
+            state.decided.push(what.clone());
+            is_new.then_some(Highlight::Routine(what))
         };
-        match mark.what {
-            MarkedWhat::Acted(Action::Ring { node, .. })
-                if !self.branch().record.work.found.is_empty() =>
+        match marker.event {
+            MarkerEvent::Action(Action::FireTimer { node, .. })
+                if !self.branch().trace.blocks.mined.is_empty() =>
             {
-                Some(Told::BlockMined(node))
+                Some(Highlight::BlockMined(node))
             }
-            MarkedWhat::Acted(action) => {
-                so_far.leader = None;
-                acted(&action)
+            MarkerEvent::Action(action) => {
+                state.leader = None;
+                action_highlight(&action)
             }
-            MarkedWhat::Noted(who, Note::Leads { term }) => {
+            MarkerEvent::Protocol(who, ProtocolEvent::BecameLeader { term }) => {
                 // A returning node may still claim leadership of an old term.
-                let is_newest = so_far.term.is_none_or(|newest| term > newest);
-                so_far.term = so_far.term.max(Some(term));
-                let is_news = is_newest && so_far.leader != Some(who);
-                so_far.leader = Some(who);
-                is_news.then(|| {
-                    let role = self.protocol.spec().leader();
-                    Told::Other(say!("story.leads", who = who, role = role))
+                let is_newest = state.term.is_none_or(|newest| term > newest);
+                state.term = state.term.max(Some(term));
+                let is_new_leader = is_newest && state.leader != Some(who);
+                state.leader = Some(who);
+                is_new_leader.then(|| {
+                    let role = self.protocol.info().leader_name();
+                    Highlight::Other(say!("story.leads", who = who, role = role))
                 })
             }
             // A new leader's no-op only commits earlier entries, and reads are reported when
             // answered.
-            MarkedWhat::Noted(_, Note::Decided { decree, .. }) => match decree.command {
-                Command::Nothing | Command::Read { .. } => None,
-                _ => first(say!(
-                    "story.decided",
-                    what = self.protocol.labels().decision_label(decree)
-                )),
-            },
-            MarkedWhat::Noted(_, Note::Wrote { command }) => {
-                first(say!("story.wrote", what = command))
+            MarkerEvent::Protocol(_, ProtocolEvent::Decided { decree: entry, .. }) => {
+                match entry.command {
+                    Command::Noop | Command::Read { .. } => None,
+                    _ => report_once(say!(
+                        "story.decided",
+                        what = self.protocol.labels().decision_label(entry)
+                    )),
+                }
             }
-            MarkedWhat::Noted(who, Note::TakenBack { decree, lost, .. }) if lost => {
-                let undoes = Fate::Undoes(decree.command);
-                Some(Told::To(NodeSet::EMPTY.with(who), undoes))
+            MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
+                report_once(say!("story.wrote", what = command))
             }
-            MarkedWhat::Noted(_, Note::Dropped { decree })
-                if matches!(decree.command, Command::Read { .. }) =>
+            MarkerEvent::Protocol(
+                who,
+                ProtocolEvent::Reverted {
+                    decree: entry,
+                    lost,
+                    ..
+                },
+            ) if lost => {
+                let rollback = NodeEvent::RolledBack(entry.command);
+                Some(Highlight::Nodes(NodeSet::EMPTY.with(who), rollback))
+            }
+            MarkerEvent::Protocol(_, ProtocolEvent::Discarded { decree: entry })
+                if matches!(entry.command, Command::Read { .. }) =>
             {
                 None
             }
-            MarkedWhat::Noted(who, Note::Dropped { decree }) => {
-                let command = decree.command;
-                Some(match self.told_by(who, decree.request?) {
-                    Some(client) => Told::Other(say!(
+            MarkerEvent::Protocol(who, ProtocolEvent::Discarded { decree: entry }) => {
+                let command = entry.command;
+                Some(match self.acknowledged_client(who, entry.request?) {
+                    Some(client) => Highlight::Other(say!(
                         "story.lost",
                         who = who,
                         what = command,
                         client = client
                     )),
-                    None => Told::To(NodeSet::EMPTY.with(who), Fate::Undoes(command)),
+                    None => {
+                        Highlight::Nodes(NodeSet::EMPTY.with(who), NodeEvent::RolledBack(command))
+                    }
                 })
             }
-            MarkedWhat::Settled(id) => {
+            MarkerEvent::Completed(id) => {
                 let operation = self.operation(id)?;
                 let (_, response) = operation.answered?;
                 let (who, what) = (id.client, operation.command);
                 match response {
                     Response::Done { value } if matches!(what, Command::Read { .. }) => {
-                        Some(Told::Routine(match value {
+                        Some(Highlight::Routine(match value {
                             Some(value) => {
-                                let found = stored(what, value);
-                                match self.newer(operation, value) {
+                                let found = as_write(what, value);
+                                match self.missed_write(operation, value) {
                                     Some(newer) => {
                                         say!(
                                             "story.reads_old",
@@ -190,132 +206,150 @@ impl Run {
                             None => say!("story.reads_nothing", who = who),
                         }))
                     }
-                    Response::Failed => {
-                        Some(Told::Other(say!("story.failed", who = who, what = what)))
-                    }
-                    Response::Unsure => {
-                        Some(Told::Other(say!("story.unsure", who = who, what = what)))
-                    }
+                    Response::Failed => Some(Highlight::Other(say!(
+                        "story.failed",
+                        who = who,
+                        what = what
+                    ))),
+                    Response::Indeterminate => Some(Highlight::Other(say!(
+                        "story.unsure",
+                        who = who,
+                        what = what
+                    ))),
                     _ => None,
                 }
             }
-            MarkedWhat::Noted(..) | MarkedWhat::Asked(..) => None,
+            MarkerEvent::Protocol(..) | MarkerEvent::Invoked(..) => None,
         }
     }
 
     /// Returns the write that a stale read missed: one acknowledged before the read began, and
-    /// issued after the write of `found` was acknowledged.
-    fn newer(&self, read: &Operation, found: u32) -> Option<Command> {
-        let found = stored(read.command, found);
-        let operations = self.branch().record.operations.iter();
-        let changes = operations.filter(|one| {
-            one.command.key() == read.command.key() && !matches!(one.command, Command::Read { .. })
+    /// issued after the write of `mined` was acknowledged.
+    fn missed_write(&self, read: &Operation, found: u32) -> Option<Command> {
+        let found = as_write(read.command, found);
+        let operations = self.branch().trace.operations.iter();
+        let updates = operations.filter(|op| {
+            op.command.key() == read.command.key() && !matches!(op.command, Command::Read { .. })
         });
-        let confirmed = |one: &Operation, before: Micros| {
-            let answer = one.answered.filter(|(at, _)| *at <= before);
+        let acknowledged_by = |op: &Operation, before: Micros| {
+            let answer = op.answered.filter(|(at, _)| *at <= before);
             matches!(answer, Some((_, Response::Done { .. })))
         };
-        let newest = changes.clone().rfind(|one| confirmed(one, read.asked))?;
-        let mut before = changes.clone();
-        let was_there = before.any(|one| one.command == found && confirmed(one, newest.asked));
-        let mut since = changes;
-        let is_last = since.all(|one| one.asked <= newest.asked);
-        (was_there && is_last && newest.command != found).then_some(newest.command)
+        let newest = updates
+            .clone()
+            .rfind(|op| acknowledged_by(op, read.invoked_at))?;
+        let mut before = updates.clone();
+        let found_is_older =
+            before.any(|op| op.command == found && acknowledged_by(op, newest.invoked_at));
+        let mut since = updates;
+        let is_last = since.all(|op| op.invoked_at <= newest.invoked_at);
+        (found_is_older && is_last && newest.command != found).then_some(newest.command)
     }
 
     /// Returns the client if `node` acknowledged its request as successful.
-    fn told_by(&self, node: NodeId, id: RequestId) -> Option<ClientId> {
+    fn acknowledged_client(&self, node: NodeId, id: RequestId) -> Option<ClientId> {
         let (_, response) = self.operation(id)?.answered?;
-        let answer = self.message(self.answer_to(id.client, id.number)?)?;
+        let answer = self.message(self.response_message(id.client, id.number)?)?;
         let done = matches!(response, Response::Done { .. });
         (done && answer.key.from.node() == Some(node)).then_some(id.client)
     }
 }
 
 /// Returns the write that would produce a read's result, for display.
-fn stored(read: Command, value: u32) -> Command {
+fn as_write(read: Command, value: u32) -> Command {
     let key = read.key().expect("a read has a key");
     Command::Write { key, value }
 }
 
-fn acted(action: &Action) -> Option<Told> {
-    let to = |node: NodeId, fate| Told::To(NodeSet::EMPTY.with(node), fate);
+fn action_highlight(action: &Action) -> Option<Highlight> {
+    let on_node = |node: NodeId, event| Highlight::Nodes(NodeSet::EMPTY.with(node), event);
     Some(match *action {
-        Action::Kill(node) => to(node, Fate::Down),
-        Action::Restart(node) => to(node, Fate::Back),
-        Action::Pause(node) => to(node, Fate::Paused),
-        Action::Resume(node) => to(node, Fate::Resumed),
-        Action::Lie { node, .. } => to(node, Fate::Lies),
-        Action::Isolate(node) => to(node, Fate::CutOff),
-        Action::Split(group) => Told::To(group, Fate::CutOff),
-        Action::HealAll => Told::Other(say!("story.healed")),
-        Action::Trouble { a, b, trouble }
-            if trouble.slow_percent.is_some_and(|slow| slow > 100) =>
+        Action::Kill(node) => on_node(node, NodeEvent::Crashed),
+        Action::Restart(node) => on_node(node, NodeEvent::Restarted),
+        Action::Pause(node) => on_node(node, NodeEvent::Paused),
+        Action::Resume(node) => on_node(node, NodeEvent::Resumed),
+        Action::Equivocate { node, .. } => on_node(node, NodeEvent::TurnedByzantine),
+        Action::Isolate(node) => on_node(node, NodeEvent::Partitioned),
+        Action::Partition(group) => Highlight::Nodes(group, NodeEvent::Partitioned),
+        Action::HealAll => Highlight::Other(say!("story.healed")),
+        Action::Degrade { a, b, settings }
+            if settings.slow_percent.is_some_and(|slow| slow > 100) =>
         {
-            let (from, to) = (timeline::peer(a), timeline::peer(b));
-            Told::Other(say!("story.slow", from = from, to = to))
+            let (from, on_node) = (timeline::peer(a), timeline::peer(b));
+            Highlight::Other(say!("story.slow", from = from, to = on_node))
         }
         // Only the consequences of these actions are narrated.
-        Action::Request { .. } | Action::Ring { .. } => return None,
-        _ => Told::Intervention(timeline::describe(action)),
+        Action::Request { .. } | Action::FireTimer { .. } => return None,
+        _ => Highlight::Action(timeline::describe_action(action)),
     })
 }
 
 /// Earlier highlights, used to suppress repeats.
 #[derive(Default)]
-struct SoFar {
-    decided: Vec<Say>,
+struct NarrationState {
+    decided: Vec<LocalizedMsg>,
     /// The last leader seen; reset by any action.
     leader: Option<NodeId>,
     term: Option<u32>,
 }
 
-impl News {
+impl TimedHighlight {
     /// Returns `true` if `next` belongs in the same sentence. Successive isolations are not merged,
     /// because each creates a separate component.
-    pub(super) fn takes(&self, next: &News) -> bool {
-        let same = match (&self.what, &next.what) {
-            (Told::To(_, one), Told::To(_, other)) => one == other && *one != Fate::CutOff,
+    pub(super) fn can_merge(&self, next: &TimedHighlight) -> bool {
+        let same = match (&self.highlight, &next.highlight) {
+            (Highlight::Nodes(_, event), Highlight::Nodes(_, next_event)) => {
+                event == next_event && *event != NodeEvent::Partitioned
+            }
             _ => false,
         };
-        same && next.at.minus(self.at) <= TOGETHER
+        same && next.at.saturating_sub(self.at) <= GROUPING_WINDOW
     }
 
-    pub(super) fn join(&mut self, next: &News) {
+    pub(super) fn merge(&mut self, next: &TimedHighlight) {
         self.at = next.at;
-        if let (Told::To(all, _), Told::To(more, _)) = (&mut self.what, &next.what) {
-            *all = all.union(*more);
+        if let (Highlight::Nodes(nodes, _), Highlight::Nodes(next_nodes, _)) =
+            (&mut self.highlight, &next.highlight)
+        {
+            *nodes = nodes.union(*next_nodes);
         }
     }
 }
 
-impl Told {
+impl Highlight {
     pub(super) fn is_routine(&self) -> bool {
-        matches!(self, Told::Routine(_) | Told::BlockMined(_))
+        matches!(self, Highlight::Routine(_) | Highlight::BlockMined(_))
     }
 
     /// Returns how many highlights of this kind one stop may show.
     pub(super) fn max_per_stop(&self) -> usize {
         match self {
-            Told::Violation(_) => 1,
-            Told::Intervention(_) => 2,
-            Told::To(..) | Told::Routine(_) | Told::BlockMined(_) | Told::Other(_) => usize::MAX,
+            Highlight::Violation(_) => 1,
+            Highlight::Action(_) => 2,
+            Highlight::Nodes(..)
+            | Highlight::Routine(_)
+            | Highlight::BlockMined(_)
+            | Highlight::Other(_) => usize::MAX,
         }
     }
 
-    pub(super) fn say(self) -> Say {
+    pub(super) fn into_message(self) -> LocalizedMsg {
         match self {
-            Told::To(nodes, Fate::Down) => say!("story.down", nodes = nodes),
-            Told::To(nodes, Fate::Back) => say!("story.back", nodes = nodes),
-            Told::To(nodes, Fate::Paused) => say!("story.paused", nodes = nodes),
-            Told::To(nodes, Fate::Resumed) => say!("story.resumed", nodes = nodes),
-            Told::To(nodes, Fate::Lies) => say!("story.lies", nodes = nodes),
-            Told::To(nodes, Fate::CutOff) => say!("story.split", nodes = nodes),
-            Told::To(nodes, Fate::Undoes(what)) => say!("story.undone", nodes = nodes, what = what),
-            Told::BlockMined(node) => say!("story.block", who = node),
-            Told::Violation(name) => say!("story.broken", promise = name),
-            Told::Intervention(what) => say!("story.did", what = what),
-            Told::Routine(say) | Told::Other(say) => say,
+            Highlight::Nodes(nodes, NodeEvent::Crashed) => say!("story.down", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Restarted) => say!("story.back", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Paused) => say!("story.paused", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Resumed) => say!("story.resumed", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::TurnedByzantine) => {
+                say!("story.lies", nodes = nodes)
+            }
+            Highlight::Nodes(nodes, NodeEvent::Partitioned) => say!("story.split", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::RolledBack(what)) => {
+                say!("story.undone", nodes = nodes, what = what)
+            }
+            Highlight::BlockMined(node) => say!("story.block", who = node),
+            Highlight::Violation(name) => say!("story.broken", promise = name),
+            Highlight::Action(what) => say!("story.did", what = what),
+            Highlight::Routine(message) | Highlight::Other(message) => message,
         }
     }
 }

@@ -5,61 +5,65 @@ pub mod highlights;
 use std::mem::discriminant;
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use quorate_protocols::Protocol as _;
 use quorate_sim::scenario::Scenario;
 
 use crate::open::open;
 use crate::tree::Run;
-use crate::view_model::blocktree::SETTLES;
-use highlights::{News, Told};
+use crate::view_model::blocktree::ANIMATION_DURATION;
+use highlights::{Highlight, TimedHighlight};
 
 /// Event budget, divided by the cluster size, so that narrating a busy run does not block the UI.
-const EVENTS_MAX: u64 = 30_000;
+const MAX_EVENTS: u64 = 30_000;
 /// Highlights at most this far apart share a stop.
-const TOGETHER: Micros = Micros::from_millis(5);
+const GROUPING_WINDOW: Micros = Micros::from_millis(5);
 /// With more routine highlights than this, only the first of each consecutive series is kept.
-const ROUTINE: usize = 8;
-const STOPS_MAX: usize = 40;
+const MAX_ROUTINE_HIGHLIGHTS: usize = 8;
+const MAX_STOPS: usize = 40;
 /// Time allowed for a mined block to reach the other nodes.
-const HEARD: Micros = Micros::from_millis(150);
+const BLOCK_PROPAGATION_TIME: Micros = Micros::from_millis(150);
 /// How long to wait for pending requests after the nominal end.
-const PATIENCE: Micros = Micros::from_millis(10_000);
+const MAX_RESPONSE_WAIT: Micros = Micros::from_millis(10_000);
 /// How long the narration continues after the last awaited event.
-const PATIENCE_AFTER: Micros = Micros::from_millis(200);
+const RESPONSE_LINGER: Micros = Micros::from_millis(200);
 
 /// A point at which the presentation pauses, with its captions.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Stop {
+pub struct NarrationStop {
     pub at: Micros,
-    pub what: Vec<Say>,
+    pub captions: Vec<LocalizedMsg>,
 }
 
 /// Simulates `scenario` up to `until` and returns its stops in time order.
 ///
-/// If `patient` is set, the run is extended until all requests are answered, up to a limit.
-pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop> {
+/// If `await_responses` is set, the run is extended until all requests are answered, up to a limit.
+pub fn narrate(
+    scenario: &Scenario,
+    mut until: Micros,
+    await_responses: bool,
+) -> Vec<NarrationStop> {
     let Ok(mut run) = open(scenario) else {
         return Vec::new();
     };
-    let most = EVENTS_MAX / u64::from(run.protocol.size());
-    while run.moment().step < most
+    let max_events = MAX_EVENTS / u64::from(run.protocol.size());
+    while run.position().step < max_events
         && let Some(next) = run.next_event_at().filter(|next| *next <= until)
     {
         run.advance_to(next);
     }
-    let latest = until.plus(PATIENCE);
-    while patient
-        && run.someone_waits()
-        && run.moment().step < most
-        && let Some(next) = run.next_event_at().filter(|next| *next <= latest)
+    let deadline = until.saturating_add(MAX_RESPONSE_WAIT);
+    while await_responses
+        && run.has_pending_request()
+        && run.position().step < max_events
+        && let Some(next) = run.next_event_at().filter(|next| *next <= deadline)
     {
         run.advance_to(next);
-        until = next.plus(PATIENCE_AFTER);
+        until = next.saturating_add(RESPONSE_LINGER);
     }
     let mut groups = run.highlight_groups();
-    groups.truncate(STOPS_MAX);
+    groups.truncate(MAX_STOPS);
     let mut groups = groups.into_iter().peekable();
     let mut stops = Vec::new();
     while let Some(group) = groups.next() {
@@ -67,47 +71,50 @@ pub fn story(scenario: &Scenario, mut until: Micros, patient: bool) -> Vec<Stop>
         stops.push(group.into_stop(next_at));
     }
     if stops.last().is_none_or(|last| last.at < until) {
-        let what = vec![say!("story.end")];
-        stops.push(Stop { at: until, what });
+        let captions = vec![say!("story.end")];
+        stops.push(NarrationStop {
+            at: until,
+            captions,
+        });
     }
     stops
 }
 
 impl Run {
     fn highlight_groups(&self) -> Vec<HighlightGroup> {
-        let mut news = self.news();
-        let routine = |one: &&News| one.what.is_routine();
-        if news.iter().filter(routine).count() > ROUTINE {
+        let mut highlights = self.highlights();
+        let is_routine = |item: &&TimedHighlight| item.highlight.is_routine();
+        if highlights.iter().filter(is_routine).count() > MAX_ROUTINE_HIGHLIGHTS {
             let mut was_routine = false;
-            news.retain(|one| {
-                let again = std::mem::replace(&mut was_routine, routine(&one));
-                !(again && was_routine)
+            highlights.retain(|item| {
+                let follows_routine = std::mem::replace(&mut was_routine, is_routine(&item));
+                !(follows_routine && was_routine)
             });
         }
         let mut groups: Vec<HighlightGroup> = Vec::new();
-        let mut news = news.into_iter().peekable();
-        while let Some(mut one) = news.next() {
+        let mut highlights = highlights.into_iter().peekable();
+        while let Some(mut item) = highlights.next() {
             // Nodes affected in the same way at the same time share a sentence.
-            while let Some(next) = news.next_if(|next| one.takes(next)) {
-                one.join(&next);
+            while let Some(next) = highlights.next_if(|next| item.can_merge(next)) {
+                item.merge(&next);
             }
-            let News { at, what } = one;
+            let TimedHighlight { at, highlight } = item;
             match groups.last_mut() {
-                Some(last) if at.minus(last.at) <= TOGETHER => {
+                Some(last) if at.saturating_sub(last.at) <= GROUPING_WINDOW => {
                     last.at = at;
-                    last.add(what);
+                    last.add(highlight);
                 }
                 _ => groups.push(HighlightGroup {
                     at,
-                    highlights: vec![what],
+                    highlights: vec![highlight],
                 }),
             }
         }
         groups
     }
 
-    fn someone_waits(&self) -> bool {
-        let operations = &self.branch().record.operations;
+    fn has_pending_request(&self) -> bool {
+        let operations = &self.branch().trace.operations;
         operations
             .iter()
             .any(|operation| operation.answered.is_none())
@@ -117,12 +124,12 @@ impl Run {
 /// Highlights that are close enough in time to share a stop.
 struct HighlightGroup {
     at: Micros,
-    highlights: Vec<Told>,
+    highlights: Vec<Highlight>,
 }
 
 impl HighlightGroup {
-    fn add(&mut self, highlight: Told) {
-        let same_kind = |other: &&Told| discriminant(*other) == discriminant(&highlight);
+    fn add(&mut self, highlight: Highlight) {
+        let same_kind = |other: &&Highlight| discriminant(*other) == discriminant(&highlight);
         let count = self.highlights.iter().filter(same_kind).count();
         if count < highlight.max_per_stop() && !self.highlights.contains(&highlight) {
             self.highlights.push(highlight);
@@ -130,16 +137,24 @@ impl HighlightGroup {
     }
 
     /// Places the stop after the effects have become visible, but before `next_at`.
-    fn into_stop(self, next_at: Micros) -> Stop {
+    fn into_stop(self, next_at: Micros) -> NarrationStop {
         // A block needs time to reach the other nodes.
         let has_block = self
             .highlights
             .iter()
-            .any(|highlight| matches!(highlight, Told::BlockMined(_)));
-        let settled = self.at.plus(if has_block { HEARD } else { SETTLES });
-        Stop {
-            at: settled.min(next_at.minus(Micros(1))).max(self.at),
-            what: self.highlights.into_iter().map(Told::say).collect(),
+            .any(|highlight| matches!(highlight, Highlight::BlockMined(_)));
+        let settled = self.at.saturating_add(if has_block {
+            BLOCK_PROPAGATION_TIME
+        } else {
+            ANIMATION_DURATION
+        });
+        NarrationStop {
+            at: settled.min(next_at.saturating_sub(Micros(1))).max(self.at),
+            captions: self
+                .highlights
+                .into_iter()
+                .map(Highlight::into_message)
+                .collect(),
         }
     }
 }
@@ -152,7 +167,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_lost_or_old_is_told() {
+    fn lost_writes_and_stale_reads_are_narrated() {
         for (id, key) in [
             ("redis-sentinel", key!("story.lost")),
             ("redis-cluster", key!("story.lost")),
@@ -160,30 +175,32 @@ mod tests {
             ("zab-old-read", key!("story.reads_old")),
             ("register-stale-read", key!("story.reads_old")),
         ] {
-            let entry = catalog::ENTRIES.iter().find(|entry| entry.id == id);
+            let entry = catalog::EMBEDDED_SCENARIOS
+                .iter()
+                .find(|entry| entry.id == id);
             let file = entry.expect("the scenario is in the catalog").file();
             let until = file
                 .expect
                 .as_ref()
                 .expect("catalog scenarios have expectations")
                 .until;
-            let mut said = story(&file.scenario(), until, false)
+            let mut captions = narrate(&file.scenario(), until, false)
                 .into_iter()
-                .flat_map(|stop| stop.what);
-            assert!(said.any(|say| say.key == key), "{id}");
+                .flat_map(|stop| stop.captions);
+            assert!(captions.any(|message| message.key == key), "{id}");
         }
     }
 
     #[test]
-    fn every_run_of_the_library_has_a_story() {
-        for entry in catalog::ENTRIES {
+    fn every_catalog_scenario_has_ordered_stops() {
+        for entry in catalog::EMBEDDED_SCENARIOS {
             let file = entry.file();
             let until = file
                 .expect
                 .as_ref()
                 .expect("catalog scenarios have expectations")
                 .until;
-            let stops = story(&file.scenario(), until, false);
+            let stops = narrate(&file.scenario(), until, false);
             assert!(
                 (2..=25).contains(&stops.len()),
                 "{}: {}",
@@ -191,7 +208,7 @@ mod tests {
                 stops.len()
             );
             assert!(
-                stops.is_sorted_by(|one, next| one.at < next.at),
+                stops.is_sorted_by(|item, next| item.at < next.at),
                 "{}",
                 entry.id
             );

@@ -1,226 +1,247 @@
 //! Chooses the repairs and failures that a probe tries, guided by the protocol's quorum rule.
 
-use quorate_core::ids::{ClientId, NodeId, NodeSet, Peer};
+use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_protocols::Protocol;
-use quorate_protocols::view_model::Condition;
-use quorate_sim::action::{Action, LinkTrouble};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_sim::action::{Action, LinkOverride};
 
-use super::connectivity::Touch;
-use super::{Probe, Repair, Together};
+use super::connectivity::Connectivity;
+use super::{CombinedRepair, Probe, Repair};
 
 /// Clusters up to this size are probed more thoroughly.
-pub(super) const SMALL: u8 = 9;
+pub(super) const SMALL_CLUSTER_SIZE: u8 = 9;
 
-/// The number of elimination orders tried by `smallest`.
-const ORDERS: usize = 8;
+/// The number of elimination orders tried by `minimal_subsets`.
+const MAX_ELIMINATION_ORDERS: usize = 8;
 
 impl Probe {
     /// Returns the candidate single repairs, each with the actions that perform it.
-    pub(super) fn repairs(&self) -> Vec<(Repair, Vec<Action>)> {
-        let nodes = || (0..self.here.protocol.size()).map(NodeId);
-        let touch = Touch::of(&self.here);
+    pub(super) fn single_repairs(&self) -> Vec<(Repair, Vec<Action>)> {
+        let nodes = || (0..self.world.protocol.size()).map(NodeId);
+        let connectivity = Connectivity::of(&self.world);
         // In a large cluster, only try repairs that connect a quorum.
-        let is_small = self.here.protocol.size() <= SMALL;
-        let back = |node: &NodeId| is_small || self.serves(&touch, touch.up.with(*node));
-        let back = nodes().filter(back).filter_map(|node| {
-            let repair = match self.here.nodes[node.index()].condition {
-                Condition::Up => return None,
-                Condition::Down => Repair::Restart(node),
-                Condition::Paused => Repair::Resume(node),
+        let is_small = self.world.protocol.size() <= SMALL_CLUSTER_SIZE;
+        let revivable =
+            |node: &NodeId| is_small || self.has_quorum(&connectivity, connectivity.up.with(*node));
+        let revivable = nodes().filter(revivable).filter_map(|node| {
+            let repair = match self.world.nodes[node.index()].status {
+                NodeStatus::Up => return None,
+                NodeStatus::Down => Repair::Restart(node),
+                NodeStatus::Paused => Repair::Resume(node),
             };
-            Some((repair, vec![self.revive(node)]))
+            Some((repair, vec![self.revive_action(node)]))
         });
-        let mut repairs: Vec<_> = back.collect();
-        let faults = self.here.network.faults();
+        let mut repairs: Vec<_> = revivable.collect();
+        let faults = self.world.network.faults();
         if !faults.is_empty() {
-            repairs.push((Repair::MendAll, vec![Action::HealAll]));
+            repairs.push((Repair::HealAll, vec![Action::HealAll]));
         }
-        let able = self.able(&touch, touch.up);
-        let helps = |node: &NodeId| is_small || self.able(&touch.mended(*node), touch.up) != able;
-        let clients = self.here.clients.iter();
-        let clients = clients.map(|slot| Peer::Client(slot.client.id));
-        for peer in nodes().filter(helps).map(Peer::Node).chain(clients) {
-            let its = faults.iter().filter(|(a, b, ..)| *a == peer || *b == peer);
-            let deeds: Vec<Action> = its.flat_map(|(a, b, ..)| mend(*a, *b)).collect();
-            if !deeds.is_empty() {
-                repairs.push((Repair::Mend(peer), deeds));
+        let serving = self.nodes_with_quorum(&connectivity, connectivity.up);
+        let helps = |node: &NodeId| {
+            is_small
+                || self.nodes_with_quorum(&connectivity.with_healed(*node), connectivity.up)
+                    != serving
+        };
+        let clients = self.world.clients.iter();
+        let clients = clients.map(|slot| Endpoint::Client(slot.client.id));
+        for peer in nodes().filter(helps).map(Endpoint::Node).chain(clients) {
+            let peer_faults = faults.iter().filter(|(a, b, ..)| *a == peer || *b == peer);
+            let actions: Vec<Action> = peer_faults.flat_map(|(a, b, ..)| heal(*a, *b)).collect();
+            if !actions.is_empty() {
+                repairs.push((Repair::Heal(peer), actions));
             }
         }
-        let killed = self.in_vain(&touch).iter();
+        let killed = self.stuck_nodes(&connectivity).iter();
         repairs.extend(killed.map(|node| (Repair::Kill(node), vec![Action::Kill(node)])));
         repairs
     }
 
     /// Returns the nodes that cannot reach a quorum and without which the others could serve.
-    pub(super) fn in_vain(&self, touch: &Touch) -> NodeSet {
-        let in_vain = self.taking_requests(touch.up);
-        let in_vain = in_vain.difference(self.able(touch, touch.up));
-        let others_can = |node: &NodeId| self.serves(touch, touch.up.without(*node));
-        in_vain.iter().filter(others_can).collect()
+    pub(super) fn stuck_nodes(&self, connectivity: &Connectivity) -> NodeSet {
+        let in_vain = self.client_facing(connectivity.up);
+        let in_vain = in_vain.difference(self.nodes_with_quorum(connectivity, connectivity.up));
+        let others_can_serve =
+            |node: &NodeId| self.has_quorum(connectivity, connectivity.up.without(*node));
+        in_vain.iter().filter(others_can_serve).collect()
     }
 
     /// Returns candidate combinations: the fewest nodes to revive with the current links, the same
     /// with all links healed, and finally everything at once.
-    pub(super) fn repairs_together(&self) -> Vec<(Together, Vec<Action>)> {
-        let mut healed = self.here.clone();
+    pub(super) fn combined_repairs(&self) -> Vec<(CombinedRepair, Vec<Action>)> {
+        let mut healed = self.world.clone();
         healed.network.heal();
-        let touch = Touch::of(&self.here);
-        let away = NodeSet::all(self.here.protocol.size()).difference(touch.up);
-        let mut found = Vec::new();
-        for (mend, touch) in [(false, touch), (true, Touch::of(&healed))] {
-            let serves = |back: NodeSet| self.serves(&touch, touch.up.union(back));
-            let ways = smallest(away, serves);
-            let Some(first) = ways.first().copied() else {
+        let connectivity = Connectivity::of(&self.world);
+        let stopped = NodeSet::all(self.world.protocol.size()).difference(connectivity.up);
+        let mut candidates = Vec::new();
+        for (mend, connectivity) in [(false, connectivity), (true, Connectivity::of(&healed))] {
+            let serves =
+                |revived: NodeSet| self.has_quorum(&connectivity, connectivity.up.union(revived));
+            let minimal_sets = minimal_subsets(stopped, serves);
+            let Some(first) = minimal_sets.first().copied() else {
                 continue;
             };
-            let as_few = ways.into_iter().filter(|way| way.len() == first.len());
-            let useful = as_few.fold(first, NodeSet::union);
+            let smallest_sets = minimal_sets
+                .into_iter()
+                .filter(|set| set.len() == first.len());
+            let useful = smallest_sets.fold(first, NodeSet::union);
             // With partial connectivity the nodes are not interchangeable.
-            let mut then = touch.clone();
-            then.up = touch.up.union(useful);
-            let any = then.is_clear() && neighbours(useful, first.len()).into_iter().all(serves);
-            found.push(self.back(mend, first, if any { useful } else { first }));
+            let mut repaired = connectivity.clone();
+            repaired.up = connectivity.up.union(useful);
+            let interchangeable = repaired.is_cleanly_partitioned()
+                && cyclic_windows(useful, first.len()).into_iter().all(serves);
+            candidates.push(self.combined_repair(
+                mend,
+                first,
+                if interchangeable { useful } else { first },
+            ));
         }
-        found.push(self.back(true, away, away));
-        found
+        candidates.push(self.combined_repair(true, stopped, stopped));
+        candidates
     }
 
     /// Builds the repair that revives `nodes`, reported as any that many of the set `of`.
-    fn back(&self, mend: bool, nodes: NodeSet, of: NodeSet) -> (Together, Vec<Action>) {
-        let is_paused = |node: NodeId| self.here.nodes[node.index()].condition == Condition::Paused;
-        let together = Together {
-            mend: mend && !self.here.network.is_healthy(),
+    fn combined_repair(
+        &self,
+        mend: bool,
+        nodes: NodeSet,
+        candidates: NodeSet,
+    ) -> (CombinedRepair, Vec<Action>) {
+        let is_paused = |node: NodeId| self.world.nodes[node.index()].status == NodeStatus::Paused;
+        let repair = CombinedRepair {
+            heal: mend && !self.world.network.is_healthy(),
             count: nodes.len(),
-            of,
-            paused: of.iter().any(is_paused),
+            candidates,
+            paused: candidates.iter().any(is_paused),
         };
-        let mended = mend.then_some(Action::HealAll).into_iter();
-        let revived = nodes.iter().map(|node| self.revive(node));
-        (together, mended.chain(revived).collect())
+        let heal_action = mend.then_some(Action::HealAll).into_iter();
+        let revived = nodes.iter().map(|node| self.revive_action(node));
+        (repair, heal_action.chain(revived).collect())
     }
 
     /// Returns the client-facing nodes whose individual loss leaves no connected quorum. Empty for
     /// small clusters.
-    pub(super) fn needed(&self) -> NodeSet {
-        let touch = Touch::of(&self.here);
-        let is_large = self.here.protocol.size() > SMALL;
-        if !is_large || !self.serves(&touch, touch.up) {
+    pub(super) fn quorum_critical_nodes(&self) -> NodeSet {
+        let connectivity = Connectivity::of(&self.world);
+        let is_large = self.world.protocol.size() > SMALL_CLUSTER_SIZE;
+        if !is_large || !self.has_quorum(&connectivity, connectivity.up) {
             return NodeSet::EMPTY;
         }
-        let is_needed = |node: &NodeId| !self.serves(&touch, touch.up.without(*node));
-        let needed = touch.up.iter().filter(is_needed).collect();
-        self.taking_requests(needed)
+        let is_needed =
+            |node: &NodeId| !self.has_quorum(&connectivity, connectivity.up.without(*node));
+        let needed = connectivity.up.iter().filter(is_needed).collect();
+        self.client_facing(needed)
     }
 
     /// Returns the running nodes, except external services that are modeled as never failing.
-    pub(super) fn can_fail(&self) -> NodeSet {
-        let up = Touch::of(&self.here).up.iter();
-        up.filter(|node| !self.here.protocol.never_fails(*node))
+    pub(super) fn fallible_nodes(&self) -> NodeSet {
+        let up = Connectivity::of(&self.world).up.iter();
+        up.filter(|node| !self.world.protocol.is_external_service(*node))
             .collect()
     }
 
     /// Returns sets of nodes whose failure may make the cluster unavailable, smallest first.
-    pub(super) fn losses(&self) -> Vec<NodeSet> {
-        let touch = Touch::of(&self.here);
-        let up = self.can_fail();
+    pub(super) fn failure_sets(&self) -> Vec<NodeSet> {
+        let connectivity = Connectivity::of(&self.world);
+        let up = self.fallible_nodes();
         let mut losses = Vec::new();
         // With faulty links it matters which nodes fail, so try every pair.
-        if !self.here.network.is_healthy() && up.len() <= SMALL {
-            for one in up.iter() {
-                let later = up.iter().filter(|other| *other > one);
-                losses.extend(later.map(|other| NodeSet::EMPTY.with(one).with(other)));
+        if !self.world.network.is_healthy() && up.len() <= SMALL_CLUSTER_SIZE {
+            for node in up.iter() {
+                let later = up.iter().filter(|other| *other > node);
+                losses.extend(later.map(|other| NodeSet::EMPTY.with(node).with(other)));
             }
         }
-        let is_fatal = |lost| !self.serves(&touch, touch.up.difference(lost));
-        let fatal = smallest(up, is_fatal);
+        let is_fatal = |failed| !self.has_quorum(&connectivity, connectivity.up.difference(failed));
+        let fatal = minimal_subsets(up, is_fatal);
         // An established leader may keep serving where no new one could be elected.
-        let first = || self.here.protocol.first_contact(ClientId(0));
+        let first = || self.world.protocol.default_node(ClientId(0));
         let leader = self.monitor.last_leader().unwrap_or_else(first);
         let leader = NodeSet::EMPTY.with(leader).intersection(up);
-        let with_leader = fatal.iter().map(|lost| lost.union(leader));
+        let with_leader = fatal.iter().map(|failed| failed.union(leader));
         losses.extend(fatal.iter().copied().chain(with_leader));
-        if !self.here.network.is_healthy() {
+        if !self.world.network.is_healthy() {
             // A deposed leader may not know it and keep serving alone.
             let leaders = self.monitor.leaders().intersection(up);
-            losses.extend(fatal.iter().map(|lost| lost.union(leaders)));
+            losses.extend(fatal.iter().map(|failed| failed.union(leaders)));
             // Clients may contact only some of the nodes.
-            let asked = self.taking_requests(up);
-            losses.extend((asked != up).then_some(asked));
+            let client_facing = self.client_facing(up);
+            losses.extend((client_facing != up).then_some(client_facing));
         }
-        losses.retain(|lost| !lost.is_empty());
-        losses.sort_by_key(|lost| lost.len());
+        losses.retain(|failed| !failed.is_empty());
+        losses.sort_by_key(|failed| failed.len());
         losses.dedup();
         losses
     }
 
-    fn revive(&self, node: NodeId) -> Action {
-        match self.here.nodes[node.index()].condition {
-            Condition::Paused => Action::Resume(node),
-            Condition::Up | Condition::Down => Action::Restart(node),
+    fn revive_action(&self, node: NodeId) -> Action {
+        match self.world.nodes[node.index()].status {
+            NodeStatus::Paused => Action::Resume(node),
+            NodeStatus::Up | NodeStatus::Down => Action::Restart(node),
         }
     }
 
     /// Returns `true` if some client-facing node would reach a quorum with exactly `up` running.
-    fn serves(&self, touch: &Touch, up: NodeSet) -> bool {
-        !self.able(touch, up).is_empty()
+    fn has_quorum(&self, connectivity: &Connectivity, up: NodeSet) -> bool {
+        !self.nodes_with_quorum(connectivity, up).is_empty()
     }
 
     /// Returns the subset of `nodes` that accepts client requests.
-    pub(super) fn taking_requests(&self, nodes: NodeSet) -> NodeSet {
+    pub(super) fn client_facing(&self, nodes: NodeSet) -> NodeSet {
         let nodes = nodes.iter();
-        let taking = nodes.filter(|node| self.here.protocol.takes_requests(*node));
-        taking.collect()
+        let accepting = nodes.filter(|node| self.world.protocol.accepts_requests(*node));
+        accepting.collect()
     }
 
     /// Returns the client-facing nodes that would reach a quorum with exactly `up` running.
-    pub(super) fn able(&self, touch: &Touch, up: NodeSet) -> NodeSet {
-        let protocol = &*self.here.protocol;
-        let able = touch.able(up, |group| self.monitor.can_serve(protocol, group));
+    pub(super) fn nodes_with_quorum(&self, connectivity: &Connectivity, up: NodeSet) -> NodeSet {
+        let protocol = &*self.world.protocol;
+        let serving =
+            connectivity.nodes_with_quorum(up, |group| self.monitor.can_serve(protocol, group));
         // Reaching a quorum is of no use if clients never contact the node.
-        self.taking_requests(able)
+        self.client_facing(serving)
     }
 }
 
 /// Returns the actions that restore a link to its configured state.
-fn mend(a: Peer, b: Peer) -> [Action; 2] {
+fn heal(a: Endpoint, b: Endpoint) -> [Action; 2] {
     let (from, to, both) = (a, b, true);
-    let trouble = LinkTrouble::default();
+    let settings = LinkOverride::default();
     [
-        Action::Mend { from, to, both },
-        Action::Trouble { a, b, trouble },
+        Action::Heal { from, to, both },
+        Action::Degrade { a, b, settings },
     ]
 }
 
 /// Finds minimal subsets that satisfy the monotone predicate `is_enough`, smallest first, by greedy
 /// elimination from several starting points. Not exhaustive.
-fn smallest(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<NodeSet> {
+fn minimal_subsets(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<NodeSet> {
     if !is_enough(nodes) {
         return Vec::new();
     }
     let listed: Vec<NodeId> = nodes.iter().collect();
-    let without_some = |first: usize| {
+    let eliminate_from = |first: usize| {
         let (before, after) = listed.split_at(first);
-        after.iter().chain(before).fold(nodes, |left, node| {
-            let fewer = left.without(*node);
-            if is_enough(fewer) { fewer } else { left }
+        after.iter().chain(before).fold(nodes, |remaining, node| {
+            let fewer = remaining.without(*node);
+            if is_enough(fewer) { fewer } else { remaining }
         })
     };
-    let starts = (0..listed.len()).step_by(listed.len().div_ceil(ORDERS).max(1));
-    let mut sets: Vec<NodeSet> = starts.map(without_some).collect();
+    let starts = (0..listed.len()).step_by(listed.len().div_ceil(MAX_ELIMINATION_ORDERS).max(1));
+    let mut sets: Vec<NodeSet> = starts.map(eliminate_from).collect();
     sets.sort_by_key(|set| (set.len(), *set));
     sets.dedup();
     sets
 }
 
 /// Returns every cyclic window of `count` consecutive nodes.
-pub(super) fn neighbours(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
+pub(super) fn cyclic_windows(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
     let twice: Vec<NodeId> = nodes.iter().chain(nodes.iter()).collect();
     let from = |start| twice.iter().copied().skip(start).take(count.into());
     let starts = 0..usize::from(nodes.len());
     starts.map(|start| from(start).collect()).collect()
 }
 
-pub(super) fn in_parts(nodes: NodeSet, size: u8) -> Vec<NodeSet> {
+pub(super) fn chunks(nodes: NodeSet, size: u8) -> Vec<NodeSet> {
     let listed: Vec<NodeId> = nodes.iter().collect();
     let parts = listed.chunks(usize::from(size).max(1));
     parts.map(|part| part.iter().copied().collect()).collect()

@@ -3,87 +3,90 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::Protocol;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::view_model::Condition;
+use quorate_protocols::view_model::NodeStatus;
 use quorate_sim::world::World;
 
 /// A snapshot of node status and direct links.
 #[derive(Clone, Debug)]
-pub struct Touch {
+pub struct Connectivity {
     pub up: NodeSet,
     /// For each node, the nodes it can send to, including itself and nodes that are down.
-    reach: Vec<NodeSet>,
+    outgoing: Vec<NodeSet>,
     /// Like `reach`, but only links that work in both directions.
-    linked: Vec<NodeSet>,
+    bidirectional: Vec<NodeSet>,
 }
 
-impl Touch {
-    pub fn of(world: &World<AnyProtocol>) -> Touch {
-        let all = NodeSet::all(world.protocol.size());
-        let is_up = |node: &NodeId| world.nodes[node.index()].condition == Condition::Up;
-        let reach = world.network.reach();
-        let linked = |node: NodeId| {
-            let answers = |other: &NodeId| reach[other.index()].contains(node);
-            reach[node.index()].iter().filter(answers).collect()
+impl Connectivity {
+    pub fn of(world: &World<AnyProtocol>) -> Connectivity {
+        let all_nodes = NodeSet::all(world.protocol.size());
+        let is_up = |node: &NodeId| world.nodes[node.index()].status == NodeStatus::Up;
+        let outgoing = world.network.reachable_sets();
+        let bidirectional = |node: NodeId| {
+            let can_reply = |other: &NodeId| outgoing[other.index()].contains(node);
+            outgoing[node.index()].iter().filter(can_reply).collect()
         };
-        Touch {
-            up: all.iter().filter(is_up).collect(),
-            linked: all.iter().map(linked).collect(),
-            reach,
+        Connectivity {
+            up: all_nodes.iter().filter(is_up).collect(),
+            bidirectional: all_nodes.iter().map(bidirectional).collect(),
+            outgoing,
         }
     }
 
     /// Returns the running nodes with a two-way link to `node`, including itself.
-    pub fn group(&self, node: NodeId) -> NodeSet {
-        self.linked[node.index()].intersection(self.up)
+    pub fn neighborhood(&self, node: NodeId) -> NodeSet {
+        self.bidirectional[node.index()].intersection(self.up)
     }
 
     /// Returns the running nodes that `node` can send to, including itself.
-    pub fn hearing(&self, node: NodeId) -> NodeSet {
-        self.reach[node.index()].intersection(self.up)
+    pub fn receivers(&self, node: NodeId) -> NodeSet {
+        self.outgoing[node.index()].intersection(self.up)
     }
 
     /// Groups the running nodes into classes with identical neighborhoods.
-    pub fn alike(&self) -> Vec<NodeSet> {
-        let mut known: Vec<(NodeSet, NodeSet)> = Vec::new();
+    pub fn equivalence_classes(&self) -> Vec<NodeSet> {
+        let mut classes: Vec<(NodeSet, NodeSet)> = Vec::new();
         for node in self.up.iter() {
-            let group = self.group(node);
-            match known.iter_mut().find(|(same, _)| *same == group) {
+            let group = self.neighborhood(node);
+            match classes
+                .iter_mut()
+                .find(|(neighborhood, _)| *neighborhood == group)
+            {
                 Some((_, nodes)) => *nodes = nodes.with(node),
-                None => known.push((group, NodeSet::EMPTY.with(node))),
+                None => classes.push((group, NodeSet::EMPTY.with(node))),
             }
         }
-        known.into_iter().map(|(_, nodes)| nodes).collect()
+        classes.into_iter().map(|(_, nodes)| nodes).collect()
     }
 
     /// Returns `true` if the running nodes form fully connected components with no links between
     /// them.
-    pub fn is_clear(&self) -> bool {
-        let mut groups = self.alike().into_iter();
-        groups.all(|nodes| nodes.iter().all(|node| self.hearing(node) == nodes))
+    pub fn is_cleanly_partitioned(&self) -> bool {
+        let mut groups = self.equivalence_classes().into_iter();
+        groups.all(|nodes| nodes.iter().all(|node| self.receivers(node) == nodes))
     }
 
     /// Returns a copy with all links of `node` healed.
-    pub fn mended(&self, node: NodeId) -> Touch {
-        let all = NodeSet::all(self.linked.len() as u8);
-        let mut mended = self.clone();
-        for links in [&mut mended.reach, &mut mended.linked] {
+    pub fn with_healed(&self, node: NodeId) -> Connectivity {
+        let all_nodes = NodeSet::all(self.bidirectional.len() as u8);
+        let mut healed = self.clone();
+        for links in [&mut healed.outgoing, &mut healed.bidirectional] {
             links.iter_mut().for_each(|peers| *peers = peers.with(node));
-            links[node.index()] = all;
+            links[node.index()] = all_nodes;
         }
-        mended
+        healed
     }
 
-    /// Returns the nodes whose neighborhood would satisfy `enough` with exactly `up` running.
-    pub fn able(&self, up: NodeSet, enough: impl Fn(NodeSet) -> bool) -> NodeSet {
+    /// Returns the nodes whose neighborhood would satisfy `is_quorum` with exactly `up` running.
+    pub fn nodes_with_quorum(&self, up: NodeSet, is_quorum: impl Fn(NodeSet) -> bool) -> NodeSet {
         // Consecutive nodes usually share a neighborhood, so cache the last result.
         let mut last = (NodeSet::EMPTY, false);
-        let able = |node: &NodeId| {
-            let group = self.linked[node.index()].intersection(up);
+        let has_quorum = |node: &NodeId| {
+            let group = self.bidirectional[node.index()].intersection(up);
             if group != last.0 {
-                last = (group, enough(group));
+                last = (group, is_quorum(group));
             }
             last.1
         };
-        up.iter().filter(able).collect()
+        up.iter().filter(has_quorum).collect()
     }
 }

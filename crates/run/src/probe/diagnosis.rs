@@ -1,16 +1,17 @@
 //! The result of a probe, as data and as a localized message.
 
-use quorate_core::ids::{NodeId, NodeSet, Peer};
-use quorate_core::localized::Say;
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::say;
 use serde::Serialize;
 
 /// Whether the cluster is available, which repairs would help, and which failures it tolerates.
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
-pub struct Advice {
+pub struct Diagnosis {
     /// The protocol accepts no writes, so there is nothing to diagnose.
-    pub unasked: bool,
+    #[serde(rename = "unasked")]
+    pub not_applicable: bool,
     /// The cluster answers no requests.
     pub blocked: bool,
     /// Only the oldest request is stuck: its client cannot reach a node that could answer.
@@ -20,25 +21,32 @@ pub struct Advice {
     /// Repairs that each suffice to get the request answered.
     pub repairs: Vec<Repair>,
     /// The node that blocks the others, if there is exactly one.
-    pub held_up: Option<HeldUp>,
+    #[serde(rename = "held_up")]
+    pub blocker: Option<Blocker>,
     /// A combination that helps when no single repair does.
-    pub together: Option<Together>,
+    #[serde(rename = "together")]
+    pub combined_repair: Option<CombinedRepair>,
     /// How many more arbitrary node failures are tolerated.
-    pub spare: u8,
+    #[serde(rename = "spare")]
+    pub tolerated_failures: u8,
     /// Every node is running.
     pub all_up: bool,
     /// Any single node can serve on its own.
-    pub alone: bool,
+    #[serde(rename = "alone")]
+    pub any_node_suffices: bool,
     /// Nodes whose individual failure makes the cluster unavailable.
-    pub vital: NodeSet,
+    #[serde(rename = "vital")]
+    pub critical: NodeSet,
     /// The nodes that can serve despite faulty links. Empty if all running nodes can.
-    pub able: NodeSet,
+    #[serde(rename = "able")]
+    pub serving: NodeSet,
     /// The client-facing subset of the serving nodes. Empty if clients may contact any running
     /// node.
-    pub accept: NodeSet,
+    #[serde(rename = "accept")]
+    pub accepting: NodeSet,
     /// The role the serving nodes must first elect, if the old leader may keep acting alone.
     #[serde(skip)]
-    pub leader: Option<Say>,
+    pub leader_role: Option<LocalizedMsg>,
 }
 
 /// A single repair that may restore availability.
@@ -48,109 +56,114 @@ pub enum Repair {
     Restart(NodeId),
     Resume(NodeId),
     /// Heals every link of one endpoint.
-    Mend(Peer),
-    MendAll,
+    #[serde(rename = "mend")]
+    Heal(Endpoint),
+    #[serde(rename = "mend_all")]
+    HealAll,
     Kill(NodeId),
 }
 
 /// A leader or candidate that cannot reach a quorum, but whose messages keep other nodes from
 /// making progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-pub struct HeldUp {
-    pub by: NodeId,
+pub struct Blocker {
+    #[serde(rename = "by")]
+    pub node: NodeId,
     pub heard_by: NodeSet,
 }
 
 /// Several repairs that restore availability in combination.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-pub struct Together {
+pub struct CombinedRepair {
     /// All links must be healed as well.
-    pub mend: bool,
-    /// How many arbitrary members of `of` must be revived.
+    #[serde(rename = "mend")]
+    pub heal: bool,
+    /// How many arbitrary members of `candidates` must be revived.
     pub count: u8,
-    pub of: NodeSet,
+    #[serde(rename = "of")]
+    pub candidates: NodeSet,
     /// Some of the candidates are paused rather than down.
     pub paused: bool,
 }
 
 /// If healing the links of more nodes than this would help, the message suggests healing all links
 /// instead.
-const NAMED_MAX: u8 = 3;
+const MAX_NAMED_NODES: u8 = 3;
 
-impl Advice {
+impl Diagnosis {
     /// Returns the subset of `up` that can answer requests.
-    pub fn can_go_on(&self, up: NodeSet) -> NodeSet {
-        match (self.blocked, self.able.is_empty()) {
+    pub fn serving_nodes(&self, up: NodeSet) -> NodeSet {
+        match (self.blocked, self.serving.is_empty()) {
             (true, _) => NodeSet::EMPTY,
             (false, true) => up,
-            (false, false) => self.able.intersection(up),
+            (false, false) => self.serving.intersection(up),
         }
     }
 
     /// Summarizes the diagnosis in one or two sentences.
-    pub fn say(&self) -> Say {
+    pub fn to_message(&self) -> LocalizedMsg {
         if self.blocked {
-            return self.say_what_helps();
+            return self.describe_repairs();
         }
         if self.stranded {
-            let others = match self.accept.is_empty() {
+            let others = match self.accepting.is_empty() {
                 true => say!("advice.others"),
-                false => self.say_who_accepts(),
+                false => self.describe_accepting(),
             };
-            return say!("advice.both", one = self.say_what_helps(), other = others);
+            return say!("advice.both", one = self.describe_repairs(), other = others);
         }
-        let can_fail = match self.vital.is_empty() {
-            true if self.alone => say!("advice.alone"),
-            true if self.all_up && self.spare == 1 => say!("advice.one_can_fail"),
-            true if self.all_up => say!("advice.can_fail", spare = self.spare),
-            true if self.spare == 1 => say!("advice.one_spare"),
-            true => say!("advice.spare", spare = self.spare),
-            false => say!("advice.vital", vital = self.vital),
+        let tolerance = match self.critical.is_empty() {
+            true if self.any_node_suffices => say!("advice.alone"),
+            true if self.all_up && self.tolerated_failures == 1 => say!("advice.one_can_fail"),
+            true if self.all_up => say!("advice.can_fail", spare = self.tolerated_failures),
+            true if self.tolerated_failures == 1 => say!("advice.one_spare"),
+            true => say!("advice.spare", spare = self.tolerated_failures),
+            false => say!("advice.vital", vital = self.critical),
         };
-        match self.accept.is_empty() {
-            true => can_fail,
+        match self.accepting.is_empty() {
+            true => tolerance,
             false => {
                 say!(
                     "advice.both",
-                    one = self.say_who_accepts(),
-                    other = can_fail
+                    one = self.describe_accepting(),
+                    other = tolerance
                 )
             }
         }
     }
 
-    fn say_who_accepts(&self) -> Say {
-        match self.leader.clone() {
-            Some(role) => say!("advice.able_led", able = self.accept, role = role),
-            None => say!("advice.able", able = self.accept),
+    fn describe_accepting(&self) -> LocalizedMsg {
+        match self.leader_role.clone() {
+            Some(role) => say!("advice.able_led", able = self.accepting, role = role),
+            None => say!("advice.able", able = self.accepting),
         }
     }
 
-    fn say_what_helps(&self) -> Say {
-        let what = match self.request {
+    fn describe_repairs(&self) -> LocalizedMsg {
+        let subject = match self.request {
             Some(request) => say!("advice.request", what = request),
             None => say!("advice.any_request"),
         };
-        let help = self.repairs_in_words().into_iter();
-        let help = help.reduce(|one, other| say!("advice.or", one = one, other = other));
-        let help = help.or(self.together.map(Together::say));
+        let help = self.repair_phrases().into_iter();
+        let help = help.reduce(|first, second| say!("advice.or", one = first, other = second));
+        let help = help.or(self.combined_repair.map(CombinedRepair::to_message));
         let blocked = match help {
-            Some(help) => say!("advice.blocked", what = what, help = help),
-            None => say!("advice.hopeless", what = what),
+            Some(help) => say!("advice.blocked", what = subject, help = help),
+            None => say!("advice.hopeless", what = subject),
         };
-        match self.held_up {
-            Some(HeldUp { by, heard_by }) => {
-                let why = say!("advice.held_up", who = by, heard_by = heard_by);
-                say!("advice.both", one = why, other = blocked)
+        match self.blocker {
+            Some(Blocker { node, heard_by }) => {
+                let reason = say!("advice.held_up", who = node, heard_by = heard_by);
+                say!("advice.both", one = reason, other = blocked)
             }
             None => blocked,
         }
     }
 
     /// Returns one phrase for each kind of repair.
-    fn repairs_in_words(&self) -> Vec<Say> {
-        let nodes = |of: fn(&Repair) -> Option<NodeId>| -> NodeSet {
-            self.repairs.iter().filter_map(of).collect()
+    fn repair_phrases(&self) -> Vec<LocalizedMsg> {
+        let nodes = |select: fn(&Repair) -> Option<NodeId>| -> NodeSet {
+            self.repairs.iter().filter_map(select).collect()
         };
         let restarted = nodes(|repair| match repair {
             Repair::Restart(node) => Some(*node),
@@ -164,38 +177,38 @@ impl Advice {
             Repair::Kill(node) => Some(*node),
             _ => None,
         });
-        let mended = nodes(|repair| match repair {
-            Repair::Mend(Peer::Node(node)) => Some(*node),
+        let healed = nodes(|repair| match repair {
+            Repair::Heal(Endpoint::Node(node)) => Some(*node),
             _ => None,
         });
-        let mends_all = self.repairs.contains(&Repair::MendAll);
-        let names_links = (1..=NAMED_MAX).contains(&mended.len());
-        let all = [
+        let heals_all = self.repairs.contains(&Repair::HealAll);
+        let names_links = (1..=MAX_NAMED_NODES).contains(&healed.len());
+        let phrases = [
             (!restarted.is_empty()).then(|| say!("advice.restart", nodes = restarted)),
             (!resumed.is_empty()).then(|| say!("advice.resume", nodes = resumed)),
             (!killed.is_empty()).then(|| say!("advice.kill", nodes = killed)),
-            names_links.then(|| match mended == killed {
+            names_links.then(|| match healed == killed {
                 true => say!("advice.mend_its"),
-                false => say!("advice.mend", nodes = mended),
+                false => say!("advice.mend", nodes = healed),
             }),
-            (mends_all && !names_links).then(|| say!("advice.mend_all")),
+            (heals_all && !names_links).then(|| say!("advice.mend_all")),
         ];
-        all.into_iter().flatten().collect()
+        phrases.into_iter().flatten().collect()
     }
 }
 
-impl Together {
-    fn say(self) -> Say {
-        let (count, nodes) = (self.count, self.of);
-        let back = match (self.paused, count == nodes.len()) {
+impl CombinedRepair {
+    fn to_message(self) -> LocalizedMsg {
+        let (count, nodes) = (self.count, self.candidates);
+        let revival = match (self.paused, count == nodes.len()) {
             (false, true) => say!("advice.restart_all", nodes = nodes),
             (false, false) => say!("advice.restart_any", count = count, nodes = nodes),
             (true, true) => say!("advice.bring_back", nodes = nodes),
             (true, false) => say!("advice.bring_back_any", count = count, nodes = nodes),
         };
-        match self.mend {
-            true => say!("advice.and", one = say!("advice.mend_all"), other = back),
-            false => back,
+        match self.heal {
+            true => say!("advice.and", one = say!("advice.mend_all"), other = revival),
+            false => revival,
         }
     }
 }

@@ -13,87 +13,90 @@ pub mod diagnosis;
 pub mod rollout;
 
 use quorate_check::monitor::Monitor;
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::RequestId;
 use quorate_protocols::Protocol;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::world::World;
 
 use crate::Run;
 use crate::view_model::BranchId;
-use candidates::{SMALL, in_parts, neighbours};
-use connectivity::Touch;
-pub use diagnosis::{Advice, HeldUp, Repair, Together};
-use rollout::{Future, Trial};
+use candidates::{SMALL_CLUSTER_SIZE, chunks, cyclic_windows};
+use connectivity::Connectivity;
+pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, Repair};
+use rollout::{Rollout, Trial};
 
 /// Runs a probe of the state at the cursor to completion.
-pub fn advice_on(player: &Run) -> Advice {
-    let mut probe = player.probe();
+pub fn diagnose(run: &Run) -> Diagnosis {
+    let mut probe = run.probe();
     loop {
-        if let Some(advice) = probe.work(u64::MAX) {
-            return advice;
+        if let Some(diagnosis) = probe.run_for(u64::MAX) {
+            return diagnosis;
         }
     }
 }
 
 /// The inputs that affect a probe's result. A result can be reused while this key is unchanged.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Occasion {
+pub struct ProbeCacheKey {
     pub branch: BranchId,
     /// The number of plan entries executed.
-    pub planned: usize,
+    pub plan_index: usize,
     /// The time of the last fault or repair.
-    pub calm_since: Micros,
+    pub stable_since: Micros,
     /// The oldest pending request.
-    pub waiting: Option<RequestId>,
+    pub oldest_pending: Option<RequestId>,
     /// The number of leaders so far.
-    pub led: u64,
-    /// The number of scheduled refreshes that have come due since `calm_since`.
-    pub looked_again: usize,
+    pub leader_count: u64,
+    /// The number of scheduled refreshes that have come due since `stable_since`.
+    pub refreshes_due: usize,
 }
 
 /// Delays after a fault or repair at which to probe again, since nodes take time to notice failures
 /// and recoveries.
-const AGAIN: [Micros; 3] = [
+const REFRESH_DELAYS: [Micros; 3] = [
     Micros::from_millis(2_000),
     Micros::from_millis(8_000),
     Micros::from_millis(32_000),
 ];
 
-impl Occasion {
-    /// Returns the number of refreshes due after `calm_for` without a fault or repair.
-    pub fn looked_again(calm_for: Micros) -> usize {
-        AGAIN.iter().filter(|after| calm_for >= **after).count()
+impl ProbeCacheKey {
+    /// Returns the number of refreshes due after `stable_for` without a fault or repair.
+    pub fn refreshes_due(stable_for: Micros) -> usize {
+        REFRESH_DELAYS
+            .iter()
+            .filter(|after| stable_for >= **after)
+            .count()
     }
 
     /// Returns `true` if no action or branch switch separates the two keys.
-    pub fn is_as_calm_as(self, other: Occasion) -> bool {
-        let done = |it: Occasion| (it.branch, it.planned, it.calm_since);
-        done(self) == done(other)
+    pub fn has_same_actions(self, other: ProbeCacheKey) -> bool {
+        let actions = |key: ProbeCacheKey| (key.branch, key.plan_index, key.stable_since);
+        actions(self) == actions(other)
     }
 }
 
 /// The predicted outcome of a pending request if no further action is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Expected {
+pub enum Prognosis {
     /// The request will be answered, or nothing explains why it would not.
-    Answer,
+    Answered,
     /// No node can reach a quorum.
-    TooFew,
+    NoQuorum,
     /// This node cannot make progress and blocks the others.
-    HeldUpBy(NodeId),
+    BlockedBy(NodeId),
     /// Enough nodes are up, and healing the links would help.
-    LinksCut,
+    Partitioned,
 }
 
 /// In a large cluster, once this many nodes prove critical, other nodes needed for a quorum are
 /// assumed critical without a trial.
-const SPEAKERS: u8 = 3;
+const CRITICAL_SAMPLE_SIZE: u8 = 3;
 
 /// The current slice's event budget ran out.
-struct Unfinished;
+struct OutOfBudget;
 
 /// An availability diagnosis computed in time slices.
 ///
@@ -101,104 +104,112 @@ struct Unfinished;
 /// returns early; the next slice starts again from the top and reuses the cached results.
 #[derive(Debug)]
 pub struct Probe {
-    here: World<AnyProtocol>,
+    world: World<AnyProtocol>,
     monitor: Monitor,
     /// The client with the oldest pending request.
-    oldest: Option<ClientId>,
+    oldest_client: Option<ClientId>,
     /// Completed trials, and whether each was answered.
-    known: Vec<(Trial, bool)>,
+    results: Vec<(Trial, bool)>,
     /// The suspended rollout of the first incomplete trial.
-    running: Option<Future>,
+    suspended: Option<Rollout>,
     /// Events remaining in the current slice.
-    events: u64,
+    budget: u64,
 }
 
 impl Probe {
-    pub fn new(here: World<AnyProtocol>, monitor: Monitor, oldest: Option<RequestId>) -> Probe {
+    pub fn new(world: World<AnyProtocol>, monitor: Monitor, oldest: Option<RequestId>) -> Probe {
         Probe {
-            here,
+            world,
             monitor,
-            oldest: oldest.map(|id| id.client),
-            known: Vec::new(),
-            running: None,
-            events: 0,
+            oldest_client: oldest.map(|id| id.client),
+            results: Vec::new(),
+            suspended: None,
+            budget: 0,
         }
     }
 
-    /// Simulates at most `events` events. Returns the diagnosis once it is complete.
-    pub fn work(&mut self, events: u64) -> Option<Advice> {
-        self.events = events;
-        self.advise().ok()
+    /// Simulates at most `budget` events. Returns the diagnosis once it is complete.
+    pub fn run_for(&mut self, events: u64) -> Option<Diagnosis> {
+        self.budget = events;
+        self.diagnose().ok()
     }
 
-    fn advise(&mut self) -> Result<Advice, Unfinished> {
-        if !self.here.protocol.capabilities().accepts_writes {
-            return Ok(Advice {
-                unasked: true,
-                ..Advice::default()
+    fn diagnose(&mut self) -> Result<Diagnosis, OutOfBudget> {
+        if !self.world.protocol.capabilities().accepts_writes {
+            return Ok(Diagnosis {
+                not_applicable: true,
+                ..Diagnosis::default()
             });
         }
         // A response may already be in flight although the cluster can serve no further requests.
-        if self.oldest.is_some() && self.helps(&[])? && !self.survives(NodeSet::EMPTY)? {
-            self.oldest = None;
+        if self.oldest_client.is_some()
+            && self.answers_after(&[])?
+            && !self.survives(NodeSet::EMPTY)?
+        {
+            self.oldest_client = None;
         }
-        let asking = |client: ClientId| self.here.clients[client.index()].client.asking;
-        let mut advice = Advice {
-            request: self.oldest.and_then(asking).map(|asking| asking.command),
-            ..Advice::default()
+        let pending = |client: ClientId| self.world.clients[client.index()].client.pending;
+        let mut diagnosis = Diagnosis {
+            request: self
+                .oldest_client
+                .and_then(pending)
+                .map(|pending| pending.command),
+            ..Diagnosis::default()
         };
-        let is_answered = self.helps(&[])?;
-        advice.able = self.who_can_go_on()?;
-        let others_are = is_answered || !advice.able.is_empty() || self.survives(NodeSet::EMPTY)?;
-        advice.blocked = !others_are;
-        advice.stranded = !is_answered && others_are && self.oldest.is_some();
-        if advice.blocked || advice.stranded {
-            self.what_helps(&mut advice)?;
+        let is_answered = self.answers_after(&[])?;
+        diagnosis.serving = self.serving_nodes()?;
+        let is_available =
+            is_answered || !diagnosis.serving.is_empty() || self.survives(NodeSet::EMPTY)?;
+        diagnosis.blocked = !is_available;
+        diagnosis.stranded = !is_answered && is_available && self.oldest_client.is_some();
+        if diagnosis.blocked || diagnosis.stranded {
+            self.find_repairs(&mut diagnosis)?;
         } else {
-            self.what_can_fail(&mut advice)?;
-            advice.alone = advice.spare + 1 == self.can_fail().len();
+            self.find_fault_tolerance(&mut diagnosis)?;
+            diagnosis.any_node_suffices =
+                diagnosis.tolerated_failures + 1 == self.fallible_nodes().len();
         }
-        let up = Touch::of(&self.here).up;
-        if self.taking_requests(advice.able) != self.taking_requests(up) {
-            advice.accept = self.taking_requests(advice.able);
-            let spec = self.here.protocol.spec();
-            advice.leader = spec.leads_alone().then(|| spec.leader());
+        let up = Connectivity::of(&self.world).up;
+        if self.client_facing(diagnosis.serving) != self.client_facing(up) {
+            diagnosis.accepting = self.client_facing(diagnosis.serving);
+            let spec = self.world.protocol.info();
+            diagnosis.leader_role = spec.leader_can_commit_alone().then(|| spec.leader_name());
         }
-        advice.all_up = up.len() == self.here.protocol.size();
-        if advice.able == up {
-            advice.able = NodeSet::EMPTY;
+        diagnosis.all_up = up.len() == self.world.protocol.size();
+        if diagnosis.serving == up {
+            diagnosis.serving = NodeSet::EMPTY;
         }
-        Ok(advice)
+        Ok(diagnosis)
     }
 
     /// Returns the nodes that can answer a request, or the empty set if the network is healthy.
-    fn who_can_go_on(&mut self) -> Result<NodeSet, Unfinished> {
-        let mut able = NodeSet::EMPTY;
-        if self.here.network.is_healthy() {
-            return Ok(able);
+    fn serving_nodes(&mut self) -> Result<NodeSet, OutOfBudget> {
+        let mut serving = NodeSet::EMPTY;
+        if self.world.network.is_healthy() {
+            return Ok(serving);
         }
-        for nodes in Touch::of(&self.here).alike() {
-            if self.comes(Trial::new(Vec::new(), nodes))? {
-                able = able.union(nodes);
+        for nodes in Connectivity::of(&self.world).equivalence_classes() {
+            if self.run_trial(Trial::new(Vec::new(), nodes))? {
+                serving = serving.union(nodes);
             }
         }
-        Ok(able)
+        Ok(serving)
     }
 
     /// Finds every single repair that restores service or, failing that, one combination that does.
-    fn what_helps(&mut self, advice: &mut Advice) -> Result<(), Unfinished> {
-        for (repair, deeds) in self.repairs() {
-            if self.mends(&deeds)? {
-                advice.repairs.push(repair);
+    fn find_repairs(&mut self, diagnosis: &mut Diagnosis) -> Result<(), OutOfBudget> {
+        for (repair, actions) in self.single_repairs() {
+            if self.recovers_after(&actions)? {
+                diagnosis.repairs.push(repair);
             }
         }
-        advice.held_up = self.held_up()?;
-        if !advice.repairs.is_empty() {
+        diagnosis.blocker = self.find_blocker()?;
+        if !diagnosis.repairs.is_empty() {
             return Ok(());
         }
-        for (together, deeds) in self.repairs_together() {
-            if self.mends(&deeds)? {
-                advice.together = Some(together);
+        for (combined, actions) in self.combined_repairs() {
+            if self.recovers_after(&actions)? {
+                diagnosis.combined_repair = Some(combined);
                 break;
             }
         }
@@ -207,140 +218,151 @@ impl Probe {
 
     /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. Among
     /// several candidates, only one that every running node hears can be blamed.
-    fn held_up(&mut self) -> Result<Option<HeldUp>, Unfinished> {
-        let touch = Touch::of(&self.here);
-        let in_vain = self.in_vain(&touch).iter();
-        let heard = in_vain.map(|by| HeldUp {
-            by,
-            heard_by: touch.hearing(by).without(by),
+    fn find_blocker(&mut self) -> Result<Option<Blocker>, OutOfBudget> {
+        let connectivity = Connectivity::of(&self.world);
+        let stuck = self.stuck_nodes(&connectivity).iter();
+        let blockers = stuck.map(|node| Blocker {
+            node,
+            heard_by: connectivity.receivers(node).without(node),
         });
-        let mut heard: Vec<HeldUp> = heard.filter(|one| !one.heard_by.is_empty()).collect();
-        if heard.len() > 1 {
-            heard.retain(|one| one.heard_by.with(one.by) == touch.up);
+        let mut blockers: Vec<Blocker> = blockers
+            .filter(|blocker| !blocker.heard_by.is_empty())
+            .collect();
+        if blockers.len() > 1 {
+            blockers.retain(|blocker| blocker.heard_by.with(blocker.node) == connectivity.up);
         }
-        match heard[..] {
-            [one] if self.mends(&[Action::Kill(one.by)])? => Ok(Some(one)),
+        match blockers[..] {
+            [blocker] if self.recovers_after(&[Action::Kill(blocker.node)])? => Ok(Some(blocker)),
             _ => Ok(None),
         }
     }
 
     /// Predicts the outcome of the oldest pending request, without time slicing.
-    pub fn expected(mut self) -> Expected {
-        self.events = u64::MAX;
-        self.expect().unwrap_or(Expected::Answer)
+    pub fn prognosis(mut self) -> Prognosis {
+        self.budget = u64::MAX;
+        self.predict().unwrap_or(Prognosis::Answered)
     }
 
-    fn expect(&mut self) -> Result<Expected, Unfinished> {
-        let touch = Touch::of(&self.here);
-        let able = self.able(&touch, touch.up);
+    fn predict(&mut self) -> Result<Prognosis, OutOfBudget> {
+        let connectivity = Connectivity::of(&self.world);
+        let serving = self.nodes_with_quorum(&connectivity, connectivity.up);
         let is_linked = |node: NodeId| {
-            let client = self.oldest.map(Peer::Client);
-            client.is_none_or(|client| self.here.network.links(client, node.into()))
+            let client = self.oldest_client.map(Endpoint::Client);
+            client.is_none_or(|client| self.world.network.is_connected(client, node.into()))
         };
         // A cleanly separated component that has a quorum and is reachable by the client must
         // answer.
-        let must_come = touch.is_clear() && able.iter().any(is_linked);
-        if must_come || self.helps(&[])? {
-            return Ok(Expected::Answer);
+        let must_answer = connectivity.is_cleanly_partitioned() && serving.iter().any(is_linked);
+        if must_answer || self.answers_after(&[])? {
+            return Ok(Prognosis::Answered);
         }
-        if able.is_empty() {
-            return Ok(Expected::TooFew);
+        if serving.is_empty() {
+            return Ok(Prognosis::NoQuorum);
         }
-        if let Some(held_up) = self.held_up()? {
-            return Ok(Expected::HeldUpBy(held_up.by));
+        if let Some(blocker) = self.find_blocker()? {
+            return Ok(Prognosis::BlockedBy(blocker.node));
         }
         // If healing does not help either, the network is not the cause.
-        let is_cut = self.helps(&[Action::HealAll])?;
+        let is_cut = self.answers_after(&[Action::HealAll])?;
         Ok(if is_cut {
-            Expected::LinksCut
+            Prognosis::Partitioned
         } else {
-            Expected::Answer
+            Prognosis::Answered
         })
     }
 
     /// Finds the critical nodes or, if there are none, how many arbitrary failures are tolerated.
-    fn what_can_fail(&mut self, advice: &mut Advice) -> Result<(), Unfinished> {
-        let up = self.can_fail();
-        let losses = self.losses();
+    fn find_fault_tolerance(&mut self, diagnosis: &mut Diagnosis) -> Result<(), OutOfBudget> {
+        let up = self.fallible_nodes();
+        let failure_sets = self.failure_sets();
         let mut harmless = NodeSet::EMPTY;
-        if self.here.network.is_healthy() {
+        if self.world.network.is_healthy() {
             // If a group can fail, so can each of its members, which saves many trials.
-            let spare = losses.first().map_or(0, |lost| lost.len() - 1);
-            for some in in_parts(up, spare) {
-                if self.survives(some)? {
-                    harmless = harmless.union(some);
+            let spare = failure_sets.first().map_or(0, |failed| failed.len() - 1);
+            for nodes in chunks(up, spare) {
+                if self.survives(nodes)? {
+                    harmless = harmless.union(nodes);
                 }
             }
         }
-        let needed = self.needed();
+        let needed = self.quorum_critical_nodes();
         for node in up.difference(harmless).iter() {
-            let is_known = needed.contains(node) && advice.vital.len() >= SPEAKERS;
-            if is_known || !self.survives(NodeSet::EMPTY.with(node))? {
-                advice.vital.insert(node);
+            let assume_critical =
+                needed.contains(node) && diagnosis.critical.len() >= CRITICAL_SAMPLE_SIZE;
+            if assume_critical || !self.survives(NodeSet::EMPTY.with(node))? {
+                diagnosis.critical.insert(node);
             }
         }
-        if !advice.vital.is_empty() {
+        if !diagnosis.critical.is_empty() {
             return Ok(());
         }
-        let mut lost = NodeSet::EMPTY;
-        for some in losses {
-            if !self.survives(some)? {
-                advice.spare = some.len() - 1;
+        let mut failed = NodeSet::EMPTY;
+        for nodes in failure_sets {
+            if !self.survives(nodes)? {
+                diagnosis.tolerated_failures = nodes.len() - 1;
                 return Ok(());
             }
-            lost = some;
+            failed = nodes;
         }
         // All candidates were tolerated, so try larger sets. Adjacent nodes may replicate the same
         // keys.
-        let ways = if up.len() <= SMALL { up.len() } else { 1 };
-        for count in lost.len() + 1..=up.len() {
-            for some in neighbours(up, count).into_iter().take(ways.into()) {
-                if !self.survives(some)? {
-                    advice.spare = count - 1;
+        let rotations = if up.len() <= SMALL_CLUSTER_SIZE {
+            up.len()
+        } else {
+            1
+        };
+        for count in failed.len() + 1..=up.len() {
+            for nodes in cyclic_windows(up, count).into_iter().take(rotations.into()) {
+                if !self.survives(nodes)? {
+                    diagnosis.tolerated_failures = count - 1;
                     return Ok(());
                 }
             }
         }
-        advice.spare = up.len().saturating_sub(1);
+        diagnosis.tolerated_failures = up.len().saturating_sub(1);
         Ok(())
     }
 
     /// Returns whether the oldest pending request, or a new one if none is pending, is answered
-    /// after `deeds`.
-    fn helps(&mut self, deeds: &[Action]) -> Result<bool, Unfinished> {
-        let client = self.oldest;
-        let anybody = NodeSet::all(self.here.protocol.size());
-        let trial = Trial::new(deeds.to_vec(), anybody);
-        self.comes(Trial { client, ..trial })
+    /// after `actions`.
+    fn answers_after(&mut self, actions: &[Action]) -> Result<bool, OutOfBudget> {
+        let client = self.oldest_client;
+        let all_nodes = NodeSet::all(self.world.protocol.size());
+        let trial = Trial::new(actions.to_vec(), all_nodes);
+        self.run_trial(Trial { client, ..trial })
     }
 
-    /// Like `helps`, but also requires a new request to be answered. A new leader may assume that
+    /// Like `answers_after`, but also requires a new request to be answered. A new leader may assume that
     /// all nodes are up and serve only one request.
-    fn mends(&mut self, deeds: &[Action]) -> Result<bool, Unfinished> {
-        let anybody = NodeSet::all(self.here.protocol.size());
-        Ok(self.helps(deeds)? && self.comes(Trial::new(deeds.to_vec(), anybody))?)
+    fn recovers_after(&mut self, actions: &[Action]) -> Result<bool, OutOfBudget> {
+        let all_nodes = NodeSet::all(self.world.protocol.size());
+        Ok(self.answers_after(actions)?
+            && self.run_trial(Trial::new(actions.to_vec(), all_nodes))?)
     }
 
     /// Returns whether a new request is answered after these nodes crash.
-    fn survives(&mut self, lost: NodeSet) -> Result<bool, Unfinished> {
-        let anybody = NodeSet::all(self.here.protocol.size());
-        self.comes(Trial::new(lost.iter().map(Action::Kill).collect(), anybody))
+    fn survives(&mut self, failed: NodeSet) -> Result<bool, OutOfBudget> {
+        let all_nodes = NodeSet::all(self.world.protocol.size());
+        self.run_trial(Trial::new(
+            failed.iter().map(Action::Kill).collect(),
+            all_nodes,
+        ))
     }
 
     /// Returns whether a trial's request is answered, running or resuming its rollout unless the
     /// result is cached.
-    fn comes(&mut self, trial: Trial) -> Result<bool, Unfinished> {
-        if let Some((_, comes)) = self.known.iter().find(|(known, _)| *known == trial) {
-            return Ok(*comes);
+    fn run_trial(&mut self, trial: Trial) -> Result<bool, OutOfBudget> {
+        if let Some((_, answered)) = self.results.iter().find(|(cached, _)| *cached == trial) {
+            return Ok(*answered);
         }
-        let begin = || Future::after(&trial, &self.here, &self.monitor);
-        let mut future = self.running.take().unwrap_or_else(begin);
-        let comes = future.run(&mut self.events, &self.monitor);
-        match comes {
-            Some(comes) => self.known.push((trial, comes)),
+        let start = || Rollout::new(&trial, &self.world, &self.monitor);
+        let mut rollout = self.suspended.take().unwrap_or_else(start);
+        let answered = rollout.run(&mut self.budget, &self.monitor);
+        match answered {
+            Some(answered) => self.results.push((trial, answered)),
             // The next slice reaches this trial again and resumes it.
-            None => self.running = Some(future),
+            None => self.suspended = Some(rollout),
         }
-        comes.ok_or(Unfinished)
+        answered.ok_or(OutOfBudget)
     }
 }

@@ -6,106 +6,108 @@ use std::collections::VecDeque;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::extensions::ChainView;
-use quorate_protocols::view_model::blocktree::{BlockFace, Site};
+use quorate_protocols::view_model::blocktree::{BlockView, ChainTip};
 use quorate_sim::world::World;
 
-use super::SIDE_MAX;
+use super::MAX_AUXILIARY_ENTRIES;
 
 /// A block and the circumstances in which it was mined.
 #[derive(Clone, Copy, Debug)]
-pub struct Found {
+pub struct MinedBlock {
     /// The number of events executed when the block appeared.
     pub steps: u64,
     pub at: Micros,
     /// Identifies the miner's network component by its lowest node id.
-    pub part: NodeId,
-    pub block: BlockFace,
+    pub component: NodeId,
+    pub block: BlockView,
 }
 
 /// A node switched to a different chain tip.
 #[derive(Clone, Copy, Debug)]
-pub struct Left {
+pub struct TipChange {
     pub steps: u64,
     pub at: Micros,
     pub node: NodeId,
     /// The tip before the switch.
-    pub site: Site,
+    pub previous_tip: ChainTip,
 }
 
 /// All mined blocks and tip changes of a branch, in order.
 #[derive(Clone, Debug, Default)]
-pub struct Work {
-    pub found: VecDeque<Found>,
-    pub left: VecDeque<Left>,
+pub struct BlockHistory {
+    pub mined: VecDeque<MinedBlock>,
+    pub tip_changes: VecDeque<TipChange>,
     /// The current tip of each node.
-    sites: Vec<Site>,
+    tips: Vec<ChainTip>,
 }
 
 /// Returns the lowest node id in the network component of `node`.
-fn part_of(world: &World<AnyProtocol>, node: NodeId) -> NodeId {
+fn component_of(world: &World<AnyProtocol>, node: NodeId) -> NodeId {
     if world.network.is_healthy() {
         return NodeId(0);
     }
-    let islands = world.network.islands();
-    let island = islands.iter().find(|island| island.contains(node));
-    island
-        .and_then(|island| island.iter().next())
+    let components = world.network.components();
+    let component = components.iter().find(|component| component.contains(node));
+    component
+        .and_then(|component| component.iter().next())
         .unwrap_or(node)
 }
 
-impl Work {
+impl BlockHistory {
     /// Records the blocks and tip changes since the last call. Does nothing for protocols without a
     /// chain.
-    pub fn follow(&mut self, world: &World<AnyProtocol>) {
+    pub fn update(&mut self, world: &World<AnyProtocol>) {
         let (steps, at) = (world.steps(), world.now());
-        for (node, slot) in world.nodes.iter().enumerate() {
-            let id = NodeId(node as u8);
+        for (index, slot) in world.nodes.iter().enumerate() {
+            let id = NodeId(index as u8);
             let Some(chain) = world.protocol.chain_view(id, &slot.durable, &slot.volatile) else {
                 return;
             };
-            let site = chain.tip();
-            if self.sites.get(node) == Some(&site) {
+            let tip = chain.tip();
+            if self.tips.get(index) == Some(&tip) {
                 continue;
             }
-            let found = &self.found;
-            let is_known = |name| found.iter().rev().any(|it| it.block.name == name);
+            let mined = &self.mined;
+            let is_known = |name| mined.iter().rev().any(|known| known.block.id == name);
             let blocks = chain.new_blocks(is_known);
-            let new = blocks.into_iter().rev().map(|block| Found {
+            let new = blocks.into_iter().rev().map(|block| MinedBlock {
                 steps,
                 at,
-                part: part_of(world, block.miner),
+                component: component_of(world, block.miner),
                 block,
             });
-            self.found.extend(new);
-            match self.sites.get_mut(node) {
-                None => self.sites.push(site),
+            self.mined.extend(new);
+            match self.tips.get_mut(index) {
+                None => self.tips.push(tip),
                 Some(old) => {
-                    self.left.push_back(Left {
+                    self.tip_changes.push_back(TipChange {
                         steps,
                         at,
                         node: id,
-                        site: std::mem::replace(old, site),
+                        previous_tip: std::mem::replace(old, tip),
                     });
                 }
             }
         }
-        while self.found.len() > SIDE_MAX {
-            self.found.pop_front();
+        while self.mined.len() > MAX_AUXILIARY_ENTRIES {
+            self.mined.pop_front();
         }
-        while self.left.len() > SIDE_MAX {
-            self.left.pop_front();
+        while self.tip_changes.len() > MAX_AUXILIARY_ENTRIES {
+            self.tip_changes.pop_front();
         }
     }
 
     /// Rewinds the history to the earlier state `world`.
-    pub fn back_to(&mut self, world: &World<AnyProtocol>) {
-        self.found.retain(|found| found.steps <= world.steps());
-        self.left.retain(|left| left.steps <= world.steps());
-        self.sites.clear();
-        self.follow(world);
+    pub fn rewind_to(&mut self, world: &World<AnyProtocol>) {
+        self.mined.retain(|mined| mined.steps <= world.steps());
+        self.tip_changes
+            .retain(|change| change.steps <= world.steps());
+        self.tips.clear();
+        self.update(world);
     }
 
     pub fn bytes(&self) -> usize {
-        self.found.capacity() * size_of::<Found>() + self.left.capacity() * size_of::<Left>()
+        self.mined.capacity() * size_of::<MinedBlock>()
+            + self.tip_changes.capacity() * size_of::<TipChange>()
     }
 }

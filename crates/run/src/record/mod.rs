@@ -2,7 +2,7 @@
 //! operations. All views and exports are derived from it.
 //!
 //! The trace is bounded. When it is full, the oldest events are discarded and
-//! [`Record::first_step`] increases.
+//! [`Trace::first_step`] increases.
 
 pub mod blocks;
 pub mod recorder;
@@ -10,93 +10,93 @@ pub mod recorder;
 use std::cell::Cell;
 use std::collections::VecDeque;
 
-use quorate_check::consistency::Judge;
+use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Count;
-use quorate_protocols::view_model::Tone;
-use quorate_protocols::{Body, Note};
+use quorate_protocols::inspect::VoteCount;
+use quorate_protocols::view_model::SemanticColor;
+use quorate_protocols::{MessageBody, ProtocolEvent};
 use quorate_sim::action::{Action, MessageKey};
-use quorate_sim::observer::{Fate, Happening};
+use quorate_sim::observer::{DeliveryStatus, SimEvent};
 use quorate_sim::world::World;
 
-pub use blocks::Work;
-pub use recorder::Tap;
+pub use blocks::BlockHistory;
+pub use recorder::Recorder;
 
 /// Limit on the events retained per branch. A tenth is discarded when it is reached.
-pub const EVENTS_MAX: usize = 120_000;
+pub const MAX_EVENTS: usize = 120_000;
 
 /// Limit on the length of each auxiliary list: operations, markers, votes and blocks.
-const SIDE_MAX: usize = 40_000;
+const MAX_AUXILIARY_ENTRIES: usize = 40_000;
 
 /// Messages per entry of the end-time index.
-const CHUNK: u32 = 256;
+const MESSAGES_PER_CHUNK: u32 = 256;
 
 /// A recorded simulator event.
 #[derive(Clone, Debug)]
-pub struct Event {
+pub struct RecordedEvent {
     pub at: Micros,
-    pub what: Happening<AnyProtocol>,
+    pub kind: SimEvent<AnyProtocol>,
     /// The step number of the event that caused this one.
     pub cause: u64,
     /// The number of the first message sent during or after this event.
-    pub messages_from: u32,
+    pub first_message: u32,
 }
 
 /// A recorded message.
 #[derive(Clone, Debug)]
-pub struct Message {
+pub struct RecordedMessage {
     pub key: MessageKey,
-    pub body: Body<AnyProtocol>,
-    pub sent: Micros,
+    pub body: MessageBody<AnyProtocol>,
+    pub sent_at: Micros,
     pub due: Micros,
     /// Manual changes to the arrival time, as (time of change, previous arrival time).
-    pub moved: Vec<(Micros, Micros)>,
-    pub fate: Fate,
+    pub reschedules: Vec<(Micros, Micros)>,
+    pub status: DeliveryStatus,
     /// Lost when sent, either at random or because the link was cut.
-    pub doomed: bool,
+    pub lost_on_send: bool,
     /// When the message was queued at a paused node.
-    pub door: Option<Micros>,
+    pub queued_at: Option<Micros>,
     /// The step number of the event that sent the message.
-    pub sent_by: u64,
+    pub send_step: u64,
     /// Cached reference into the run's label table, valid for one generation of that table.
     pub label: Cell<(u16, u16)>,
     /// Cached color and whether this is background traffic.
-    pub tone: Cell<Option<(Tone, bool)>>,
+    pub color: Cell<Option<(SemanticColor, bool)>>,
 }
 
-impl Message {
+impl RecordedMessage {
     /// Returns when the message is delivered or lost, or the maximum time while it is queued at a
     /// paused node.
     pub fn end(&self) -> Micros {
-        match self.fate {
-            Fate::UnderWay => self.due,
-            Fate::AtTheDoor => Micros(u64::MAX),
-            Fate::Delivered(at) | Fate::Lost(at, _) => at,
+        match self.status {
+            DeliveryStatus::InFlight => self.due,
+            DeliveryStatus::Deferred => Micros(u64::MAX),
+            DeliveryStatus::Delivered(at) | DeliveryStatus::Lost(at, _) => at,
         }
     }
 
     /// Returns the fraction of its path that the message has covered at `at`, allowing for
     /// rescheduling.
     pub fn progress(&self, at: Micros) -> f32 {
-        let part = |from: Micros, to: Micros, at: Micros| {
+        let fraction = |from: Micros, to: Micros, at: Micros| {
             if to <= from {
                 1.0
             } else {
-                at.minus(from).0 as f32 / to.minus(from).0 as f32
+                at.saturating_sub(from).0 as f32 / to.saturating_sub(from).0 as f32
             }
         };
-        let (mut since, mut done) = (self.sent, 0.0);
+        let (mut since, mut progress) = (self.sent_at, 0.0);
         let last = (Micros(u64::MAX), self.due);
-        for &(when, due) in self.moved.iter().chain([&last]) {
-            done += (1.0 - done) * part(since, due, when.min(at)).clamp(0.0, 1.0);
-            if at < when {
+        for &(changed_at, due) in self.reschedules.iter().chain([&last]) {
+            progress += (1.0 - progress) * fraction(since, due, changed_at.min(at)).clamp(0.0, 1.0);
+            if at < changed_at {
                 break;
             }
-            since = when;
+            since = changed_at;
         }
-        done
+        progress
     }
 }
 
@@ -105,41 +105,41 @@ impl Message {
 pub struct Operation {
     pub id: RequestId,
     pub command: Command,
-    pub asked: Micros,
+    pub invoked_at: Micros,
     pub answered: Option<(Micros, Response)>,
     /// The step number of the invocation.
-    asked_in: u64,
+    invoke_step: u64,
     /// The step number of the response; meaningful only once answered.
-    answered_in: u64,
+    response_step: u64,
 }
 
 impl Operation {
     /// Returns `true` if the operation was invoked within the first `steps` events. Timestamps
     /// cannot decide this, since events may share one.
-    pub fn is_asked_by(&self, steps: u64) -> bool {
-        self.asked_in < steps
+    pub fn is_invoked_by(&self, steps: u64) -> bool {
+        self.invoke_step < steps
     }
 
     /// Returns the response if it arrived within the first `steps` events.
     pub fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
-        self.answered.filter(|_| self.answered_in < steps)
+        self.answered.filter(|_| self.response_step < steps)
     }
 }
 
 /// A notable event, indexed separately for the timeline and narration.
 #[derive(Clone, Copy, Debug)]
-pub struct Marked {
+pub struct TraceMarker {
     pub step: u64,
     pub at: Micros,
-    pub what: MarkedWhat,
+    pub event: MarkerEvent,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum MarkedWhat {
-    Noted(NodeId, Note),
-    Acted(Action),
-    Asked(RequestId, Command),
-    Settled(RequestId),
+pub enum MarkerEvent {
+    Protocol(NodeId, ProtocolEvent),
+    Action(Action),
+    Invoked(RequestId, Command),
+    Completed(RequestId),
 }
 
 /// An affirmative vote counted by a node.
@@ -148,8 +148,8 @@ pub struct Vote {
     pub step: u64,
     pub at: Micros,
     /// The node that counts the votes.
-    pub by: NodeId,
-    pub from: NodeId,
+    pub collector: NodeId,
+    pub voter: NodeId,
     /// All affirmative voters so far, including this one.
     pub yes: NodeSet,
     /// The total weight of `yes`.
@@ -157,62 +157,62 @@ pub struct Vote {
     /// The weight required for a quorum.
     pub need: u8,
     /// The total weight of all members.
-    pub of: u8,
+    pub total: u8,
 }
 
 impl Vote {
     /// Returns `true` if a quorum exists once this vote is counted.
-    pub fn closes(&self) -> bool {
+    pub fn reaches_quorum(&self) -> bool {
         self.have >= self.need
     }
 }
 
 /// The trace of one branch.
 #[derive(Clone, Debug)]
-pub struct Record {
-    events: VecDeque<Event>,
+pub struct Trace {
+    events: VecDeque<RecordedEvent>,
     first_step: u64,
-    messages: VecDeque<Message>,
+    messages: VecDeque<RecordedMessage>,
     first_message: u32,
     /// The latest end time in each chunk of messages, which lets time queries skip whole chunks.
-    ends: VecDeque<Micros>,
+    chunk_end_times: VecDeque<Micros>,
     pub operations: VecDeque<Operation>,
     /// Some of the oldest operations have been discarded.
-    operations_gone: bool,
+    operations_truncated: bool,
     /// Checks the client history. Present only if the protocol claims linearizability.
-    pub judge: Option<Judge>,
-    pub marks: VecDeque<Marked>,
+    pub consistency: Option<ConsistencyMonitor>,
+    pub markers: VecDeque<TraceMarker>,
     pub votes: VecDeque<Vote>,
-    pub work: Work,
+    pub blocks: BlockHistory,
     now: Micros,
 }
 
-impl Default for Record {
+impl Default for Trace {
     fn default() -> Self {
-        Record {
+        Trace {
             events: VecDeque::new(),
             first_step: 0,
             messages: VecDeque::new(),
             first_message: 0,
-            ends: VecDeque::new(),
+            chunk_end_times: VecDeque::new(),
             operations: VecDeque::new(),
-            operations_gone: false,
-            judge: None,
-            marks: VecDeque::new(),
+            operations_truncated: false,
+            consistency: None,
+            markers: VecDeque::new(),
             votes: VecDeque::new(),
-            work: Work::default(),
+            blocks: BlockHistory::default(),
             now: Micros::ZERO,
         }
     }
 }
 
-impl Record {
+impl Trace {
     /// Returns the total number of events, including discarded ones.
     pub fn steps(&self) -> u64 {
         self.first_step + self.events.len() as u64
     }
 
-    pub fn kept(&self) -> usize {
+    pub fn retained_events(&self) -> usize {
         self.events.len()
     }
 
@@ -222,21 +222,25 @@ impl Record {
     }
 
     /// Returns the event with this zero-based step number, if it is retained.
-    pub fn event(&self, step: u64) -> Option<&Event> {
+    pub fn event(&self, step: u64) -> Option<&RecordedEvent> {
         self.events.get(step.checked_sub(self.first_step)? as usize)
     }
 
     /// Returns the events in `from..=to` with their step numbers.
-    pub fn events_between(&self, from: Micros, to: Micros) -> impl Iterator<Item = (u64, &Event)> {
+    pub fn events_between(
+        &self,
+        from: Micros,
+        to: Micros,
+    ) -> impl Iterator<Item = (u64, &RecordedEvent)> {
         let start = self.events.partition_point(|event| event.at < from);
         let end = self.events.partition_point(|event| event.at <= to);
-        let numbered = (start..end).map(move |at| (self.first_step + at as u64, at));
-        numbered.map(|(step, at)| (step, &self.events[at]))
+        let numbered = (start..end).map(move |index| (self.first_step + index as u64, index));
+        numbered.map(|(step, index)| (step, &self.events[index]))
     }
 
-    pub fn message(&self, no: u32) -> Option<&Message> {
+    pub fn message(&self, number: u32) -> Option<&RecordedMessage> {
         self.messages
-            .get(no.checked_sub(self.first_message)? as usize)
+            .get(number.checked_sub(self.first_message)? as usize)
     }
 
     /// Returns the messages in flight at any time in `since..=at`, with their numbers, in send
@@ -245,174 +249,196 @@ impl Record {
         &self,
         since: Micros,
         at: Micros,
-    ) -> impl Iterator<Item = (u32, &Message)> {
-        let sent = self.messages.partition_point(|message| message.sent <= at);
-        let chunk_of = |no: u32| (no / CHUNK - self.first_message / CHUNK) as usize;
+    ) -> impl Iterator<Item = (u32, &RecordedMessage)> {
+        let sent = self
+            .messages
+            .partition_point(|message| message.sent_at <= at);
+        let chunk_of = |number: u32| {
+            (number / MESSAGES_PER_CHUNK - self.first_message / MESSAGES_PER_CHUNK) as usize
+        };
         let last = self.first_message + sent as u32;
-        let chunks = (0..self.ends.len()).filter(move |&c| self.ends[c] >= since);
+        let chunks =
+            (0..self.chunk_end_times.len()).filter(move |&c| self.chunk_end_times[c] >= since);
         chunks
             .flat_map(move |chunk| {
-                let start = (self.first_message / CHUNK + chunk as u32) * CHUNK;
-                start.max(self.first_message)..(start + CHUNK).min(last)
+                let start =
+                    (self.first_message / MESSAGES_PER_CHUNK + chunk as u32) * MESSAGES_PER_CHUNK;
+                start.max(self.first_message)..(start + MESSAGES_PER_CHUNK).min(last)
             })
-            .filter_map(move |no| {
-                debug_assert!(chunk_of(no) < self.ends.len());
-                let message = &self.messages[(no - self.first_message) as usize];
-                (message.end() >= since).then_some((no, message))
+            .filter_map(move |number| {
+                debug_assert!(chunk_of(number) < self.chunk_end_times.len());
+                let message = &self.messages[(number - self.first_message) as usize];
+                (message.end() >= since).then_some((number, message))
             })
     }
 
-    /// Returns up to `most` messages sent by `at`, newest first.
-    pub fn latest_messages(&self, at: Micros, most: usize) -> impl Iterator<Item = &Message> {
-        let sent = self.messages.partition_point(|message| message.sent <= at);
-        let first = sent.saturating_sub(most);
+    /// Returns up to `limit` messages sent by `at`, newest first.
+    pub fn latest_messages(
+        &self,
+        at: Micros,
+        limit: usize,
+    ) -> impl Iterator<Item = &RecordedMessage> {
+        let sent = self
+            .messages
+            .partition_point(|message| message.sent_at <= at);
+        let first = sent.saturating_sub(limit);
         self.messages.range(first..sent).rev()
     }
 
     /// Returns a copy of the trace rewound to the earlier state `world`.
-    pub fn up_to(&self, world: &World<AnyProtocol>, at: Micros) -> Record {
+    pub fn rewound_to(&self, world: &World<AnyProtocol>, at: Micros) -> Trace {
         let (steps, messages) = (world.steps(), world.messages_sent());
-        let mut record = self.clone();
-        record
+        let mut trace = self.clone();
+        trace
             .events
             .truncate(steps.saturating_sub(self.first_step) as usize);
-        record
+        trace
             .messages
             .truncate(messages.saturating_sub(self.first_message) as usize);
         let chunks = messages
-            .div_ceil(CHUNK)
-            .saturating_sub(self.first_message / CHUNK);
-        record.ends.truncate(chunks as usize);
+            .div_ceil(MESSAGES_PER_CHUNK)
+            .saturating_sub(self.first_message / MESSAGES_PER_CHUNK);
+        trace.chunk_end_times.truncate(chunks as usize);
         // Reopen the messages that were in flight, even those resolved later in the same instant.
         for flight in world.in_flight() {
-            let Some(message) = record.message_mut(flight.no) else {
+            let Some(message) = trace.message_mut(flight.id) else {
                 continue;
             };
             while message.due != flight.due
-                && let Some((_, before)) = message.moved.pop()
+                && let Some((_, before)) = message.reschedules.pop()
             {
                 message.due = before;
             }
-            message.door = message.door.filter(|_| flight.at_the_door);
-            message.fate = if flight.at_the_door {
-                Fate::AtTheDoor
+            message.queued_at = message.queued_at.filter(|_| flight.deferred);
+            message.status = if flight.deferred {
+                DeliveryStatus::Deferred
             } else {
-                Fate::UnderWay
+                DeliveryStatus::InFlight
             };
         }
-        let operations = &mut record.operations;
-        operations.retain(|operation| operation.asked_in < steps);
+        let operations = &mut trace.operations;
+        operations.retain(|operation| operation.invoke_step < steps);
         for operation in operations {
             operation.answered = operation.answered_by(steps);
         }
-        if record.judge.is_some() {
-            record.judge = Judge::begin().map(|judge| record.judge_anew(judge));
+        if trace.consistency.is_some() {
+            trace.consistency =
+                ConsistencyMonitor::begin().map(|monitor| trace.replay_operations(monitor));
         }
-        record.marks.retain(|mark| mark.step < steps);
-        record.votes.retain(|vote| vote.step < steps);
-        record.now = at;
-        record
+        trace.markers.retain(|marker| marker.step < steps);
+        trace.votes.retain(|vote| vote.step < steps);
+        trace.now = at;
+        trace
     }
 
     /// Feeds all operations to a fresh consistency monitor in their original order.
-    fn judge_anew(&self, mut judge: Judge) -> Judge {
-        if self.operations_gone {
-            judge.lost_its_beginning();
-            return judge;
+    fn replay_operations(&self, mut monitor: ConsistencyMonitor) -> ConsistencyMonitor {
+        if self.operations_truncated {
+            monitor.mark_incomplete();
+            return monitor;
         }
         // Within one event, a client receives its response before it sends the next request.
-        let mut order: Vec<(u64, bool, &Operation)> = Vec::new();
+        let mut entries: Vec<(u64, bool, &Operation)> = Vec::new();
         for operation in &self.operations {
-            order.push((operation.asked_in, true, operation));
+            entries.push((operation.invoke_step, true, operation));
             if operation.answered.is_some() {
-                order.push((operation.answered_in, false, operation));
+                entries.push((operation.response_step, false, operation));
             }
         }
-        order.sort_by_key(|&(step, asks, _)| (step, asks));
-        for (step, asks, operation) in order {
+        entries.sort_by_key(|&(step, is_invocation, _)| (step, is_invocation));
+        for (step, is_invocation, operation) in entries {
             match operation.answered {
-                _ if asks => judge.asked(operation.id, operation.command),
-                Some((at, response)) => judge.settled(operation.id, response, step + 1, at),
+                _ if is_invocation => monitor.on_invoke(operation.id, operation.command),
+                Some((at, response)) => monitor.on_response(operation.id, response, step + 1, at),
                 None => unreachable!("only answered operations have a response entry"),
             }
         }
-        judge
+        monitor
     }
 
     /// Returns the approximate memory use in bytes.
     pub fn bytes(&self) -> usize {
-        self.events.capacity() * size_of::<Event>()
-            + self.messages.capacity() * size_of::<Message>()
+        self.events.capacity() * size_of::<RecordedEvent>()
+            + self.messages.capacity() * size_of::<RecordedMessage>()
             + self.operations.capacity() * size_of::<Operation>()
-            + self.marks.capacity() * size_of::<Marked>()
+            + self.markers.capacity() * size_of::<TraceMarker>()
             + self.votes.capacity() * size_of::<Vote>()
-            + self.work.bytes()
+            + self.blocks.bytes()
     }
 
-    fn note_end(&mut self, no: u32, end: Micros) {
-        let chunk = (no / CHUNK - self.first_message / CHUNK) as usize;
-        while self.ends.len() <= chunk {
-            self.ends.push_back(Micros::ZERO);
+    fn update_chunk_end(&mut self, number: u32, end: Micros) {
+        let chunk =
+            (number / MESSAGES_PER_CHUNK - self.first_message / MESSAGES_PER_CHUNK) as usize;
+        while self.chunk_end_times.len() <= chunk {
+            self.chunk_end_times.push_back(Micros::ZERO);
         }
-        self.ends[chunk] = self.ends[chunk].max(end);
+        self.chunk_end_times[chunk] = self.chunk_end_times[chunk].max(end);
     }
 
-    fn message_mut(&mut self, no: u32) -> Option<&mut Message> {
+    fn message_mut(&mut self, number: u32) -> Option<&mut RecordedMessage> {
         self.messages
-            .get_mut(no.checked_sub(self.first_message)? as usize)
+            .get_mut(number.checked_sub(self.first_message)? as usize)
     }
 
     /// Records a vote. If the quorum is any one of `groups`, progress is measured against the group
     /// closest to completion.
-    fn vote<Q>(&mut self, by: NodeId, from: NodeId, count: &Count<Q>, groups: &[NodeSet]) {
-        let yes = count.yes.with(from);
+    fn push_vote<Q>(
+        &mut self,
+        collector: NodeId,
+        voter: NodeId,
+        count: &VoteCount<Q>,
+        groups: &[NodeSet],
+    ) {
+        let yes = count.yes.with(voter);
         let nearest = groups
             .iter()
             .min_by_key(|group| group.difference(yes).len());
         let members = nearest.copied().unwrap_or(count.members);
-        let seats = |nodes: NodeSet| match count.heavy {
-            Some((heavy, seats)) if nodes.contains(heavy) => nodes.len() + seats.saturating_sub(1),
+        let weight = |nodes: NodeSet| match count.weighted_voter {
+            Some((weighted_node, weight)) if nodes.contains(weighted_node) => {
+                nodes.len() + weight.saturating_sub(1)
+            }
             _ => nodes.len(),
         };
-        if self.votes.len() >= SIDE_MAX {
+        if self.votes.len() >= MAX_AUXILIARY_ENTRIES {
             self.votes.pop_front();
         }
         self.votes.push_back(Vote {
             step: self.steps() - 1,
             at: self.now,
-            by,
-            from,
+            collector,
+            voter,
             yes: yes.intersection(members),
-            have: seats(yes.intersection(members)),
-            need: nearest.map_or(count.need, |group| group.len()),
-            of: seats(count.members),
+            have: weight(yes.intersection(members)),
+            need: nearest.map_or(count.quorum_size, |group| group.len()),
+            total: weight(count.members),
         });
     }
 
-    fn mark(&mut self, what: MarkedWhat) {
-        if self.marks.len() >= SIDE_MAX {
-            self.marks.pop_front();
+    fn push_marker(&mut self, event: MarkerEvent) {
+        if self.markers.len() >= MAX_AUXILIARY_ENTRIES {
+            self.markers.pop_front();
         }
-        self.marks.push_back(Marked {
+        self.markers.push_back(TraceMarker {
             step: self.steps() - 1,
             at: self.now,
-            what,
+            event,
         });
     }
 
-    /// Discards up to `oldest` of the oldest events, and the messages they sent. At least one event
+    /// Discards up to `max_count` of the oldest events, and the messages they sent. At least one event
     /// is kept.
-    pub fn let_go(&mut self, oldest: usize) {
-        let go = oldest.min(self.events.len().saturating_sub(1));
-        self.events.drain(..go);
-        self.first_step += go as u64;
-        let keep_from = self.events.front().map_or(0, |event| event.messages_from);
+    pub fn discard_oldest(&mut self, max_count: usize) {
+        let count = max_count.min(self.events.len().saturating_sub(1));
+        self.events.drain(..count);
+        self.first_step += count as u64;
+        let keep_from = self.events.front().map_or(0, |event| event.first_message);
         while self.first_message < keep_from && !self.messages.is_empty() {
-            let chunk = self.first_message / CHUNK;
+            let chunk = self.first_message / MESSAGES_PER_CHUNK;
             self.messages.pop_front();
             self.first_message += 1;
-            if self.first_message / CHUNK != chunk {
-                self.ends.pop_front();
+            if self.first_message / MESSAGES_PER_CHUNK != chunk {
+                self.chunk_end_times.pop_front();
             }
         }
     }

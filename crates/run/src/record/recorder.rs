@@ -2,118 +2,123 @@
 
 use std::cell::Cell;
 
-use quorate_check::monitor::Fact;
+use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocols::Protocol;
 use quorate_protocols::any::{AnyDurable, AnyProtocol, AnyVolatile};
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::{Input, Note};
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::{Input, ProtocolEvent};
 use quorate_sim::action::Action;
-use quorate_sim::observer::{Fate, Happening, Sent, Sink};
+use quorate_sim::observer::{DeliveryStatus, Observer, SentMessage, SimEvent};
 
-use super::{EVENTS_MAX, Event, MarkedWhat, Message, Operation, Record, SIDE_MAX};
+use super::{
+    MAX_AUXILIARY_ENTRIES, MAX_EVENTS, MarkerEvent, Operation, RecordedEvent, RecordedMessage,
+    Trace,
+};
 
 /// Appends new events to the trace and collects input for the property monitor.
-pub struct Tap<'a> {
+pub struct Recorder<'a> {
     /// `None` while replaying events that are already recorded.
-    pub record: Option<&'a mut Record>,
-    pub facts: &'a mut Vec<Fact>,
+    pub trace: Option<&'a mut Trace>,
+    pub facts: &'a mut Vec<MonitorEvent>,
 }
 
-impl Sink<AnyProtocol> for Tap<'_> {
-    fn event(&mut self, at: Micros, what: Happening<AnyProtocol>, cause: u64) {
-        if let Happening::Acted(action) = what
+impl Observer<AnyProtocol> for Recorder<'_> {
+    fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>, cause: u64) {
+        if let SimEvent::Action(action) = event
             && !matches!(action, Action::Request { .. })
         {
-            self.facts.push(Fact::Disturbed);
+            self.facts.push(MonitorEvent::ActionApplied);
         }
-        let Some(record) = &mut self.record else {
+        let Some(trace) = &mut self.trace else {
             return;
         };
-        if record.events.len() >= EVENTS_MAX {
-            record.let_go(EVENTS_MAX / 10);
+        if trace.events.len() >= MAX_EVENTS {
+            trace.discard_oldest(MAX_EVENTS / 10);
         }
-        let messages_from = record.first_message + record.messages.len() as u32;
-        record.now = at;
-        record.events.push_back(Event {
+        let first_message = trace.first_message + trace.messages.len() as u32;
+        trace.now = at;
+        trace.events.push_back(RecordedEvent {
             at,
-            what,
+            kind: event,
             cause,
-            messages_from,
+            first_message,
         });
-        if let Happening::Acted(action) = what {
-            record.mark(MarkedWhat::Acted(action));
+        if let SimEvent::Action(action) = event {
+            trace.push_marker(MarkerEvent::Action(action));
         }
     }
 
-    fn sent(&mut self, message: Sent<'_, AnyProtocol>) {
-        let Some(record) = &mut self.record else {
+    fn on_send(&mut self, message: SentMessage<'_, AnyProtocol>) {
+        let Some(trace) = &mut self.trace else {
             return;
         };
-        let fate = message
+        let status = message
             .lost
-            .map_or(Fate::UnderWay, |(at, why)| Fate::Lost(at, why));
+            .map_or(DeliveryStatus::InFlight, |(at, reason)| {
+                DeliveryStatus::Lost(at, reason)
+            });
         // A duplicate has the same causal past as the original message.
-        let original = match record.events.back().map(|event| &event.what) {
-            Some(Happening::Acted(Action::Duplicate(key))) => {
-                record.messages.iter().rfind(|sent| sent.key == *key)
+        let original = match trace.events.back().map(|event| &event.kind) {
+            Some(SimEvent::Action(Action::Duplicate(key))) => {
+                trace.messages.iter().rfind(|sent| sent.key == *key)
             }
             _ => None,
         };
-        let sent_by = original.map_or(record.steps() - 1, |original| original.sent_by);
-        record.messages.push_back(Message {
+        let send_step = original.map_or(trace.steps() - 1, |original| original.send_step);
+        trace.messages.push_back(RecordedMessage {
             key: message.key,
             body: message.body.clone(),
-            sent: message.at,
+            sent_at: message.at,
             due: message.due,
-            moved: Vec::new(),
-            fate,
-            doomed: message.lost.is_some(),
-            door: None,
-            sent_by,
+            reschedules: Vec::new(),
+            status,
+            lost_on_send: message.lost.is_some(),
+            queued_at: None,
+            send_step,
             label: Cell::new((0, 0)),
-            tone: Cell::new(None),
+            color: Cell::new(None),
         });
-        record.note_end(message.no, message.due);
+        trace.update_chunk_end(message.id, message.due);
     }
 
-    fn fate(&mut self, no: u32, fate: Fate) {
-        let Some(record) = &mut self.record else {
+    fn on_delivery_status(&mut self, number: u32, status: DeliveryStatus) {
+        let Some(trace) = &mut self.trace else {
             return;
         };
-        let now = record.now;
-        let Some(message) = record.message_mut(no) else {
+        let now = trace.now;
+        let Some(message) = trace.message_mut(number) else {
             return;
         };
-        message.fate = fate;
-        if fate == Fate::AtTheDoor {
-            message.door = Some(message.due.max(now));
+        message.status = status;
+        if status == DeliveryStatus::Deferred {
+            message.queued_at = Some(message.due.max(now));
         }
         let end = message.end();
-        record.note_end(no, end);
+        trace.update_chunk_end(number, end);
     }
 
-    fn moved(&mut self, no: u32, now: Micros, due: Micros) {
-        let Some(record) = &mut self.record else {
+    fn on_reschedule(&mut self, number: u32, now: Micros, due: Micros) {
+        let Some(trace) = &mut self.trace else {
             return;
         };
-        let Some(message) = record.message_mut(no) else {
+        let Some(message) = trace.message_mut(number) else {
             return;
         };
-        message.moved.push((now, message.due));
+        message.reschedules.push((now, message.due));
         message.due = due;
-        record.note_end(no, due);
+        trace.update_chunk_end(number, due);
     }
 
-    fn hears(
+    fn on_input(
         &mut self,
         protocol: &AnyProtocol,
         node: NodeId,
         (durable, volatile): (&AnyDurable, &AnyVolatile),
         input: &Input<AnyProtocol>,
     ) {
-        let Some(record) = &mut self.record else {
+        let Some(trace) = &mut self.trace else {
             return;
         };
         let Input::Message { from, message } = input else {
@@ -123,70 +128,73 @@ impl Sink<AnyProtocol> for Tap<'_> {
         if protocol.capabilities().confirmation_depth.is_some() {
             return;
         }
-        let counts = protocol.node(node, durable, volatile).counts;
+        let counts = protocol.describe_node(node, durable, volatile).counts;
         let mut counts = counts.into_iter();
         let answered = counts.find(|count| {
             let is_new = !count.yes.contains(*from) && count.members.contains(*from);
-            is_new && protocol.answer(message, &count.question) == Some(true)
+            is_new && protocol.vote_in(message, &count.subject) == Some(true)
         });
         if let Some(count) = answered {
-            let groups = protocol.groups(&count.question);
-            record.vote(node, *from, &count, &groups);
+            let groups = protocol.explicit_quorums(&count.subject);
+            trace.push_vote(node, *from, &count, &groups);
         }
     }
 
-    fn note(&mut self, node: NodeId, note: Note) {
-        self.facts.push(Fact::Noted(node, note));
-        if let (Some(record), false) = (&mut self.record, matches!(note, Note::Holds { .. })) {
-            record.mark(MarkedWhat::Noted(node, note));
+    fn on_protocol_event(&mut self, node: NodeId, note: ProtocolEvent) {
+        self.facts.push(MonitorEvent::Protocol(node, note));
+        if let (Some(trace), false) = (
+            &mut self.trace,
+            matches!(note, ProtocolEvent::Stored { .. }),
+        ) {
+            trace.push_marker(MarkerEvent::Protocol(node, note));
         }
     }
 
-    fn started(&mut self, node: NodeId) {
-        self.facts.push(Fact::Started(node));
+    fn on_restart(&mut self, node: NodeId) {
+        self.facts.push(MonitorEvent::Started(node));
     }
 
-    fn disk_lost(&mut self, node: NodeId) {
-        self.facts.push(Fact::DiskLost(node));
+    fn on_disk_lost(&mut self, node: NodeId) {
+        self.facts.push(MonitorEvent::DiskLost(node));
     }
 
-    fn asked(&mut self, id: RequestId, command: Command) {
-        let Some(record) = &mut self.record else {
+    fn on_request(&mut self, id: RequestId, command: Command) {
+        let Some(trace) = &mut self.trace else {
             return;
         };
-        if record.operations.len() >= SIDE_MAX {
-            record.operations.pop_front();
-            record.operations_gone = true;
+        if trace.operations.len() >= MAX_AUXILIARY_ENTRIES {
+            trace.operations.pop_front();
+            trace.operations_truncated = true;
         }
-        let asked = record.now;
-        let asked_in = record.steps() - 1;
-        record.operations.push_back(Operation {
+        let invoked_at = trace.now;
+        let invoke_step = trace.steps() - 1;
+        trace.operations.push_back(Operation {
             id,
             command,
-            asked,
+            invoked_at,
             answered: None,
-            asked_in,
-            answered_in: asked_in,
+            invoke_step,
+            response_step: invoke_step,
         });
-        if let Some(judge) = &mut record.judge {
-            judge.asked(id, command);
+        if let Some(judge) = &mut trace.consistency {
+            judge.on_invoke(id, command);
         }
-        record.mark(MarkedWhat::Asked(id, command));
+        trace.push_marker(MarkerEvent::Invoked(id, command));
     }
 
-    fn settled(&mut self, id: RequestId, response: Response) {
-        let Some(record) = &mut self.record else {
+    fn on_response(&mut self, id: RequestId, response: Response) {
+        let Some(trace) = &mut self.trace else {
             return;
         };
-        let (now, step) = (record.now, record.steps() - 1);
-        let mut newest_first = record.operations.iter_mut().rev();
+        let (now, step) = (trace.now, trace.steps() - 1);
+        let mut newest_first = trace.operations.iter_mut().rev();
         if let Some(operation) = newest_first.find(|operation| operation.id == id) {
             operation.answered = Some((now, response));
-            operation.answered_in = step;
+            operation.response_step = step;
         }
-        if let Some(judge) = &mut record.judge {
-            judge.settled(id, response, step + 1, now);
+        if let Some(judge) = &mut trace.consistency {
+            judge.on_response(id, response, step + 1, now);
         }
-        record.mark(MarkedWhat::Settled(id));
+        trace.push_marker(MarkerEvent::Completed(id));
     }
 }

@@ -1,36 +1,38 @@
 //! Turns a model checker trace into a timed plan, and replays it to confirm that the simulator
 //! violates the same property.
 
-use quorate_check::cluster::retime::let_travel;
-use quorate_check::cluster::schedule::lay_out_so_that;
-use quorate_check::cluster::scripted_clients::Planned;
+use quorate_check::cluster::retime::retime_deliveries;
+use quorate_check::cluster::schedule::schedule_trace_with;
+use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, Step};
-use quorate_check::model_checker::search::{self, Explorer};
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
-use quorate_core::localized::Say;
+use quorate_check::model_checker::search::{self, ModelChecker};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::say;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::{Body, PropertyId, PropertyKind};
-use quorate_sim::action::{Action, Intervention};
+use quorate_protocols::{MessageBody, PropertyId, PropertyKind};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
-use crate::view_model::Standing;
+use crate::view_model::PropertyStatus;
 use crate::{Run, open};
 
 /// A response still missing this long after the last step counts as a liveness violation.
-const OVERDUE: Micros = Micros::from_millis(90_000);
+const LIVENESS_TIMEOUT: Micros = Micros::from_millis(90_000);
 /// Interval between checks while waiting for a liveness violation.
-const STRIDE: Micros = Micros::from_millis(1_000);
+const LIVENESS_POLL_INTERVAL: Micros = Micros::from_millis(1_000);
 
 /// A sequence of steps that violates a property.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Finding {
-    pub promise: PropertyId,
+pub struct Counterexample {
+    #[serde(rename = "promise")]
+    pub property: PropertyId,
     /// The violation appears in the fault-free execution after the last step, not at that step.
-    pub in_the_end: bool,
-    pub steps: Vec<StepNote>,
+    #[serde(rename = "in_the_end")]
+    pub is_liveness: bool,
+    pub steps: Vec<TraceStep>,
     /// `None` if the steps cannot be scheduled. The model checker ignores time, so real timers and
     /// clients may rule the trace out.
     pub schedule: Option<Schedule>,
@@ -39,7 +41,7 @@ pub struct Finding {
 /// A timed version of a counterexample, to be played from the search's starting point.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Schedule {
-    pub plan: Vec<Intervention>,
+    pub plan: Vec<TimedAction>,
     /// The time of each step of the counterexample.
     pub times: Vec<Micros>,
     /// A time by which the property is violated.
@@ -50,56 +52,56 @@ pub struct Schedule {
 
 /// The violation observed when a counterexample is replayed.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Seen {
+pub struct Symptom {
     pub at: Micros,
-    pub why: Say,
+    pub reason: LocalizedMsg,
     /// The responsible source line, if the nodes run a user's program.
     pub line: Option<u32>,
 }
 
-impl Finding {
+impl Counterexample {
     /// Replays the counterexample with the settings of `scenario`. Returns `None` if it has no
     /// schedule or does not reproduce.
-    pub fn played(&self, scenario: Scenario) -> Option<Seen> {
+    pub fn replay(&self, scenario: Scenario) -> Option<Symptom> {
         let schedule = self.schedule.as_ref()?;
         let plan = schedule.plan.clone();
         let mut run = open(&Scenario { plan, ..scenario }).ok()?;
         run.advance_to(schedule.until);
-        let mut promises = run.promises().into_iter();
-        let broken = promises.find(|state| state.promise.id == self.promise)?;
-        let moment = broken.broken_at?;
-        Some(Seen {
-            at: moment.at,
-            why: match on_disks(&run) {
-                Some((this, that)) => say!(
+        let mut properties = run.properties().into_iter();
+        let violated = properties.find(|state| state.property.id == self.property)?;
+        let position = violated.violated_at?;
+        Some(Symptom {
+            at: position.at,
+            reason: match describe_divergence(&run) {
+                Some((first_side, second_side)) => say!(
                     "broken.on_disks",
-                    why = broken.why,
-                    this = this,
-                    that = that
+                    why = violated.reason,
+                    this = first_side,
+                    that = second_side
                 ),
-                None => broken.why,
+                None => violated.reason,
             },
-            line: run.line_to_mend(moment),
+            line: run.blame_line(position),
         })
     }
 }
 
 /// Describes the two sides of the first key on which the nodes disagree, if they hold exactly two
 /// different values.
-fn on_disks(run: &Run) -> Option<(Say, Say)> {
-    let nodes = NodeSet::all(run.stage().nodes.len() as u8);
+fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
+    let nodes = NodeSet::all(run.cluster_view().nodes.len() as u8);
     let differing = (0..Key::COUNT).map(Key).find_map(|key| {
-        let first = run.stored(NodeId(0), key);
-        let alike: NodeSet = nodes
+        let first = run.local_value(NodeId(0), key);
+        let agreeing: NodeSet = nodes
             .iter()
-            .filter(|node| run.stored(*node, key) == first)
+            .filter(|node| run.local_value(*node, key) == first)
             .collect();
-        let others = nodes.difference(alike);
-        let second = run.stored(others.iter().next()?, key);
-        Some((key, (alike, first), (others, second)))
+        let others = nodes.difference(agreeing);
+        let second = run.local_value(others.iter().next()?, key);
+        Some((key, (agreeing, first), (others, second)))
     });
-    let (key, this, that) = differing?;
-    let say = |(who, value): (NodeSet, Option<u32>)| match value {
+    let (key, first_side, second_side) = differing?;
+    let describe = |(who, value): (NodeSet, Option<u32>)| match value {
         Some(value) => say!(
             "broken.has",
             who = who,
@@ -111,83 +113,97 @@ fn on_disks(run: &Run) -> Option<(Say, Say)> {
             key = key.letter().to_string().as_str()
         ),
     };
-    let is_pair = that.0.iter().all(|node| run.stored(node, key) == that.1);
-    is_pair.then(|| (say(this), say(that)))
+    let has_two_values = second_side
+        .0
+        .iter()
+        .all(|node| run.local_value(node, key) == second_side.1);
+    has_two_values.then(|| (describe(first_side), describe(second_side)))
 }
 
 /// A language-independent description of one counterexample step. Pairs are (sender, receiver).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum StepNote {
-    Heard(Peer, Peer),
-    Lost(Peer, Peer),
-    Doubled(Peer, Peer),
-    Rang(NodeId),
+pub enum TraceStep {
+    #[serde(rename = "Heard")]
+    Delivered(Endpoint, Endpoint),
+    #[serde(rename = "Lost")]
+    Dropped(Endpoint, Endpoint),
+    #[serde(rename = "Doubled")]
+    Duplicated(Endpoint, Endpoint),
+    #[serde(rename = "Rang")]
+    TimerFired(NodeId),
     Killed(NodeId),
     Restarted(NodeId),
     LostDisk(NodeId),
     Paused(NodeId),
     Resumed(NodeId),
-    Asked(ClientId),
-    AskedAgain(ClientId),
+    #[serde(rename = "Asked")]
+    Requested(ClientId),
+    #[serde(rename = "AskedAgain")]
+    Retried(ClientId),
     Cut(NodeId, NodeId),
-    Ordered(NodeId),
+    #[serde(rename = "Ordered")]
+    AdminCommand(NodeId),
     /// One unit of time passes for all nodes except the given one.
     TimePassed(Option<NodeId>),
     /// A node's timers run slower (positive) or faster (negative), in thousandths. Added during
     /// scheduling, since the model checker has no clocks.
-    ClockRuns(NodeId, i16),
+    #[serde(rename = "ClockRuns")]
+    ClockSkewed(NodeId, i16),
     /// A node starts equivocating toward the given nodes.
-    Lied(NodeId, NodeSet),
+    #[serde(rename = "Lied")]
+    Equivocated(NodeId, NodeSet),
 }
 
-impl StepNote {
-    fn of(step: &Step<AnyProtocol>) -> StepNote {
+impl TraceStep {
+    fn of(step: &Step<AnyProtocol>) -> TraceStep {
         match step {
-            Step::Deliver(envelope) => StepNote::Heard(envelope.from, envelope.to),
-            Step::Drop(envelope) => StepNote::Lost(envelope.from, envelope.to),
-            Step::Duplicate(envelope) => StepNote::Doubled(envelope.from, envelope.to),
-            Step::Ring(node, ..) => StepNote::Rang(*node),
-            Step::Kill(node) => StepNote::Killed(*node),
-            Step::Restart(node) => StepNote::Restarted(*node),
-            Step::LoseDisk(node) => StepNote::LostDisk(*node),
-            Step::Pause(node) => StepNote::Paused(*node),
-            Step::Resume(node) => StepNote::Resumed(*node),
-            Step::Begin(client) => StepNote::Asked(*client),
-            Step::Retry(client) => StepNote::AskedAgain(*client),
-            Step::Cut(from, to) => StepNote::Cut(*from, *to),
-            Step::Order(node, _) => StepNote::Ordered(*node),
-            Step::Tick(late) => StepNote::TimePassed(*late),
-            Step::Lie(node, to) => StepNote::Lied(*node, to.nodes),
+            Step::Deliver(envelope) => TraceStep::Delivered(envelope.from, envelope.to),
+            Step::Drop(envelope) => TraceStep::Dropped(envelope.from, envelope.to),
+            Step::Duplicate(envelope) => TraceStep::Duplicated(envelope.from, envelope.to),
+            Step::FireTimer(node, ..) => TraceStep::TimerFired(*node),
+            Step::Kill(node) => TraceStep::Killed(*node),
+            Step::Restart(node) => TraceStep::Restarted(*node),
+            Step::LoseDisk(node) => TraceStep::LostDisk(*node),
+            Step::Pause(node) => TraceStep::Paused(*node),
+            Step::Resume(node) => TraceStep::Resumed(*node),
+            Step::Invoke(client) => TraceStep::Requested(*client),
+            Step::Retry(client) => TraceStep::Retried(*client),
+            Step::Cut(from, to) => TraceStep::Cut(*from, *to),
+            Step::Admin(node, _) => TraceStep::AdminCommand(*node),
+            Step::Tick(late) => TraceStep::TimePassed(*late),
+            Step::Equivocate(node, to) => TraceStep::Equivocated(*node, to.nodes),
         }
     }
 
-    pub fn say(self) -> Say {
-        let peer = |peer: Peer| match peer {
-            Peer::Node(node) => say!("peer.node", who = node),
-            Peer::Client(client) => say!("peer.client", who = client),
+    pub fn to_message(self) -> LocalizedMsg {
+        let peer = |peer: Endpoint| match peer {
+            Endpoint::Node(node) => say!("peer.node", who = node),
+            Endpoint::Client(client) => say!("peer.client", who = client),
         };
         match self {
-            StepNote::Heard(from, to) => {
+            TraceStep::Delivered(from, to) => {
                 say!("hunt.step.heard", from = peer(from), to = peer(to))
             }
-            StepNote::Lost(from, to) => say!("hunt.step.lost", from = peer(from), to = peer(to)),
-            StepNote::Doubled(from, to) => {
+            TraceStep::Dropped(from, to) => {
+                say!("hunt.step.lost", from = peer(from), to = peer(to))
+            }
+            TraceStep::Duplicated(from, to) => {
                 say!("hunt.step.doubled", from = peer(from), to = peer(to))
             }
-            StepNote::Rang(node) => say!("hunt.step.rang", who = node),
-            StepNote::Killed(node) => say!("hunt.step.killed", who = node),
-            StepNote::Restarted(node) => say!("hunt.step.restarted", who = node),
-            StepNote::LostDisk(node) => say!("did.lose_disk", who = node),
-            StepNote::Paused(node) => say!("hunt.step.paused", who = node),
-            StepNote::Resumed(node) => say!("hunt.step.resumed", who = node),
-            StepNote::Asked(client) => say!("hunt.step.asked", who = client),
-            StepNote::AskedAgain(client) => say!("hunt.step.asked_again", who = client),
-            StepNote::Cut(from, to) => say!("hunt.step.cut", from = from, to = to),
-            StepNote::Ordered(node) => say!("hunt.step.ordered", who = node),
-            StepNote::Lied(node, to) => say!("hunt.step.lied", who = node, to = to),
-            StepNote::TimePassed(None) => say!("hunt.step.time"),
-            StepNote::TimePassed(Some(node)) => say!("hunt.step.time_late", who = node),
-            StepNote::ClockRuns(node, permille) => {
+            TraceStep::TimerFired(node) => say!("hunt.step.rang", who = node),
+            TraceStep::Killed(node) => say!("hunt.step.killed", who = node),
+            TraceStep::Restarted(node) => say!("hunt.step.restarted", who = node),
+            TraceStep::LostDisk(node) => say!("did.lose_disk", who = node),
+            TraceStep::Paused(node) => say!("hunt.step.paused", who = node),
+            TraceStep::Resumed(node) => say!("hunt.step.resumed", who = node),
+            TraceStep::Requested(client) => say!("hunt.step.asked", who = client),
+            TraceStep::Retried(client) => say!("hunt.step.asked_again", who = client),
+            TraceStep::Cut(from, to) => say!("hunt.step.cut", from = from, to = to),
+            TraceStep::AdminCommand(node) => say!("hunt.step.ordered", who = node),
+            TraceStep::Equivocated(node, to) => say!("hunt.step.lied", who = node, to = to),
+            TraceStep::TimePassed(None) => say!("hunt.step.time"),
+            TraceStep::TimePassed(Some(node)) => say!("hunt.step.time_late", who = node),
+            TraceStep::ClockSkewed(node, permille) => {
                 let percent = u32::from(permille.unsigned_abs()) / 10;
                 if permille > 0 {
                     say!("hunt.step.clock_slow", who = node, percent = percent)
@@ -200,68 +216,71 @@ impl StepNote {
 }
 
 /// Minimizes and schedules a violation found by the model checker.
-pub(super) fn finding(
-    explorer: &mut Explorer<Cluster<AnyProtocol, Planned>>,
-    found: search::Finding,
+pub(super) fn build_counterexample(
+    checker: &mut ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
+    violation: search::PropertyViolation,
     scenario: &Scenario,
     from: Micros,
-) -> Option<Finding> {
-    let way = explorer.way_of(found)?;
-    let model = explorer.model();
-    let steps: Vec<_> = way.into_iter().map(|choice| model.step(choice)).collect();
-    let stage = Stage {
+) -> Option<Counterexample> {
+    let path = checker.counterexample(violation)?;
+    let model = checker.model();
+    let steps: Vec<_> = path
+        .into_iter()
+        .map(|transition| model.step(transition))
+        .collect();
+    let context = ReplayContext {
         protocol: model.protocol(),
         clients: model.clients(),
         scenario,
         from,
-        promise: found.promise,
-        in_the_end: found.promise.kind() == PropertyKind::Eventually,
+        property: violation.property,
+        is_liveness: violation.property.kind() == PropertyKind::Eventually,
     };
-    let (begun, schedule) = stage.schedule(&steps).unzip();
-    let begun = begun.unwrap_or_default().into_iter();
-    Some(Finding {
-        promise: found.promise,
-        in_the_end: stage.in_the_end,
-        steps: begun.chain(steps.iter().map(StepNote::of)).collect(),
+    let (setup, schedule) = context.schedule(&steps).unzip();
+    let setup = setup.unwrap_or_default().into_iter();
+    Some(Counterexample {
+        property: violation.property,
+        is_liveness: context.is_liveness,
+        steps: setup.chain(steps.iter().map(TraceStep::of)).collect(),
         schedule,
     })
 }
 
 /// The inputs needed to schedule and replay a trace.
-struct Stage<'a> {
+struct ReplayContext<'a> {
     protocol: &'a AnyProtocol,
-    clients: &'a Planned,
+    clients: &'a ScriptedClients,
     scenario: &'a Scenario,
     from: Micros,
-    promise: PropertyId,
-    in_the_end: bool,
+    property: PropertyId,
+    is_liveness: bool,
 }
 
 /// A schedule that has been confirmed by replay.
-struct Played {
+struct ConfirmedSchedule {
     /// Setup actions that precede the first step.
-    begun: Vec<Intervention>,
+    setup: Vec<TimedAction>,
     times: Vec<Micros>,
-    plan: Vec<Intervention>,
+    plan: Vec<TimedAction>,
     until: Micros,
     hash: u64,
 }
 
-impl Stage<'_> {
+impl ReplayContext<'_> {
     /// Schedules the steps. Also returns the setup steps that precede them.
-    fn schedule(&self, steps: &[Step<AnyProtocol>]) -> Option<(Vec<StepNote>, Schedule)> {
-        let fewer = (!self.clients.choose_when).then(|| self.heard(steps));
-        let fewer = fewer.and_then(|fewer| self.played(&fewer, steps));
-        let best = fewer.or_else(|| self.played(self.clients, steps))?;
-        let begun = best.begun.iter().filter_map(|begun| {
-            let note = match begun.action {
-                Action::Request { client, .. } => StepNote::Asked(client),
-                Action::Skew { node, permille } => StepNote::ClockRuns(node, permille),
+    fn schedule(&self, steps: &[Step<AnyProtocol>]) -> Option<(Vec<TraceStep>, Schedule)> {
+        let trimmed = (!self.clients.explicit_invocations).then(|| self.trim_clients(steps));
+        let trimmed = trimmed.and_then(|trimmed| self.schedule_for_clients(&trimmed, steps));
+        let best = trimmed.or_else(|| self.schedule_for_clients(self.clients, steps))?;
+        let setup = best.setup.iter().filter_map(|setup| {
+            let step = match setup.action {
+                Action::Request { client, .. } => TraceStep::Requested(client),
+                Action::Skew { node, permille } => TraceStep::ClockSkewed(node, permille),
                 _ => return None,
             };
-            Some((note, begun.at))
+            Some((step, setup.at))
         });
-        let (notes, mut times): (Vec<StepNote>, Vec<Micros>) = begun.unzip();
+        let (notes, mut times): (Vec<TraceStep>, Vec<Micros>) = setup.unzip();
         times.extend(best.times);
         let schedule = Schedule {
             times,
@@ -274,25 +293,25 @@ impl Stage<'_> {
 
     /// Truncates each client's script after its last delivered request. The model may issue all
     /// requests up front, and undelivered ones are irrelevant.
-    fn heard(&self, steps: &[Step<AnyProtocol>]) -> Planned {
+    fn trim_clients(&self, steps: &[Step<AnyProtocol>]) -> ScriptedClients {
         let mut clients = self.clients.clone();
-        let Ok(mut player) = open(self.scenario) else {
+        let Ok(mut run) = open(self.scenario) else {
             return clients;
         };
-        player.advance_to(self.from);
-        let (asked, stage) = (player.history(usize::MAX), player.stage());
-        for (detail, script) in stage.clients.iter().zip(&mut clients.scripts) {
-            let of_it = asked.iter().filter(|seen| seen.client == detail.id);
-            let last = of_it.map(|seen| seen.number).max().unwrap_or(0);
+        run.advance_to(self.from);
+        let (history, view) = (run.history(usize::MAX), run.cluster_view());
+        for (detail, script) in view.clients.iter().zip(&mut clients.scripts) {
+            let client_ops = history.iter().filter(|op| op.client == detail.id);
+            let last = client_ops.map(|op| op.number).max().unwrap_or(0);
             let before = last as usize + detail.queued;
-            let heard = steps.iter().filter_map(|step| match step {
+            let delivered = steps.iter().filter_map(|step| match step {
                 Step::Deliver(envelope) => match envelope.body {
-                    Body::Request { id, .. } if id.client == detail.id => Some(id.number),
+                    MessageBody::Request { id, .. } if id.client == detail.id => Some(id.number),
                     _ => None,
                 },
                 _ => None,
             });
-            let until = heard.max().unwrap_or(0) as usize;
+            let until = delivered.max().unwrap_or(0) as usize;
             script.truncate(until.saturating_sub(before));
         }
         clients
@@ -300,33 +319,43 @@ impl Stage<'_> {
 
     /// Schedules the steps for these clients, preferring natural message delays to forced
     /// deliveries.
-    fn played(&self, clients: &Planned, steps: &[Step<AnyProtocol>]) -> Option<Played> {
-        let done = self.scenario.plan.iter().filter(|p| p.at <= self.from);
-        let begun = done.count();
-        let last = |laid_out: &Scenario| laid_out.plan.last().map_or(self.from, |last| last.at);
+    fn schedule_for_clients(
+        &self,
+        clients: &ScriptedClients,
+        steps: &[Step<AnyProtocol>],
+    ) -> Option<ConfirmedSchedule> {
+        let executed = self.scenario.plan.iter().filter(|p| p.at <= self.from);
+        let executed_count = executed.count();
+        let last = |scheduled: &Scenario| scheduled.plan.last().map_or(self.from, |last| last.at);
         // Forced delivery freezes the network, so missing responses would not show a liveness
         // violation.
-        let good_for = |laid_out: &Scenario| {
-            if self.in_the_end {
+        let confirm = |scheduled: &Scenario| {
+            if self.is_liveness {
                 return Some(None);
             }
-            self.broken_in(laid_out, last(laid_out)).map(Some)
+            self.find_violation(scheduled, last(scheduled)).map(Some)
         };
         let from = Some(self.from);
-        let (laid_out, standing) =
-            lay_out_so_that(self.protocol, clients, self.scenario, from, steps, good_for)?;
-        let last = last(&laid_out.scenario);
-        let flowing = let_travel(self.protocol, &laid_out.scenario, self.from, begun);
-        let flowing = flowing.and_then(|flowing| Some((self.broken_in(&flowing, last)?, flowing)));
-        let ((until, hash), best) = match flowing {
-            Some(flowing) => flowing,
+        let (scheduled, forced_outcome) =
+            schedule_trace_with(self.protocol, clients, self.scenario, from, steps, confirm)?;
+        let last = last(&scheduled.scenario);
+        let retimed = retime_deliveries(
+            self.protocol,
+            &scheduled.scenario,
+            self.from,
+            executed_count,
+        );
+        let retimed =
+            retimed.and_then(|retimed| Some((self.find_violation(&retimed, last)?, retimed)));
+        let ((until, hash), best) = match retimed {
+            Some(retimed) => retimed,
             // Forced deliveries are harder to follow but give the same outcome.
-            None => (standing?, laid_out.scenario),
+            None => (forced_outcome?, scheduled.scenario),
         };
-        Some(Played {
-            begun: laid_out.begun,
-            times: laid_out.times,
-            plan: best.plan[begun..].to_vec(),
+        Some(ConfirmedSchedule {
+            setup: scheduled.setup_actions,
+            times: scheduled.step_times,
+            plan: best.plan[executed_count..].to_vec(),
             until,
             hash,
         })
@@ -334,27 +363,27 @@ impl Stage<'_> {
 
     /// Replays a scenario whose last step is at `last`. Returns a time by which the property is
     /// violated and the run's hash at that time.
-    fn broken_in(&self, scenario: &Scenario, last: Micros) -> Option<(Micros, u64)> {
-        let mut player = open(scenario).ok()?;
-        let mut until = last.plus(Micros(1));
-        let patience = if self.in_the_end {
-            OVERDUE
+    fn find_violation(&self, scenario: &Scenario, last: Micros) -> Option<(Micros, u64)> {
+        let mut run = open(scenario).ok()?;
+        let mut until = last.saturating_add(Micros(1));
+        let timeout = if self.is_liveness {
+            LIVENESS_TIMEOUT
         } else {
             Micros::ZERO
         };
         loop {
-            player.advance_to(until);
-            let states = player.promises();
-            let mut broken = states
+            run.advance_to(until);
+            let states = run.properties();
+            let mut violated = states
                 .iter()
-                .filter(|state| state.standing == Standing::Broken);
-            if broken.any(|state| state.promise.id == self.promise) {
-                return Some((until, player.hash()));
+                .filter(|state| state.status == PropertyStatus::Violated);
+            if violated.any(|state| state.property.id == self.property) {
+                return Some((until, run.hash()));
             }
-            if until >= last.plus(patience) {
+            if until >= last.saturating_add(timeout) {
                 return None;
             }
-            until = until.plus(STRIDE);
+            until = until.saturating_add(LIVENESS_POLL_INTERVAL);
         }
     }
 }

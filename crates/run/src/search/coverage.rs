@@ -1,34 +1,43 @@
 //! Reports what a search did and did not explore.
 
-use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_protocols::PropertyId;
 use serde::{Deserialize, Serialize};
 
-use super::passes::{Topic, Way};
+use super::passes::{PassStrategy, PropertyGroup};
 
 /// Why a search pass ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Ended {
+pub enum StopReason {
     /// Every state reachable within the budgets was visited.
-    Everything,
+    #[serde(rename = "Everything")]
+    Exhausted,
     /// A counterexample was found for every property of the pass.
-    Found,
-    States,
-    Memory,
+    #[serde(rename = "Found")]
+    AllFound,
+    #[serde(rename = "States")]
+    StateLimit,
+    #[serde(rename = "Memory")]
+    MemoryLimit,
     /// A randomized pass ran to completion, which is not exhaustive.
-    Chance,
+    #[serde(rename = "Chance")]
+    SamplingFinished,
     /// The pass was cancelled or never started.
-    Stopped,
+    #[serde(rename = "Stopped")]
+    Cancelled,
 }
 
 /// The result of one search pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PassReport {
-    pub topic: Topic,
-    pub way: Way,
+    #[serde(rename = "topic")]
+    pub group: PropertyGroup,
+    #[serde(rename = "way")]
+    pub strategy: PassStrategy,
     pub states: u32,
     pub depth: u32,
-    pub ended: Ended,
+    #[serde(rename = "ended")]
+    pub stop_reason: StopReason,
 }
 
 /// The extent of a whole search.
@@ -37,28 +46,38 @@ pub struct Coverage {
     pub passes: Vec<PassReport>,
     pub budgets: Budgets,
     /// Budgets exhausted on some path. Raising them could reach more states.
-    pub ran_out: Vec<Cost>,
+    #[serde(rename = "ran_out")]
+    pub exhausted_budgets: Vec<BudgetKind>,
     /// Properties of the protocol that the search does not check.
-    pub unjudged: Vec<PropertyId>,
+    #[serde(rename = "unjudged")]
+    pub unchecked: Vec<PropertyId>,
     /// The number of later plan entries ignored, because the search injects faults from its budgets
     /// instead.
-    pub left_out: u32,
+    #[serde(rename = "left_out")]
+    pub ignored_actions: u32,
     /// Whether a value was decided in any visited state, or `None` if no pass checked that.
     pub decided: Option<bool>,
 }
 
 impl Coverage {
     /// Returns `true` if every pass was exhaustive or found all its counterexamples.
-    pub fn is_all(&self) -> bool {
-        let all = |pass: &PassReport| matches!(pass.ended, Ended::Everything | Ended::Found);
-        self.passes.iter().all(all)
+    pub fn is_complete(&self) -> bool {
+        let is_conclusive = |pass: &PassReport| {
+            matches!(
+                pass.stop_reason,
+                StopReason::Exhausted | StopReason::AllFound
+            )
+        };
+        self.passes.iter().all(is_conclusive)
     }
 
     pub fn states(&self) -> u64 {
         self.passes.iter().map(|pass| u64::from(pass.states)).sum()
     }
 
-    pub fn was_stopped(&self) -> bool {
-        self.passes.iter().any(|pass| pass.ended == Ended::Stopped)
+    pub fn was_cancelled(&self) -> bool {
+        self.passes
+            .iter()
+            .any(|pass| pass.stop_reason == StopReason::Cancelled)
     }
 }

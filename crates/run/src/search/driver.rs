@@ -2,88 +2,96 @@
 
 use std::collections::VecDeque;
 
-use quorate_check::cluster::budgets::Cost;
-use quorate_check::cluster::scripted_clients::Planned;
+use quorate_check::cluster::budgets::BudgetKind;
+use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, scenario};
-use quorate_check::model_checker::search::{Covered, Explorer, Limits};
-use quorate_core::localized::Say;
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchCoverage};
+use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
-use super::counterexample::{Finding, finding};
-use super::coverage::{Coverage, Ended, PassReport};
-use super::job::{Job, later};
-use super::passes::{Pass, Topic, Way, can_break, one_pass, passes, unjudged};
+use super::counterexample::{Counterexample, build_counterexample};
+use super::coverage::{Coverage, PassReport, StopReason};
+use super::job::{SearchJob, actions_after};
+use super::passes::{
+    Pass, PassStrategy, PropertyGroup, is_falsifiable, passes, single_pass, unchecked_properties,
+};
 
 /// The progress of a running search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Progress {
-    pub topic: Topic,
-    pub way: Way,
+pub struct SearchProgress {
+    #[serde(rename = "topic")]
+    pub group: PropertyGroup,
+    #[serde(rename = "way")]
+    pub strategy: PassStrategy,
     /// The one-based number of the current pass.
     pub pass: u8,
-    pub passes: u8,
+    #[serde(rename = "passes")]
+    pub pass_count: u8,
     /// Distinct states visited in this pass.
     pub states: u32,
-    pub most: u32,
+    #[serde(rename = "most")]
+    pub max_states: u32,
     /// The size of the frontier.
-    pub waiting: u32,
+    #[serde(rename = "waiting")]
+    pub frontier: u32,
     /// The number of steps from the initial state to the states being expanded.
     pub depth: u32,
     /// The sum of distinct states over all passes so far.
-    pub all_states: u64,
+    #[serde(rename = "all_states")]
+    pub total_states: u64,
     /// Memory used by this pass.
     pub bytes: u64,
 }
 
 /// States expanded between checks for violations. Kept small because expansion time varies widely
 /// between models.
-pub const FEW: u64 = 16;
+pub const STATES_PER_BATCH: u64 = 16;
 
-struct Running {
+struct ActivePass {
     pass: Pass,
-    explorer: Explorer<Cluster<AnyProtocol, Planned>>,
+    checker: ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
     /// The number of the checker's violations already processed.
     reported: usize,
 }
 
 /// A counterexample search in progress.
-pub struct Hunt {
-    job: Job,
+pub struct CounterexampleSearch {
+    job: SearchJob,
     scenario: Scenario,
     protocol: AnyProtocol,
     /// The total number of passes, excluding skipped ones.
-    planned: usize,
-    left: VecDeque<Pass>,
-    running: Option<Running>,
+    pass_count: usize,
+    pending_passes: VecDeque<Pass>,
+    active: Option<ActivePass>,
     reports: Vec<PassReport>,
-    ran_out: Vec<Cost>,
-    found: Vec<PropertyId>,
+    exhausted_budgets: Vec<BudgetKind>,
+    violated: Vec<PropertyId>,
     decided: Option<bool>,
-    unjudged: Vec<PropertyId>,
+    unchecked: Vec<PropertyId>,
 }
 
-impl Hunt {
+impl CounterexampleSearch {
     /// Prepares a search. Fails if the job's scenario is invalid.
-    pub fn new(job: Job) -> Result<Hunt, Say> {
-        let (scenario, protocol) = job.opened()?;
-        let spec = protocol.spec();
-        let left = match &job.only {
-            Some(only) => vec![one_pass(&spec, only, job.states)],
-            None => passes(&spec, job.ahead, job.states),
+    pub fn new(job: SearchJob) -> Result<CounterexampleSearch, LocalizedMsg> {
+        let (scenario, protocol) = job.prepare()?;
+        let spec = protocol.info();
+        let pending = match &job.single_pass {
+            Some(only) => vec![single_pass(&spec, only, job.max_states)],
+            None => passes(&spec, job.check_liveness, job.max_states),
         };
-        Ok(Hunt {
-            unjudged: unjudged(&spec, &left),
-            planned: left.len(),
-            left: left.into(),
-            running: None,
+        Ok(CounterexampleSearch {
+            unchecked: unchecked_properties(&spec, &pending),
+            pass_count: pending.len(),
+            pending_passes: pending.into(),
+            active: None,
             reports: Vec::new(),
-            ran_out: Vec::new(),
-            found: Vec::new(),
+            exhausted_budgets: Vec::new(),
+            violated: Vec::new(),
             decided: None,
             job,
             scenario,
@@ -93,161 +101,167 @@ impl Hunt {
 
     /// Expands about `states` more states, stopping early at a violation. Returns the new
     /// counterexamples.
-    pub fn run_for(&mut self, states: u64) -> Vec<Finding> {
-        let Some(mut running) = self.running.take().or_else(|| self.next()) else {
+    pub fn run_for(&mut self, states: u64) -> Vec<Counterexample> {
+        let Some(mut active) = self.active.take().or_else(|| self.start_next_pass()) else {
             return Vec::new();
         };
-        let mut left = states;
-        while left > 0 && running.explorer.findings().len() == running.reported {
-            running.explorer.run(left.min(FEW));
-            left = left.saturating_sub(FEW);
+        let mut remaining = states;
+        while remaining > 0 && active.checker.violations().len() == active.reported {
+            active.checker.run(remaining.min(STATES_PER_BATCH));
+            remaining = remaining.saturating_sub(STATES_PER_BATCH);
         }
-        let mut findings = Vec::new();
-        while let Some(found) = running.explorer.findings().get(running.reported).copied() {
-            running.reported += 1;
-            let known = self.found.contains(&found.promise);
-            if known || !can_break(found.promise.kind()) {
+        let mut counterexamples = Vec::new();
+        while let Some(violation) = active.checker.violations().get(active.reported).copied() {
+            active.reported += 1;
+            let known = self.violated.contains(&violation.property);
+            if known || !is_falsifiable(violation.property.kind()) {
                 continue;
             }
-            self.found.push(found.promise);
+            self.violated.push(violation.property);
             let (scenario, from) = (&self.scenario, self.job.from);
-            findings.extend(finding(&mut running.explorer, found, scenario, from));
+            counterexamples.extend(build_counterexample(
+                &mut active.checker,
+                violation,
+                scenario,
+                from,
+            ));
         }
-        match self.ended(&running) {
-            Some(ended) => self.close(&running, ended),
-            None => self.running = Some(running),
+        match self.stop_reason(&active) {
+            Some(reason) => self.finish_pass(&active, reason),
+            None => self.active = Some(active),
         }
-        findings
+        counterexamples
     }
 
     /// Returns the progress of the current pass, or `None` if no pass is active.
-    pub fn progress(&self) -> Option<Progress> {
-        let running = self.running.as_ref()?;
-        let stats = running.explorer.stats();
+    pub fn progress(&self) -> Option<SearchProgress> {
+        let active = self.active.as_ref()?;
+        let stats = active.checker.stats();
         let before = self.reports.iter().map(|report| u64::from(report.states));
-        Some(Progress {
-            topic: running.pass.topic,
-            way: running.pass.way,
+        Some(SearchProgress {
+            group: active.pass.group,
+            strategy: active.pass.strategy,
             pass: self.reports.len() as u8 + 1,
-            passes: self.planned as u8,
+            pass_count: self.pass_count as u8,
             states: stats.unique,
-            most: running.pass.states,
-            waiting: running.explorer.waiting() as u32,
+            max_states: active.pass.max_states,
+            frontier: active.checker.frontier_len() as u32,
             depth: stats.depth,
-            all_states: before.sum::<u64>() + u64::from(stats.unique),
-            bytes: running.explorer.bytes() as u64,
+            total_states: before.sum::<u64>() + u64::from(stats.unique),
+            bytes: active.checker.peak_bytes() as u64,
         })
     }
 
     /// Returns the job's memory limit in bytes.
-    pub fn most_bytes(&self) -> u64 {
-        self.job.bytes
+    pub fn max_bytes(&self) -> u64 {
+        self.job.max_bytes
     }
 
     pub fn is_done(&self) -> bool {
-        self.running.is_none() && self.left.is_empty()
+        self.active.is_none() && self.pending_passes.is_empty()
     }
 
     /// Ends the current and all remaining passes with the given reason.
-    pub fn stop(&mut self, why: Ended) {
-        if let Some(running) = self.running.take() {
-            self.close(&running, why);
+    pub fn stop(&mut self, reason: StopReason) {
+        if let Some(active) = self.active.take() {
+            self.finish_pass(&active, reason);
         }
-        for pass in std::mem::take(&mut self.left) {
+        for pass in std::mem::take(&mut self.pending_passes) {
             self.reports.push(PassReport {
-                topic: pass.topic,
-                way: pass.way,
+                group: pass.group,
+                strategy: pass.strategy,
                 states: 0,
                 depth: 0,
-                ended: why,
+                stop_reason: reason,
             });
         }
     }
 
     pub fn coverage(&self) -> Coverage {
-        let left_out = later(&self.scenario, self.job.from).filter(|planned| {
-            !matches!(
-                planned.action,
-                Action::Request { .. } | Action::Order { .. }
-            )
-        });
+        let ignored = actions_after(&self.scenario, self.job.from)
+            .filter(|entry| !matches!(entry.action, Action::Request { .. } | Action::Admin { .. }));
         Coverage {
             passes: self.reports.clone(),
             budgets: self.job.budgets,
-            ran_out: self.ran_out.clone(),
-            unjudged: self.unjudged.clone(),
-            left_out: left_out.count() as u32,
+            exhausted_budgets: self.exhausted_budgets.clone(),
+            unchecked: self.unchecked.clone(),
+            ignored_actions: ignored.count() as u32,
             decided: self.decided,
         }
     }
 
     /// Starts the next pass, if any.
-    fn next(&mut self) -> Option<Running> {
-        let pass = self.left.pop_front()?;
+    fn start_next_pass(&mut self) -> Option<ActivePass> {
+        let pass = self.pending_passes.pop_front()?;
         let model = scenario::model_from(
             self.protocol.clone(),
             &self.scenario,
             self.job.from,
             self.job.budgets,
-            Some(&pass.about),
+            Some(&pass.properties),
         );
-        let model = match pass.topic {
-            Topic::Answers => model.looking_ahead(),
-            Topic::Values | Topic::History => model,
+        let model = match pass.group {
+            PropertyGroup::Liveness => model.with_liveness_in_all_states(),
+            PropertyGroup::Safety | PropertyGroup::Linearizability => model,
         };
         let limits = Limits {
-            states: pass.states,
+            states: pass.max_states,
             ..Limits::NONE
         };
-        Some(Running {
-            explorer: Explorer::new(model, pass.order, limits),
+        Some(ActivePass {
+            checker: ModelChecker::new(model, pass.order, limits),
             pass,
             reported: 0,
         })
     }
 
     /// Returns why the pass has ended, or `None` if it should continue.
-    fn ended(&self, running: &Running) -> Option<Ended> {
-        let stats = running.explorer.stats();
-        let mut sought = running.pass.about.iter().filter(|id| can_break(id.kind()));
-        if sought.all(|id| self.found.contains(id)) {
-            return Some(Ended::Found);
+    fn stop_reason(&self, active: &ActivePass) -> Option<StopReason> {
+        let stats = active.checker.stats();
+        let mut sought = active
+            .pass
+            .properties
+            .iter()
+            .filter(|id| is_falsifiable(id.kind()));
+        if sought.all(|id| self.violated.contains(id)) {
+            return Some(StopReason::AllFound);
         }
         if !stats.done {
-            let too_much = running.explorer.bytes() as u64 > self.job.bytes;
-            return too_much.then_some(Ended::Memory);
+            let over_limit = active.checker.peak_bytes() as u64 > self.job.max_bytes;
+            return over_limit.then_some(StopReason::MemoryLimit);
         }
-        Some(match running.explorer.covered() {
-            Some(Covered::All) => Ended::Everything,
-            Some(Covered::Chance) => Ended::Chance,
-            _ => Ended::States,
+        Some(match active.checker.coverage() {
+            Some(SearchCoverage::Exhaustive) => StopReason::Exhausted,
+            Some(SearchCoverage::Sampled) => StopReason::SamplingFinished,
+            _ => StopReason::StateLimit,
         })
     }
 
-    fn close(&mut self, running: &Running, ended: Ended) {
-        let stats = running.explorer.stats();
+    fn finish_pass(&mut self, active: &ActivePass, reason: StopReason) {
+        let stats = active.checker.stats();
         self.reports.push(PassReport {
-            topic: running.pass.topic,
-            way: running.pass.way,
+            group: active.pass.group,
+            strategy: active.pass.strategy,
             states: stats.unique,
             depth: stats.depth,
-            ended,
+            stop_reason: reason,
         });
-        for cost in running.explorer.model().ran_out() {
-            if !self.ran_out.contains(&cost) {
-                self.ran_out.push(cost);
+        for budget in active.checker.model().exhausted_budgets() {
+            if !self.exhausted_budgets.contains(&budget) {
+                self.exhausted_budgets.push(budget);
             }
         }
-        if running.pass.about.contains(&PropertyId::Commits) {
-            let unreached = running.explorer.unreached();
+        if active.pass.properties.contains(&PropertyId::Commits) {
+            let unreached = active.checker.unreached();
             let decided = !unreached.contains(&PropertyId::Commits);
             self.decided = Some(decided || self.decided == Some(true));
         }
         // A conclusive pass makes the remaining passes for the same properties redundant.
-        if matches!(ended, Ended::Everything | Ended::Found) {
-            let before = self.left.len();
-            self.left.retain(|pass| pass.topic != running.pass.topic);
-            self.planned -= before - self.left.len();
+        if matches!(reason, StopReason::Exhausted | StopReason::AllFound) {
+            let before = self.pending_passes.len();
+            self.pending_passes
+                .retain(|pass| pass.group != active.pass.group);
+            self.pass_count -= before - self.pending_passes.len();
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Resumable counterexample search, built on the model checker.
 //!
-//! A [`Job`] specifies the starting point in a run, the fault budgets and the resource limits. A
-//! [`Hunt`] executes it in time slices as a sequence of [`passes`]: breadth-first for short traces,
-//! then randomized, and finally fair executions for liveness. Each [`Finding`] is minimized,
+//! A [`SearchJob`] specifies the starting point in a run, the fault budgets and the resource limits. A
+//! [`CounterexampleSearch`] executes it in time slices as a sequence of [`passes`]: breadth-first for short traces,
+//! then randomized, and finally fair executions for liveness. Each [`Counterexample`] is minimized,
 //! scheduled and replayed before it is reported. [`Coverage`] describes what was and was not
 //! explored, whatever the outcome.
 //!
@@ -15,9 +15,9 @@ pub mod job;
 pub mod passes;
 pub mod workloads;
 
-pub use counterexample::{Finding, Schedule, Seen, StepNote};
-pub use coverage::{Coverage, Ended, PassReport};
-pub use driver::{FEW, Hunt, Progress};
-pub use job::{Job, MEGABYTE, Only};
-pub use passes::{Topic, Way};
-pub use workloads::attacks;
+pub use counterexample::{Counterexample, Schedule, Symptom, TraceStep};
+pub use coverage::{Coverage, PassReport, StopReason};
+pub use driver::{CounterexampleSearch, STATES_PER_BATCH, SearchProgress};
+pub use job::{MEGABYTE, SearchJob, SinglePass};
+pub use passes::{PassStrategy, PropertyGroup};
+pub use workloads::verification_jobs;

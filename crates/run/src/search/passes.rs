@@ -3,67 +3,77 @@
 //! History variables tracked for one property enlarge the state space for all others, so each pass
 //! checks only properties that need the same ones.
 
-use quorate_check::model_checker::search::Order;
-use quorate_protocols::view_model::Spec;
+use quorate_check::model_checker::search::SearchStrategy;
+use quorate_protocols::view_model::ProtocolInfo;
 use quorate_protocols::{PropertyId, PropertyKind};
 use serde::{Deserialize, Serialize};
 
-use super::job::Only;
+use super::job::SinglePass;
 
 /// Properties that are checked in the same pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Topic {
+pub enum PropertyGroup {
     /// Invariants on node state, such as agreement and leader uniqueness.
-    Values,
+    #[serde(rename = "Values")]
+    Safety,
     /// Consistency of the client history.
-    History,
+    #[serde(rename = "History")]
+    Linearizability,
     /// Once faults stop, every request is answered and the replicas converge.
-    Answers,
+    #[serde(rename = "Answers")]
+    Liveness,
 }
 
 /// The order in which a pass explores states.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Way {
+pub enum PassStrategy {
     /// Breadth-first search, which finds the shortest counterexamples.
     #[default]
-    Near,
+    #[serde(rename = "near")]
+    BreadthFirst,
     /// Beam search over randomly sampled states, which reaches greater depths.
-    Far,
+    #[serde(rename = "far")]
+    Beam,
 }
 
 /// The beam width is chosen so that the state limit lasts for this many levels.
-const LEVELS: u32 = 200;
+const BEAM_DEPTH: u32 = 200;
 
 /// One fair execution for a liveness check costs about as much as expanding this many states.
-const FUTURE_COSTS: u32 = 60;
+const LIVENESS_COST_FACTOR: u32 = 60;
 
 /// One run of the model checker.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Pass {
-    pub topic: Topic,
-    pub way: Way,
-    pub about: Vec<PropertyId>,
-    pub order: Order,
-    pub states: u32,
+    pub group: PropertyGroup,
+    pub strategy: PassStrategy,
+    pub properties: Vec<PropertyId>,
+    pub order: SearchStrategy,
+    pub max_states: u32,
 }
 
 impl Pass {
-    fn new(topic: Topic, way: Way, about: Vec<PropertyId>, states: u32) -> Pass {
+    fn new(
+        group: PropertyGroup,
+        strategy: PassStrategy,
+        properties: Vec<PropertyId>,
+        max_states: u32,
+    ) -> Pass {
         Pass {
-            topic,
-            way,
-            about,
-            order: match way {
-                Way::Near => Order::Breadth,
-                Way::Far => Order::Beam {
+            group,
+            strategy,
+            properties,
+            order: match strategy {
+                PassStrategy::BreadthFirst => SearchStrategy::BreadthFirst,
+                PassStrategy::Beam => SearchStrategy::Beam {
                     seed: 1,
-                    width: states / LEVELS,
+                    width: max_states / BEAM_DEPTH,
                 },
             },
-            states: match topic {
-                Topic::Answers => (states / FUTURE_COSTS).max(1),
-                Topic::Values | Topic::History => states,
+            max_states: match group {
+                PropertyGroup::Liveness => (max_states / LIVENESS_COST_FACTOR).max(1),
+                PropertyGroup::Safety | PropertyGroup::Linearizability => max_states,
             },
         }
     }
@@ -71,11 +81,11 @@ impl Pass {
 
 /// Returns the default passes for the properties that a protocol guarantees. Beam passes come last
 /// and are skipped if a breadth-first pass is conclusive.
-pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
+pub(super) fn passes(spec: &ProtocolInfo, check_liveness: bool, max_states: u32) -> Vec<Pass> {
     let mut passes = Vec::new();
-    let topics = [
+    let groups = [
         (
-            Topic::Values,
+            PropertyGroup::Safety,
             &[
                 PropertyId::Agreement,
                 PropertyId::Survival,
@@ -86,63 +96,76 @@ pub(super) fn passes(spec: &Spec, ahead: bool, states: u32) -> Vec<Pass> {
                 PropertyId::Asserted,
             ][..],
         ),
-        (Topic::History, &[PropertyId::Linearizable][..]),
         (
-            Topic::Answers,
+            PropertyGroup::Linearizability,
+            &[PropertyId::Linearizable][..],
+        ),
+        (
+            PropertyGroup::Liveness,
             &[PropertyId::Answered, PropertyId::Converges][..],
         ),
     ];
-    let promised = |ids: &[PropertyId]| -> Vec<PropertyId> {
-        let made = spec.promises.iter().filter(|promise| promise.guaranteed);
-        made.map(|promise| promise.id)
+    let guaranteed = |ids: &[PropertyId]| -> Vec<PropertyId> {
+        let declared = spec
+            .properties
+            .iter()
+            .filter(|property| property.guaranteed);
+        declared
+            .map(|property| property.id)
             .filter(|id| ids.contains(id))
             .collect()
     };
-    for way in [Way::Near, Way::Far] {
-        for (topic, ids) in topics {
-            let mut about = promised(ids);
-            let in_the_end = topic == Topic::Answers;
-            if about.is_empty() || in_the_end && (!ahead || way == Way::Far) {
+    for strategy in [PassStrategy::BreadthFirst, PassStrategy::Beam] {
+        for (group, ids) in groups {
+            let mut properties = guaranteed(ids);
+            let is_liveness = group == PropertyGroup::Liveness;
+            if properties.is_empty()
+                || is_liveness && (!check_liveness || strategy == PassStrategy::Beam)
+            {
                 continue;
             }
-            if topic == Topic::Values {
+            if group == PropertyGroup::Safety {
                 // A reachability check that reveals a vacuous search, in which nothing is ever
                 // decided.
-                about.extend(promised(&[PropertyId::Commits]));
+                properties.extend(guaranteed(&[PropertyId::Commits]));
             }
-            passes.push(Pass::new(topic, way, about, states));
+            passes.push(Pass::new(group, strategy, properties, max_states));
         }
     }
     passes
 }
 
 /// Builds the requested pass, restricted to the properties that the protocol has.
-pub(super) fn one_pass(spec: &Spec, only: &Only, states: u32) -> Pass {
-    let made = spec.promises.iter().map(|promise| promise.id);
-    let about: Vec<_> = made.filter(|id| only.about.contains(id)).collect();
-    let topic = if about.contains(&PropertyId::Answered) {
-        Topic::Answers
-    } else if about.contains(&PropertyId::Linearizable) {
-        Topic::History
+pub(super) fn single_pass(spec: &ProtocolInfo, requested: &SinglePass, max_states: u32) -> Pass {
+    let declared = spec.properties.iter().map(|property| property.id);
+    let properties: Vec<_> = declared
+        .filter(|id| requested.properties.contains(id))
+        .collect();
+    let group = if properties.contains(&PropertyId::Answered) {
+        PropertyGroup::Liveness
+    } else if properties.contains(&PropertyId::Linearizable) {
+        PropertyGroup::Linearizability
     } else {
-        Topic::Values
+        PropertyGroup::Safety
     };
-    Pass::new(topic, only.way, about, states)
+    Pass::new(group, requested.strategy, properties, max_states)
 }
 
 /// Returns the guaranteed, falsifiable properties that no pass checks.
-pub(super) fn unjudged(spec: &Spec, passes: &[Pass]) -> Vec<PropertyId> {
-    let promises = spec.promises.iter();
-    let unjudged = promises.filter(|promise| {
-        promise.guaranteed
-            && can_break(promise.id.kind())
-            && passes.iter().all(|pass| !pass.about.contains(&promise.id))
+pub(super) fn unchecked_properties(spec: &ProtocolInfo, passes: &[Pass]) -> Vec<PropertyId> {
+    let properties = spec.properties.iter();
+    let unchecked = properties.filter(|property| {
+        property.guaranteed
+            && is_falsifiable(property.id.kind())
+            && passes
+                .iter()
+                .all(|pass| !pass.properties.contains(&property.id))
     });
-    unjudged.map(|promise| promise.id).collect()
+    unchecked.map(|property| property.id).collect()
 }
 
 /// Returns `true` for safety and liveness properties. Reachability properties have no
 /// counterexamples.
-pub(super) fn can_break(kind: PropertyKind) -> bool {
+pub(super) fn is_falsifiable(kind: PropertyKind) -> bool {
     kind != PropertyKind::Sometimes
 }

@@ -3,78 +3,90 @@
 //! Each job has its own requests, because a bug is often visible only to a client that contacts a
 //! particular node.
 
-use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::inspect::Inspect;
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::{PropertyId, Protocol as _};
-use quorate_sim::action::{Action, Intervention};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 
-use super::job::{Job, MEGABYTE, Only};
-use super::passes::Way;
-use crate::protocol_of;
+use super::job::{MEGABYTE, SearchJob, SinglePass};
+use super::passes::PassStrategy;
+use crate::build_protocol;
 
 /// State limit per pass: a second or two of work.
-const STATES: u32 = 200_000;
+const MAX_STATES: u32 = 200_000;
 
-const X: Key = Key(0);
+const KEY: Key = Key(0);
 
 /// The parameter that makes clients retry.
-const REPEAT: &str = "repeat";
+const RETRY_PARAM: &str = "repeat";
 
 /// A sequence of requests as (client, node, command).
-type Asks = [(u8, u8, Command)];
+type Workload = [(u8, u8, Command)];
 
 /// Returns the search jobs for a program, fastest first.
-pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
-    let protocol = protocol_of(scenario)?;
+pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, LocalizedMsg> {
+    let protocol = build_protocol(scenario)?;
     let last = protocol.size() - 1;
     // A node other than the first, if there is one.
     let second = last.min(1);
-    let write = |value| Command::Write { key: X, value };
-    let read = Command::Read { key: X };
-    let slow = Budgets::NONE.with(Cost::Timeout, 1);
-    let pauses = Budgets::NONE.with(Cost::Timeout, 50);
-    let restart = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Restart, 1);
-    let spec = protocol.spec();
+    let write = |value| Command::Write { key: KEY, value };
+    let read = Command::Read { key: KEY };
+    let one_timeout = Budgets::NONE.with(BudgetKind::Timeout, 1);
+    let many_timeouts = Budgets::NONE.with(BudgetKind::Timeout, 50);
+    let restart = Budgets::NONE
+        .with(BudgetKind::Kill, 1)
+        .with(BudgetKind::Restart, 1);
+    let spec = protocol.info();
     // Omit reads if the program does not support them.
-    let with_reads = |asks: &[(u8, u8, Command)]| {
-        let kept = asks.iter().filter(|ask| spec.reads || ask.2 != read);
-        kept.copied().collect::<Vec<_>>()
+    let filter_reads = |workload: &[(u8, u8, Command)]| {
+        let supported = workload
+            .iter()
+            .filter(|request| spec.supports_read || request.2 != read);
+        supported.copied().collect::<Vec<_>>()
     };
-    let mut all = Vec::new();
-    let swap = |to| Command::Swap {
-        key: X,
+    let mut jobs = Vec::new();
+    let swap = |to| Command::CompareAndSwap {
+        key: KEY,
         from: None,
         to,
     };
-    let append = |digit| Command::Append { key: X, digit };
-    for (is_there, one, other) in [
-        (spec.swaps, swap(4), swap(7)),
-        (spec.appends, append(4), append(7)),
+    let append = |digit| Command::Append { key: KEY, digit };
+    for (is_supported, first_command, second_command) in [
+        (spec.supports_swap, swap(4), swap(7)),
+        (spec.supports_append, append(4), append(7)),
     ] {
-        let asks = with_reads(&[(0, 0, one), (1, last, other), (0, 0, read)]);
-        all.extend(is_there.then(|| job(scenario, &asks, slow)));
+        let workload = filter_reads(&[
+            (0, 0, first_command),
+            (1, last, second_command),
+            (0, 0, read),
+        ]);
+        jobs.extend(is_supported.then(|| safety_job(scenario, &workload, one_timeout)));
     }
     if !protocol.capabilities().accepts_writes {
         // Elections need timeouts, and fail when a restarted node forgets its state.
-        all.push(job(scenario, &[], restart.with(Cost::Timeout, 4)));
-        all.push(far(scenario, &[], pauses));
-        return Ok(all);
+        jobs.push(safety_job(
+            scenario,
+            &[],
+            restart.with(BudgetKind::Timeout, 4),
+        ));
+        jobs.push(beam_job(scenario, &[], many_timeouts));
+        return Ok(jobs);
     }
-    if spec.reads {
-        all.extend([
+    if spec.supports_read {
+        jobs.extend([
             // A read returns the new value, and a later read the old one.
-            job(
+            safety_job(
                 scenario,
                 &[(0, 0, write(4)), (1, second, read), (1, last, read)],
-                slow,
+                one_timeout,
             ),
             // Two concurrent writers, each of which then reads.
-            job(
+            safety_job(
                 scenario,
                 &[
                     (0, 0, write(7)),
@@ -85,54 +97,68 @@ pub fn attacks(scenario: &Scenario) -> Result<Vec<Job>, Say> {
                 Budgets::NONE,
             ),
             // A node misses a write or forgets it on restart.
-            job(
+            safety_job(
                 scenario,
                 &[(0, 0, write(4)), (0, 0, write(7)), (1, second, read)],
                 restart,
             ),
         ]);
     }
-    let rivals = [(0, 0, write(4)), (1, last, write(7)), (1, second, read)];
-    all.push(job(scenario, &rivals[..2], restart.with(Cost::Timeout, 2)));
-    all.push(patient(
+    let competing_writes = [(0, 0, write(4)), (1, last, write(7)), (1, second, read)];
+    jobs.push(safety_job(
         scenario,
-        &with_reads(&[(0, 0, write(4)), (1, second, read)]),
+        &competing_writes[..2],
+        restart.with(BudgetKind::Timeout, 2),
+    ));
+    jobs.push(liveness_job(
+        scenario,
+        &filter_reads(&[(0, 0, write(4)), (1, second, read)]),
     ));
     // Catches programs that wait, however often, and then assume that all messages have arrived.
-    all.push(far(scenario, &with_reads(&rivals), pauses));
+    jobs.push(beam_job(
+        scenario,
+        &filter_reads(&competing_writes),
+        many_timeouts,
+    ));
     // Concurrent requests at one node, whose handlers interleave.
-    let together = [
+    let same_node_writes = [
         (0, 0, write(4)),
         (1, 0, write(7)),
         (0, second, read),
         (1, last, read),
     ];
-    let forgets = restart.with(Cost::Timeout, 2);
-    all.push(far(scenario, &with_reads(&together), forgets));
-    if spec.reads {
+    let restart_and_timeouts = restart.with(BudgetKind::Timeout, 2);
+    jobs.push(beam_job(
+        scenario,
+        &filter_reads(&same_node_writes),
+        restart_and_timeouts,
+    ));
+    if spec.supports_read {
         // A new leader may be unaware of earlier writes.
-        let leaderless = Budgets::NONE.with(Cost::Kill, 1).with(Cost::Timeout, 4);
-        let asks = [(0, 0, write(4)), (0, second, read), (1, last, read)];
-        all.push(far(scenario, &asks[..2], leaderless));
-        all.push(far(scenario, &asks, pauses));
+        let failover = Budgets::NONE
+            .with(BudgetKind::Kill, 1)
+            .with(BudgetKind::Timeout, 4);
+        let workload = [(0, 0, write(4)), (0, second, read), (1, last, read)];
+        jobs.push(beam_job(scenario, &workload[..2], failover));
+        jobs.push(beam_job(scenario, &workload, many_timeouts));
     }
-    Ok(all)
+    Ok(jobs)
 }
 
 /// Builds a beam search job, for bugs that take many steps to appear.
-fn far(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
-    let about = [
+fn beam_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> SearchJob {
+    let properties = [
         PropertyId::Linearizable,
         PropertyId::Agreement,
         PropertyId::OneLeader,
         PropertyId::Asserted,
     ];
-    Job {
-        only: Some(Only {
-            about: about.to_vec(),
-            way: Way::Far,
+    SearchJob {
+        single_pass: Some(SinglePass {
+            properties: properties.to_vec(),
+            strategy: PassStrategy::Beam,
         }),
-        ..job(scenario, asks, budgets)
+        ..safety_job(scenario, workload, budgets)
     }
 }
 
@@ -140,34 +166,34 @@ fn far(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
 ///
 /// This needs clients that retry. All other jobs disable retries, because a retried write counts as
 /// two writes.
-fn patient(scenario: &Scenario, asks: &Asks) -> Job {
+fn liveness_job(scenario: &Scenario, workload: &Workload) -> SearchJob {
     let mut scenario = scenario.clone();
-    let again = ParamValue::switch(true);
-    scenario.params.insert(REPEAT.to_owned(), again);
-    Job {
-        ahead: true,
-        only: Some(Only {
-            about: vec![PropertyId::Answered],
-            way: Way::Near,
+    let enabled = ParamValue::switch(true);
+    scenario.params.insert(RETRY_PARAM.to_owned(), enabled);
+    SearchJob {
+        check_liveness: true,
+        single_pass: Some(SinglePass {
+            properties: vec![PropertyId::Answered],
+            strategy: PassStrategy::BreadthFirst,
         }),
-        ..asked(&scenario, asks, Budgets::NONE.with(Cost::Kill, 1))
+        ..base_job(&scenario, workload, Budgets::NONE.with(BudgetKind::Kill, 1))
     }
 }
 
 /// Builds a safety job with clients that do not retry.
-fn job(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
+fn safety_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> SearchJob {
     let mut scenario = scenario.clone();
-    scenario.params.remove(REPEAT);
-    asked(&scenario, asks, budgets)
+    scenario.params.remove(RETRY_PARAM);
+    base_job(&scenario, workload, budgets)
 }
 
-fn asked(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
+fn base_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> SearchJob {
     let clients = scenario.clients.count.max(1);
-    let plan = asks
+    let plan = workload
         .iter()
         .zip(1..)
-        .map(|((client, node, command), turn)| Intervention {
-            at: Micros::from_millis(turn),
+        .map(|((client, node, command), millis)| TimedAction {
+            at: Micros::from_millis(millis),
             action: Action::Request {
                 client: ClientId(client % clients),
                 node: Some(NodeId(*node)),
@@ -178,14 +204,14 @@ fn asked(scenario: &Scenario, asks: &Asks, budgets: Budgets) -> Job {
         plan: plan.collect(),
         ..scenario.clone()
     };
-    Job {
+    SearchJob {
         link: permalink::encode(&scenario),
         from: Micros::ZERO,
         budgets,
-        requests: 0,
-        ahead: false,
-        states: STATES,
-        bytes: 300 * MEGABYTE,
-        only: None,
+        extra_requests: 0,
+        check_liveness: false,
+        max_states: MAX_STATES,
+        max_bytes: 300 * MEGABYTE,
+        single_pass: None,
     }
 }

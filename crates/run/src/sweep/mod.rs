@@ -1,24 +1,24 @@
 //! Seed sweeps: statistics over many runs of one scenario.
 //!
-//! A seed produces the same [`Outcome`] on any machine and in any order, and [`Totals`] merge
+//! A seed produces the same [`SeedResult`] on any machine and in any order, and [`Totals`] merge
 //! exactly, so a sweep can be split across threads or machines. [`Sweep::scenario`] returns the
 //! scenario of a single seed, for replay.
 
 mod totals;
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Response};
 use quorate_protocols::{PropertyId, Protocol as _};
-use quorate_sim::action::{Action, Intervention};
-use quorate_sim::rng::{Draw, For};
+use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
-use crate::view_model::{PromiseState, Seen, Standing};
-use crate::{open, protocol_of};
+use crate::view_model::{ClientOp, PropertyState, PropertyStatus};
+use crate::{build_protocol, open};
 
-pub use self::totals::{Summary, Totals};
+pub use self::totals::{SweepSummary, Totals};
 
 /// A scenario to run with many seeds, each up to `until`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -36,7 +36,7 @@ const UNSETTLED_BLOCKS: usize = 10;
 
 /// The result of one seed.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Outcome {
+pub struct SeedResult {
     seed: u64,
     /// The latencies of the successful requests.
     latencies: Vec<Micros>,
@@ -57,7 +57,7 @@ pub struct Outcome {
     attacker_blocks: u32,
 }
 
-impl Outcome {
+impl SeedResult {
     fn is_anomalous(&self) -> bool {
         self.safety_violated
             || self.commit_reverted
@@ -69,18 +69,18 @@ impl Outcome {
 
 impl Sweep {
     /// Returns the scenario for a seed, including the crashes of the nodes that are down.
-    pub fn scenario(&self, seed: u64) -> Result<Scenario, Say> {
+    pub fn scenario(&self, seed: u64) -> Result<Scenario, LocalizedMsg> {
         let mut scenario = Scenario {
             seed,
             ..self.scenario.clone()
         };
         if self.up_permille < 1_000 {
-            let nodes = protocol_of(&scenario)?.size();
+            let nodes = build_protocol(&scenario)?.size();
             let down = (0..nodes).map(NodeId).filter(|node| {
-                let mut draw = Draw::new(seed, For::Up, node.0.into(), 0);
-                !draw.permille(self.up_permille)
+                let mut rng = KeyedRng::new(seed, RngPurpose::Up, node.0.into(), 0);
+                !rng.bernoulli_permille(self.up_permille)
             });
-            let kills = down.map(|node| Intervention {
+            let kills = down.map(|node| TimedAction {
                 at: Micros::ZERO,
                 action: Action::Kill(node),
             });
@@ -89,45 +89,45 @@ impl Sweep {
         Ok(scenario)
     }
 
-    pub fn run(&self, seed: u64) -> Result<Outcome, Say> {
+    pub fn run(&self, seed: u64) -> Result<SeedResult, LocalizedMsg> {
         let mut run = open(&self.scenario(seed)?)?;
         run.advance_to(self.from);
         let before = run.messages_sent();
         run.advance_to(self.until);
         let history = run.history(usize::MAX);
-        let latencies = history.iter().filter_map(|seen| match seen.answered? {
-            (at, Response::Done { .. }) => Some(at.minus(seen.asked)),
+        let latencies = history.iter().filter_map(|op| match op.answered? {
+            (at, Response::Done { .. }) => Some(at.saturating_sub(op.invoked_at)),
             _ => None,
         });
         let latencies: Vec<Micros> = latencies.collect();
-        let promises = run.promises();
-        let broken = promises
+        let properties = run.properties();
+        let violated = properties
             .iter()
-            .any(|state| state.standing == Standing::Broken && state.promise.is_invariant());
-        let lost = |state: &PromiseState| {
-            state.promise.id == PropertyId::Final && state.broken_at.is_some()
+            .any(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
+        let is_reverted = |state: &PropertyState| {
+            state.property.id == PropertyId::Final && state.violated_at.is_some()
         };
-        let reigns = run.timeline(Micros::ZERO, self.until).reigns;
-        let stage = run.stage();
-        let chain = stage.nodes[0].face.log.as_ref();
-        let blocks = chain.filter(|_| stage.blocktree.is_some());
+        let leader_terms = run.timeline(Micros::ZERO, self.until).leader_terms;
+        let view = run.cluster_view();
+        let chain = view.nodes[0].view.log.as_ref();
+        let blocks = chain.filter(|_| view.blocktree.is_some());
         let blocks = blocks.map_or(&[][..], |log| {
             &log.entries[..log.entries.len().saturating_sub(UNSETTLED_BLOCKS)]
         });
-        let last = stage.nodes.len() as u32;
-        let mined = blocks.iter().filter(|block| block.attempt == last);
-        let reads = history.iter().filter_map(|it| is_stale_read(it, &history));
+        let last = view.nodes.len() as u32;
+        let mined = blocks.iter().filter(|block| block.term == last);
+        let reads = history.iter().filter_map(|op| is_stale_read(op, &history));
         let reads: Vec<bool> = reads.collect();
-        Ok(Outcome {
+        Ok(SeedResult {
             seed,
             unsuccessful_requests: (history.len() - latencies.len()) as u32,
             latencies,
             reads: reads.len() as u32,
             stale_reads: reads.iter().filter(|stale| **stale).count() as u32,
-            safety_violated: broken,
-            commit_reverted: promises.iter().any(lost),
-            split_vote: reigns.first().is_none_or(|first| first.term > 1),
-            leaders: run.occasion().led,
+            safety_violated: violated,
+            commit_reverted: properties.iter().any(is_reverted),
+            split_vote: leader_terms.first().is_none_or(|first| first.term > 1),
+            leaders: run.probe_cache_key().leader_count,
             messages: run.messages_sent() - before,
             attacker_blocks: mined.count() as u32,
             blocks: blocks.len() as u32,
@@ -137,7 +137,7 @@ impl Sweep {
 
 /// Returns whether a read missed a newer write that completed before it began, or `None` for
 /// anything but a successful read. Assumes that each value is written once.
-fn is_stale_read(read: &Seen, history: &[Seen]) -> Option<bool> {
+fn is_stale_read(read: &ClientOp, history: &[ClientOp]) -> Option<bool> {
     let (Command::Read { key }, (_, Response::Done { value })) = (read.command, read.answered?)
     else {
         return None;
@@ -145,8 +145,8 @@ fn is_stale_read(read: &Seen, history: &[Seen]) -> Option<bool> {
     // When the write of the returned value completed. `None` if the read returned no value.
     let mut returned = None;
     let writes = || {
-        history.iter().filter_map(|seen| match seen.command {
-            Command::Write { key: other, value } if other == key => Some((seen, value)),
+        history.iter().filter_map(|op| match op.command {
+            Command::Write { key: other, value } if other == key => Some((op, value)),
             _ => None,
         })
     };
@@ -157,23 +157,23 @@ fn is_stale_read(read: &Seen, history: &[Seen]) -> Option<bool> {
     }
     let missed = writes().any(|(write, _)| {
         let done = write.answered.is_some_and(|(done, response)| {
-            done <= read.asked && matches!(response, Response::Done { .. })
+            done <= read.invoked_at && matches!(response, Response::Done { .. })
         });
-        done && returned.is_none_or(|returned| returned <= write.asked)
+        done && returned.is_none_or(|returned| returned <= write.invoked_at)
     });
     Some(missed)
 }
 
 /// Several sweeps that advance in lockstep, one seed at a time.
-pub struct Sweeping {
+pub struct SweepBatch {
     sweeps: Vec<Sweep>,
     totals: Vec<Totals>,
     seeds: u32,
 }
 
-impl Sweeping {
-    pub fn new(sweeps: Vec<Sweep>, seeds: u32) -> Sweeping {
-        Sweeping {
+impl SweepBatch {
+    pub fn new(sweeps: Vec<Sweep>, seeds: u32) -> SweepBatch {
+        SweepBatch {
             totals: vec![Totals::default(); sweeps.len()],
             sweeps,
             seeds,
@@ -192,7 +192,7 @@ impl Sweeping {
     }
 
     /// Runs the next seed of each sweep.
-    pub fn step(&mut self) -> Result<(), Say> {
+    pub fn step(&mut self) -> Result<(), LocalizedMsg> {
         let seed = u64::from(self.runs()) + 1;
         for (sweep, totals) in self.sweeps.iter().zip(&mut self.totals) {
             totals.record(&sweep.run(seed)?);
@@ -200,14 +200,14 @@ impl Sweeping {
         Ok(())
     }
 
-    pub fn summaries(&self) -> Vec<Summary> {
+    pub fn summaries(&self) -> Vec<SweepSummary> {
         self.totals.iter().map(Totals::summary).collect()
     }
 }
 
 /// The serialized form of a [`Sweep`], for worker messages and shard files.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Sent {
+pub struct EncodedSweep {
     link: String,
     until: Micros,
     up_permille: u16,
@@ -225,8 +225,8 @@ impl Sweep {
         }
     }
 
-    pub fn sent(&self) -> Sent {
-        Sent {
+    pub fn encode(&self) -> EncodedSweep {
+        EncodedSweep {
             link: permalink::encode(&self.scenario),
             until: self.until,
             up_permille: self.up_permille,
@@ -235,8 +235,8 @@ impl Sweep {
     }
 }
 
-impl Sent {
-    pub fn received(&self) -> Result<Sweep, Say> {
+impl EncodedSweep {
+    pub fn decode(&self) -> Result<Sweep, LocalizedMsg> {
         Ok(Sweep {
             scenario: permalink::decode(&self.link)?,
             until: self.until,

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::Micros;
 use serde::{Deserialize, Serialize};
 
-use super::Outcome;
+use super::SeedResult;
 
 /// Running totals over a set of seeds.
 ///
@@ -47,7 +47,7 @@ impl Totals {
     }
 
     /// Adds the result of one seed.
-    pub fn record(&mut self, outcome: &Outcome) {
+    pub fn record(&mut self, outcome: &SeedResult) {
         let mut latencies = BTreeMap::new();
         for latency in &outcome.latencies {
             *latencies.entry(latency.0).or_default() += 1;
@@ -117,7 +117,7 @@ impl Totals {
         self.first_anomalous_seed = lowest(self.first_anomalous_seed, first_anomalous_seed);
     }
 
-    pub fn summary(&self) -> Summary {
+    pub fn summary(&self) -> SweepSummary {
         let answered: u64 = self.latencies.values().sum();
         let histogram = || self.latencies.iter().map(|(&us, &count)| (us, count));
         let sum: u128 = histogram()
@@ -132,27 +132,27 @@ impl Totals {
             .sum();
         let variance = squared_error / answered.max(1) as f64;
         let most_leaders = self.most_leaders.filter(|leaders| leaders.value > 1);
-        Summary {
+        SweepSummary {
             runs: self.runs,
             requests: answered + self.unsuccessful_requests,
             answered,
-            served: self.fully_served_runs,
+            fully_served_runs: self.fully_served_runs,
             mean: Micros(mean),
             median: self.latency_at_rank(answered / 2),
-            slowest_hundredth: self.latency_at_rank(answered * 99 / 100),
-            deviation: Micros(libm::sqrt(variance) as u64),
+            p99: self.latency_at_rank(answered * 99 / 100),
+            std_dev: Micros(libm::sqrt(variance) as u64),
             reads: self.reads,
-            stale: self.stale_reads,
-            broken: self.violating_runs,
-            lost: self.reverting_runs,
-            split: self.split_vote_runs,
+            stale_reads: self.stale_reads,
+            violating_runs: self.violating_runs,
+            reverting_runs: self.reverting_runs,
+            split_vote_runs: self.split_vote_runs,
             blocks: self.blocks,
-            mined: self.attacker_blocks,
+            attacker_blocks: self.attacker_blocks,
             messages: self.messages as f64 / self.runs.max(1) as f64,
             slowest_seed: self.highest_latency.map(|maximum| maximum.seed.0),
-            broken_seed: self.first_violating_seed,
-            odd_seed: self.first_anomalous_seed,
-            restless_seed: most_leaders.map(|maximum| maximum.seed.0),
+            violating_seed: self.first_violating_seed,
+            anomalous_seed: self.first_anomalous_seed,
+            most_leaders_seed: most_leaders.map(|maximum| maximum.seed.0),
         }
     }
 
@@ -176,48 +176,59 @@ fn lowest(a: Option<u64>, b: Option<u64>) -> Option<u64> {
 /// The statistics of a sweep. The serialized field names are part of the output of `quorate sweep
 /// --json`.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub struct Summary {
+pub struct SweepSummary {
     pub runs: u64,
     pub requests: u64,
     /// Requests that succeeded.
     pub answered: u64,
     /// Runs in which every request succeeded.
-    pub served: u64,
+    #[serde(rename = "served")]
+    pub fully_served_runs: u64,
     /// Mean latency of successful requests.
     pub mean: Micros,
     pub median: Micros,
     /// 99th percentile of the latency.
-    pub slowest_hundredth: Micros,
+    #[serde(rename = "slowest_hundredth")]
+    pub p99: Micros,
     /// Standard deviation of the latency.
-    pub deviation: Micros,
+    #[serde(rename = "deviation")]
+    pub std_dev: Micros,
     pub reads: u64,
     /// Reads that missed a write which completed before they began.
-    pub stale: u64,
+    #[serde(rename = "stale")]
+    pub stale_reads: u64,
     /// Runs that violated a safety property.
-    pub broken: u64,
+    #[serde(rename = "broken")]
+    pub violating_runs: u64,
     /// Runs in which a committed value was reverted.
-    pub lost: u64,
+    #[serde(rename = "lost")]
+    pub reverting_runs: u64,
     /// Runs in which the first election had no winner.
-    pub split: u64,
+    #[serde(rename = "split")]
+    pub split_vote_runs: u64,
     /// Settled blocks, summed over all runs.
     pub blocks: u64,
     /// Settled blocks mined by the last node, which is the attacker if there is one.
-    pub mined: u64,
+    #[serde(rename = "mined")]
+    pub attacker_blocks: u64,
     /// Mean number of messages per run.
     pub messages: f64,
     /// The seed with the highest latency.
     pub slowest_seed: Option<u64>,
     /// The lowest seed that violates a safety property.
-    pub broken_seed: Option<u64>,
+    #[serde(rename = "broken_seed")]
+    pub violating_seed: Option<u64>,
     /// The lowest seed with a violation, a reverted commit, a split vote, a stale read or an
     /// unsuccessful request.
-    pub odd_seed: Option<u64>,
+    #[serde(rename = "odd_seed")]
+    pub anomalous_seed: Option<u64>,
     /// The seed with the most leaders, if that is more than one.
-    pub restless_seed: Option<u64>,
+    #[serde(rename = "restless_seed")]
+    pub most_leaders_seed: Option<u64>,
 }
 
-impl Summary {
-    pub fn of<'a>(outcomes: impl IntoIterator<Item = &'a Outcome>) -> Summary {
+impl SweepSummary {
+    pub fn of<'a>(outcomes: impl IntoIterator<Item = &'a SeedResult>) -> SweepSummary {
         let mut totals = Totals::default();
         for outcome in outcomes {
             totals.record(outcome);
@@ -230,39 +241,39 @@ impl Summary {
 mod tests {
     use super::*;
 
-    fn outcome(seed: u64, latencies: &[u64]) -> Outcome {
-        Outcome {
+    fn outcome(seed: u64, latencies: &[u64]) -> SeedResult {
+        SeedResult {
             seed,
             latencies: latencies.iter().copied().map(Micros).collect(),
-            ..Outcome::default()
+            ..SeedResult::default()
         }
     }
 
     #[test]
     fn latency_statistics_count_repeated_values() {
         let outcomes = [outcome(1, &[40, 20, 40, 90]), outcome(2, &[50, 40, 70, 50])];
-        let summary = Summary::of(&outcomes);
+        let summary = SweepSummary::of(&outcomes);
         assert_eq!(summary.answered, 8);
         assert_eq!(summary.mean, Micros(50));
-        assert_eq!(summary.deviation, Micros(20));
+        assert_eq!(summary.std_dev, Micros(20));
         assert_eq!(summary.median, Micros(50));
-        assert_eq!(summary.slowest_hundredth, Micros(90));
+        assert_eq!(summary.p99, Micros(90));
     }
 
     #[test]
     fn ties_go_to_the_lowest_seed_in_any_order() {
-        let outcomes = [3, 5, 8].map(|seed| Outcome {
+        let outcomes = [3, 5, 8].map(|seed| SeedResult {
             safety_violated: true,
             leaders: 2,
             ..outcome(seed, &[10])
         });
-        let summary = Summary::of(outcomes.iter().rev());
-        assert_eq!(summary, Summary::of(&outcomes));
+        let summary = SweepSummary::of(outcomes.iter().rev());
+        assert_eq!(summary, SweepSummary::of(&outcomes));
         let seeds = [
             summary.slowest_seed,
-            summary.broken_seed,
-            summary.odd_seed,
-            summary.restless_seed,
+            summary.violating_seed,
+            summary.anomalous_seed,
+            summary.most_leaders_seed,
         ];
         assert_eq!(seeds, [Some(3); 4]);
     }

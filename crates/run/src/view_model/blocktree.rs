@@ -3,101 +3,105 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocols::Protocol;
 use quorate_protocols::extensions::ChainView;
-use quorate_protocols::view_model::blocktree::{BlockFace, BlockName, Site};
+use quorate_protocols::view_model::blocktree::{BlockId, BlockView, ChainTip};
 
 use crate::tree::Run;
 
 /// The duration of the animation after a change.
-pub const SETTLES: Micros = Micros::from_millis(24);
+pub const ANIMATION_DURATION: Micros = Micros::from_millis(24);
 /// The number of block heights shown, counted down from the highest.
-const SHOWN: u32 = 24;
+const VISIBLE_HEIGHTS: u32 = 24;
 
 /// The recent blocks of a blockchain run, including forks.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Blocktree {
     /// Parents precede their children.
-    pub blocks: Vec<ShownBlock>,
+    pub blocks: Vec<VisibleBlock>,
     /// The chain tip of each node.
-    pub sites: Vec<Site>,
+    pub tips: Vec<ChainTip>,
     /// Each node's share of the mining power, in percent.
-    pub shares: Vec<u32>,
+    pub mining_shares: Vec<u32>,
     /// The depth at which a payment is confirmed, or `None` if nodes confirm by voting.
-    pub needed: Option<u8>,
+    pub confirmation_depth: Option<u8>,
     /// Tip changes that are still being animated, newest first.
-    pub left: Vec<Left>,
-    pub islands: Vec<NodeSet>,
+    pub tip_changes: Vec<RecentTipChange>,
+    pub components: Vec<NodeSet>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct ShownBlock {
-    pub block: BlockFace,
+pub struct VisibleBlock {
+    pub block: BlockView,
     /// The lowest node id in the network component where the block was mined.
-    pub part: NodeId,
-    /// Time since the block was mined, capped at [`SETTLES`].
+    pub component: NodeId,
+    /// Time since the block was mined, capped at [`ANIMATION_DURATION`].
     pub age: Micros,
 }
 
 /// A node's recent switch to another chain tip.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Left {
-    pub ago: Micros,
+pub struct RecentTipChange {
+    pub age: Micros,
     pub node: NodeId,
-    pub site: Site,
+    pub previous_tip: ChainTip,
 }
 
 impl Blocktree {
-    pub fn is_moving(&self) -> bool {
-        !self.left.is_empty() || self.blocks.iter().any(|block| block.age < SETTLES)
+    pub fn is_animating(&self) -> bool {
+        !self.tip_changes.is_empty()
+            || self
+                .blocks
+                .iter()
+                .any(|block| block.age < ANIMATION_DURATION)
     }
 
-    pub fn block(&self, name: BlockName) -> Option<&BlockFace> {
+    pub fn block(&self, id: BlockId) -> Option<&BlockView> {
         let mut blocks = self.blocks.iter().rev();
-        let found = blocks.find(|found| found.block.name == name)?;
-        Some(&found.block)
+        let visible = blocks.find(|visible| visible.block.id == id)?;
+        Some(&visible.block)
     }
 
     /// Returns a block and its visible ancestors, newest first.
-    pub fn back_from(&self, name: BlockName) -> impl Iterator<Item = &BlockFace> {
-        std::iter::successors(self.block(name), |block| self.block(block.before?))
+    pub fn ancestors(&self, id: BlockId) -> impl Iterator<Item = &BlockView> {
+        std::iter::successors(self.block(id), |block| self.block(block.parent?))
     }
 }
 
 impl Run {
-    pub(crate) fn blocktree(&self, islands: &[NodeSet]) -> Option<Blocktree> {
-        let world = &self.here.world;
+    pub(crate) fn blocktree(&self, components: &[NodeSet]) -> Option<Blocktree> {
+        let world = &self.cursor.world;
         let chains: Vec<_> = (0u8..)
             .map(NodeId)
             .zip(&world.nodes)
             .map(|(id, slot)| self.protocol.chain_view(id, &slot.durable, &slot.volatile))
             .collect::<Option<_>>()?;
-        let (steps, now) = (world.steps(), self.here.at);
-        let work = &self.branch().record.work;
-        let found = work.found.iter().filter(|found| found.steps <= steps);
-        let top = found.clone().map(|found| found.block.height).max()?;
-        let blocks = found.filter(|found| found.block.height + SHOWN > top);
-        let left = work.left.iter().rev();
-        let left = left
-            .skip_while(|left| left.steps > steps)
-            .take_while(|left| now.minus(left.at) < SETTLES);
+        let (steps, now) = (world.steps(), self.cursor.at);
+        let history = &self.branch().trace.blocks;
+        let mined = history.mined.iter().filter(|mined| mined.steps <= steps);
+        let max_height = mined.clone().map(|mined| mined.block.height).max()?;
+        let blocks = mined.filter(|mined| mined.block.height + VISIBLE_HEIGHTS > max_height);
+        let tip_changes = history.tip_changes.iter().rev();
+        let tip_changes = tip_changes
+            .skip_while(|tip_changes| tip_changes.steps > steps)
+            .take_while(|tip_changes| now.saturating_sub(tip_changes.at) < ANIMATION_DURATION);
         Some(Blocktree {
             blocks: blocks
-                .map(|found| ShownBlock {
-                    block: found.block,
-                    part: found.part,
-                    age: now.minus(found.at).min(SETTLES),
+                .map(|mined| VisibleBlock {
+                    block: mined.block,
+                    component: mined.component,
+                    age: now.saturating_sub(mined.at).min(ANIMATION_DURATION),
                 })
                 .collect(),
-            shares: chains.iter().map(ChainView::mining_share).collect(),
-            needed: self.protocol.capabilities().confirmation_depth,
-            left: left
-                .map(|left| Left {
-                    ago: now.minus(left.at),
-                    node: left.node,
-                    site: left.site,
+            mining_shares: chains.iter().map(ChainView::mining_share).collect(),
+            confirmation_depth: self.protocol.capabilities().confirmation_depth,
+            tip_changes: tip_changes
+                .map(|tip_changes| RecentTipChange {
+                    age: now.saturating_sub(tip_changes.at),
+                    node: tip_changes.node,
+                    previous_tip: tip_changes.previous_tip,
                 })
                 .collect(),
-            islands: islands.to_vec(),
-            sites: chains.iter().map(ChainView::tip).collect(),
+            components: components.to_vec(),
+            tips: chains.iter().map(ChainView::tip).collect(),
         })
     }
 }

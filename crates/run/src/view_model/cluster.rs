@@ -1,94 +1,102 @@
 //! Builds the view of the cluster at the cursor: nodes, clients, faults and messages in flight.
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::extensions::SourceView;
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::input::{Carried, Cluster, Flight, Last, NodeView};
-use quorate_protocols::view_model::{MessageFace, NodeFace, Tone, node, summary};
-use quorate_protocols::{Body, Protocol};
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::view_model::input::{
+    ClusterSnapshot, InFlight, LastDecision, NodeSnapshot, Payload,
+};
+use quorate_protocols::view_model::{
+    MessageViewModel, NodeViewModel, SemanticColor, node, summary,
+};
+use quorate_protocols::{MessageBody, Protocol};
 use quorate_sim::action::Action;
-use quorate_sim::observer::Happening;
+use quorate_sim::observer::SimEvent;
 use quorate_sim::world::World;
 
-use super::{ClientDetail, Dot, Fate, LinkFault, MessageNo, NodeDetail, Stage, timeline};
-use crate::record::Message;
+use super::{
+    ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, LinkFault, MessageId, NodeDetail,
+    timeline,
+};
+use crate::record::RecordedMessage;
 use crate::tree::Run;
 
 /// How long the cross for a lost message stays visible.
-const CROSS_FADES: Micros = Micros::from_millis(60);
+const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
 
 /// At this size the label table is cleared and a new generation begins.
-const LABELS_MAX: usize = 2_048;
+const MAX_LABELS: usize = 2_048;
 
 impl Run {
     /// Returns a node's local value for `key`.
-    pub fn stored(&self, node: NodeId, key: Key) -> Option<u32> {
-        let slot = self.here.world.nodes.get(node.index())?;
-        self.protocol.stored(&slot.durable, &slot.volatile, key)
+    pub fn local_value(&self, node: NodeId, key: Key) -> Option<u32> {
+        let slot = self.cursor.world.nodes.get(node.index())?;
+        self.protocol
+            .local_value(&slot.durable, &slot.volatile, key)
     }
 
-    pub fn stage(&self) -> Stage {
-        let world = &self.here.world;
-        let cluster = Cluster {
-            is_news: self.has_decided_last(),
-            ..cluster(world, self.here.monitor.last(world))
+    pub fn cluster_view(&self) -> ClusterView {
+        let world = &self.cursor.world;
+        let cluster = ClusterSnapshot {
+            is_decision_fresh: self.is_decision_latest(),
+            ..cluster(world, self.cursor.monitor.last_decision(world))
         };
         let nodes = (0..self.protocol.size()).map(NodeId);
         let nodes: Vec<_> = nodes.map(|id| self.node_detail(id, &cluster)).collect();
-        let islands = match world.network.is_healthy() {
+        let components = match world.network.is_healthy() {
             true => vec![NodeSet::all(self.protocol.size())],
-            false => world.network.islands(),
+            false => world.network.components(),
         };
-        let spec = self.protocol.spec();
-        Stage {
-            gatherings: self.gatherings(&nodes, &islands),
-            heard: self.heard(&nodes),
-            blocktree: self.blocktree(&islands),
+        let spec = self.protocol.info();
+        ClusterView {
+            quorum_formations: self.quorum_formations(&nodes, &components),
+            received_values: self.received_values(&nodes),
+            blocktree: self.blocktree(&components),
             nodes,
             clients: world
                 .clients
                 .iter()
                 .map(|slot| ClientDetail {
                     id: slot.client.id,
-                    asks: self.first_asked(slot.client.id),
-                    waiting: slot
+                    default_node: self.default_node(slot.client.id),
+                    pending: slot
                         .client
-                        .asking
-                        .map(|asking| (asking.command, asking.node, asking.tries)),
+                        .pending
+                        .map(|asking| (asking.command, asking.node, asking.attempts)),
                     queued: slot.client.queued.len(),
-                    seen: (0..Key::COUNT)
+                    last_seen: (0..Key::COUNT)
                         .map(|key| slot.client.last_seen(Key(key)))
                         .collect(),
-                    read: self.last_read(slot.client.id),
+                    last_read: self.last_read(slot.client.id),
                 })
                 .collect(),
             faults: world
                 .network
                 .faults()
                 .into_iter()
-                .map(|(from, to, cut, trouble)| LinkFault {
+                .map(|(from, to, cut, degradation)| LinkFault {
                     from,
                     to,
                     cut,
-                    trouble,
+                    degradation,
                 })
                 .collect(),
-            islands,
-            scene: summary::scene(&*self.protocol, &cluster),
-            is_led: spec.led,
-            leads_alone: spec.leads_alone(),
+            components,
+            summary: summary::summarize(&*self.protocol, &cluster),
+            has_leader: spec.has_leader,
+            leads_alone: spec.leader_can_commit_alone(),
         }
     }
 
     /// Returns the key and value read, as a write command, if the client's last request was a
     /// successful read.
     fn last_read(&self, id: ClientId) -> Option<Command> {
-        let steps = self.here.world.steps();
-        let operations = self.branch().record.operations.iter().rev();
-        let mut own = operations.filter(|one| one.id.client == id && one.is_asked_by(steps));
-        let last = own.next()?;
+        let steps = self.cursor.world.steps();
+        let operations = self.branch().trace.operations.iter().rev();
+        let mut client_ops = operations.filter(|op| op.id.client == id && op.is_invoked_by(steps));
+        let last = client_ops.next()?;
         match (last.command, last.answered_by(steps)?.1) {
             (Command::Read { key }, Response::Done { value: Some(value) }) => {
                 Some(Command::Write { key, value })
@@ -99,107 +107,111 @@ impl Run {
 
     /// Returns the node that a client contacts first in the scenario. User actions are ignored so
     /// that the client's position on screen is stable.
-    fn first_asked(&self, id: ClientId) -> NodeId {
-        let mut planned = self.scenario.plan.iter();
-        let named = planned.find_map(|planned| match planned.action {
+    fn default_node(&self, id: ClientId) -> NodeId {
+        let mut entry = self.scenario.plan.iter();
+        let requested_node = entry.find_map(|entry| match entry.action {
             Action::Request { client, node, .. } if client == id => Some(node),
             _ => None,
         });
-        named
+        requested_node
             .flatten()
-            .unwrap_or_else(|| self.protocol.first_contact(id))
+            .unwrap_or_else(|| self.protocol.default_node(id))
     }
 
-    fn node_detail(&self, id: NodeId, cluster: &Cluster<'_, AnyProtocol>) -> NodeDetail {
-        let slot = &self.here.world.nodes[id.index()];
+    fn node_detail(&self, id: NodeId, cluster: &ClusterSnapshot<'_, AnyProtocol>) -> NodeDetail {
+        let slot = &self.cursor.world.nodes[id.index()];
         NodeDetail {
             id,
-            condition: slot.condition,
+            status: slot.status,
             disk_lost: slot.disk_lost,
-            is_service: self.protocol.never_fails(id),
-            face: node::node(&*self.protocol, id, cluster),
+            is_service: self.protocol.is_external_service(id),
+            view: node::node_view(&*self.protocol, id, cluster),
             timers: {
-                let mut timers: Vec<_> = slot.timers.iter().map(|r| (r.timer, r.due)).collect();
+                let mut timers: Vec<_> = slot
+                    .timers
+                    .iter()
+                    .map(|pending| (pending.timer, pending.due))
+                    .collect();
                 timers.sort();
                 let named = timers.into_iter();
                 named
-                    .map(|(timer, due)| (self.protocol.timer(timer), due))
+                    .map(|(timer, due)| (self.protocol.timer_label(timer), due))
                     .collect()
             },
             skew_permille: slot.skew_permille,
-            orders: node::orders(&*self.protocol, id, cluster)
+            admin_commands: node::admin_commands(&*self.protocol, id, cluster)
                 .into_iter()
-                .map(|order| (timeline::order(order), order))
+                .map(|order| (timeline::describe_command(order), order))
                 .collect(),
-            lines: self
+            source_lines: self
                 .protocol
                 .source_view(id, &slot.durable, &slot.volatile)
                 .map_or_else(Vec::new, |source| source.current_lines()),
-            stories: self.stories(id),
+            twins: self.twins(id),
         }
     }
 
     /// Returns the audience and view of each twin of a Byzantine node.
-    fn stories(&self, id: NodeId) -> Vec<(Peers, NodeFace)> {
-        let world = &self.here.world;
+    fn twins(&self, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
+        let world = &self.cursor.world;
         let slot = &world.nodes[id.index()];
-        if !slot.lies() {
+        if !slot.is_byzantine() {
             return Vec::new();
         }
         let others = NodeSet::all(self.protocol.size()).without(id).iter();
         let clients = world
             .clients
             .iter()
-            .map(|slot| Peer::Client(slot.client.id));
-        let all: Vec<Peer> = others.map(Peer::Node).chain(clients).collect();
-        let story = |persona: usize| {
-            let mut told = cluster(world, None);
-            let view = &mut told.nodes[id.index()];
-            (view.durable, view.volatile) = (
-                &slot.persona(persona).durable,
-                &slot.persona(persona).volatile,
-            );
-            let to = all
+            .map(|slot| Endpoint::Client(slot.client.id));
+        let peers: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
+        let twin_view = |twin: usize| {
+            let mut snapshot = cluster(world, None);
+            let view = &mut snapshot.nodes[id.index()];
+            (view.durable, view.volatile) = (&slot.twin(twin).durable, &slot.twin(twin).volatile);
+            let to = peers
                 .iter()
                 .copied()
-                .filter(|to| slot.persona_for(*to) == persona);
-            (to.collect(), node::node(&*self.protocol, id, &told))
+                .filter(|to| slot.twin_for(*to) == twin);
+            (
+                to.collect(),
+                node::node_view(&*self.protocol, id, &snapshot),
+            )
         };
-        let stories = (0..slot.personas()).map(story);
-        stories
-            .filter(|(to, _): &(Peers, _)| !to.is_empty())
+        let twins = (0..slot.twin_count()).map(twin_view);
+        twins
+            .filter(|(to, _): &(EndpointSet, _)| !to.is_empty())
             .collect()
     }
 
     /// Replaces the contents of the buffer with the messages in flight or recently lost at the
     /// cursor.
-    pub fn dots(&self, dots: &mut Vec<Dot>) {
-        dots.clear();
-        let at = self.here.at;
-        let since = at.minus(CROSS_FADES);
-        for (no, message) in self.branch().record.messages_between(since, at) {
+    pub fn in_flight_messages(&self, messages: &mut Vec<InFlightMessage>) {
+        messages.clear();
+        let at = self.cursor.at;
+        let since = at.saturating_sub(LOSS_FADE_DURATION);
+        for (number, message) in self.branch().trace.messages_between(since, at) {
             let end = message.end();
-            let (tone, background) = self.tone_of(message);
-            let lost = match message.fate {
-                Fate::Lost(gone, _) if gone <= at => {
-                    Some(1.0 - at.minus(gone).0 as f32 / CROSS_FADES.0 as f32)
+            let (color, background) = self.message_color(message);
+            let lost = match message.status {
+                DeliveryStatus::Lost(lost_at, _) if lost_at <= at => {
+                    Some(1.0 - at.saturating_sub(lost_at).0 as f32 / LOSS_FADE_DURATION.0 as f32)
                 }
-                _ if end <= at && message.fate != Fate::UnderWay => continue,
+                _ if end <= at && message.status != DeliveryStatus::InFlight => continue,
                 _ => None,
             };
-            let waiting = message.door.is_some_and(|door| door <= at);
-            if message.fate == Fate::UnderWay && message.due < at && !waiting {
+            let queued = message.queued_at.is_some_and(|queued_at| queued_at <= at);
+            if message.status == DeliveryStatus::InFlight && message.due < at && !queued {
                 continue;
             }
-            dots.push(Dot {
-                message: MessageNo(no),
+            messages.push(InFlightMessage {
+                message: MessageId(number),
                 from: message.key.from,
                 to: message.key.to,
                 progress: message.progress(if lost.is_some() { end } else { at }),
-                tone,
-                label: self.label_of(message),
+                color,
+                label: self.label_index(message),
                 lost,
-                waiting,
+                queued,
                 background,
             });
         }
@@ -207,56 +219,64 @@ impl Run {
 
     /// Returns the display form of a message. An empty response is labeled differently for a read
     /// than for a write.
-    pub(crate) fn face_of(&self, message: &Message) -> MessageFace {
+    pub(crate) fn message_view(&self, message: &RecordedMessage) -> MessageViewModel {
         let response = Response::Done { value: None };
-        let asked = match message.body {
-            Body::Response { id, response: said } if said == response => self.operation(id),
+        let request = match message.body {
+            MessageBody::Response {
+                id,
+                response: actual,
+            } if actual == response => self.operation(id),
             _ => None,
         };
-        let asked = asked.map(|operation| operation.command);
-        node::message(&*self.protocol, &message.body, asked)
+        let request = request.map(|operation| operation.command);
+        node::message_view(&*self.protocol, &message.body, request)
     }
 
     /// Returns a message's color and whether it is background traffic. A plain reply to background
     /// traffic, such as a heartbeat, is also background.
-    pub(crate) fn tone_of(&self, message: &Message) -> (Tone, bool) {
-        if let Some(known) = message.tone.get() {
-            return known;
+    pub(crate) fn message_color(&self, message: &RecordedMessage) -> (SemanticColor, bool) {
+        if let Some(cached) = message.color.get() {
+            return cached;
         }
-        let MessageFace {
-            tone, background, ..
-        } = self.face_of(message);
-        let record = &self.branch().record;
-        let answers_background = || match record.event(message.sent_by)?.what {
-            Happening::Arrived(no) => record.message(no),
+        let MessageViewModel {
+            tone: color,
+            is_background,
+            ..
+        } = self.message_view(message);
+        let trace = &self.branch().trace;
+        let trigger = || match trace.event(message.send_step)?.kind {
+            SimEvent::Arrived(number) => trace.message(number),
             _ => None,
         };
-        let plain =
-            matches!(message.body, Body::Between(_)) && matches!(tone, Tone::Yes | Tone::Plain);
+        let is_plain_reply = matches!(message.body, MessageBody::Protocol(_))
+            && matches!(color, SemanticColor::Yes | SemanticColor::Neutral);
         // A new leader may repeat responses that were delivered long ago.
         let answered = match message.body {
-            Body::Response { id, .. } => self.operation(id).and_then(|one| one.answered),
+            MessageBody::Response { id, .. } => self.operation(id).and_then(|op| op.answered),
             _ => None,
         };
-        let background = background
-            || answered.is_some_and(|(at, _)| at < message.sent)
-            || plain && answers_background().is_some_and(|of| self.face_of(of).background);
-        message.tone.set(Some((tone, background)));
-        (tone, background)
+        let background = is_background
+            || answered.is_some_and(|(at, _)| at < message.sent_at)
+            || is_plain_reply
+                && trigger().is_some_and(|trigger_message| {
+                    self.message_view(trigger_message).is_background
+                });
+        message.color.set(Some((color, background)));
+        (color, background)
     }
 
     /// Returns the index of a message's label in the label table, inserting it if necessary.
-    pub(crate) fn label_of(&self, message: &Message) -> u16 {
-        let (edition, place) = message.label.get();
+    pub(crate) fn label_index(&self, message: &RecordedMessage) -> u16 {
+        let (generation, index) = message.label.get();
         let (current, table) = &mut *self.labels.borrow_mut();
-        if edition == *current {
-            return place;
+        if generation == *current {
+            return index;
         }
-        let label = self.face_of(message).label;
-        let place = match table.iter().rposition(|known| *known == label) {
-            Some(place) => place,
+        let label = self.message_view(message).label;
+        let index = match table.iter().rposition(|known| *known == label) {
+            Some(index) => index,
             None => {
-                if table.len() >= LABELS_MAX {
+                if table.len() >= MAX_LABELS {
                     table.clear();
                     *current = current.wrapping_add(1).max(1);
                 }
@@ -264,44 +284,51 @@ impl Run {
                 table.len() - 1
             }
         };
-        message.label.set((*current, place as u16));
-        place as u16
+        message.label.set((*current, index as u16));
+        index as u16
     }
 }
 
 /// Borrows the state of a world in the form that protocols use to describe it.
-pub fn cluster(world: &World<AnyProtocol>, last: Option<Last>) -> Cluster<'_, AnyProtocol> {
-    let mut waiting: Vec<_> = world
+pub fn cluster(
+    world: &World<AnyProtocol>,
+    last_decision: Option<LastDecision>,
+) -> ClusterSnapshot<'_, AnyProtocol> {
+    let mut pending_requests: Vec<_> = world
         .clients
         .iter()
-        .filter_map(|slot| slot.client.asking.map(|asking| (asking.id, asking.command)))
+        .filter_map(|slot| {
+            slot.client
+                .pending
+                .map(|asking| (asking.id, asking.command))
+        })
         .collect();
-    waiting.sort();
-    let flights = world.in_flight().map(|flight| Flight {
+    pending_requests.sort();
+    let flights = world.in_flight().map(|flight| InFlight {
         from: flight.key.from,
         to: flight.key.to,
-        carries: match &flight.body {
-            Body::Between(message) => Carried::Between(message),
-            Body::Request { .. } => Carried::Request,
-            Body::Response { response, .. } => Carried::Response(*response),
+        payload: match &flight.body {
+            MessageBody::Protocol(message) => Payload::Protocol(message),
+            MessageBody::Request { .. } => Payload::Request,
+            MessageBody::Response { response, .. } => Payload::Response(*response),
         },
     });
-    let mut flights: Vec<_> = flights.collect();
-    flights.sort_by_key(|flight| flight.to);
-    Cluster {
+    let mut in_flight: Vec<_> = flights.collect();
+    in_flight.sort_by_key(|flight| flight.to);
+    ClusterSnapshot {
         nodes: world
             .nodes
             .iter()
-            .map(|slot| NodeView {
-                condition: slot.condition,
+            .map(|slot| NodeSnapshot {
+                status: slot.status,
                 durable: &slot.durable,
                 volatile: &slot.volatile,
             })
             .collect(),
-        reach: world.network.reach(),
-        flights,
-        waiting,
-        last,
-        is_news: false,
+        reachable: world.network.reachable_sets(),
+        in_flight,
+        pending_requests,
+        last_decision,
+        is_decision_fresh: false,
     }
 }

@@ -3,163 +3,173 @@
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::RequestId;
 use quorate_core::say;
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::{Body, Note, Protocol};
-use quorate_sim::observer::Happening;
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::{MessageBody, Protocol, ProtocolEvent};
+use quorate_sim::observer::SimEvent;
 
 use super::{
-    Arrow, EventKind, EventLine, Fate, MessageDetail, MessageNo, Seen, Timeline, timeline,
+    Arrow, ClientOp, DeliveryStatus, EventKind, EventSummary, MessageDetail, MessageId, Timeline,
+    timeline,
 };
-use crate::record::{MarkedWhat, Message, Operation};
+use crate::record::{MarkerEvent, Operation, RecordedMessage};
 use crate::tree::Run;
 
 impl Run {
-    pub(crate) fn event_line(&self, step: u64) -> EventLine {
-        let record = &self.branch().record;
-        let Some(event) = record.event(step) else {
-            return EventLine {
+    pub(crate) fn event_summary(&self, step: u64) -> EventSummary {
+        let trace = &self.branch().trace;
+        let Some(event) = trace.event(step) else {
+            return EventSummary {
                 step,
                 at: Micros::ZERO,
                 kind: EventKind::Other,
-                what: say!("event.thinned"),
+                description: say!("event.thinned"),
             };
         };
-        let is_delivered = |message: &Message| !matches!(message.fate, Fate::Lost(..));
-        let kind = match event.what {
-            Happening::Arrived(no) if record.message(no).is_some_and(is_delivered) => {
+        let is_delivered =
+            |message: &RecordedMessage| !matches!(message.status, DeliveryStatus::Lost(..));
+        let kind = match event.kind {
+            SimEvent::Arrived(id) if trace.message(id).is_some_and(is_delivered) => {
                 EventKind::Delivery
             }
-            Happening::Acted(action) => EventKind::Intervention(action),
+            SimEvent::Action(action) => EventKind::Action(action),
             _ => EventKind::Other,
         };
-        let what = match event.what {
-            Happening::Started => say!("event.started"),
-            Happening::Arrived(no) => match record.message(no) {
+        let description = match event.kind {
+            SimEvent::Started => say!("event.started"),
+            SimEvent::Arrived(id) => match trace.message(id) {
                 Some(message) => {
                     let (from, to) = (
                         timeline::peer(message.key.from),
                         timeline::peer(message.key.to),
                     );
-                    let what = self.face_of(message).label;
+                    let description = self.message_view(message).label;
                     if is_delivered(message) {
-                        say!("event.arrived", what = what, from = from, to = to)
+                        say!("event.arrived", what = description, from = from, to = to)
                     } else {
-                        say!("event.lost", what = what, from = from, to = to)
+                        say!("event.lost", what = description, from = from, to = to)
                     }
                 }
                 None => say!("event.thinned"),
             },
-            Happening::Rang(node, timer) => {
-                say!("event.rang", who = node, what = self.protocol.timer(timer))
+            SimEvent::TimerFired(node, timer) => {
+                say!(
+                    "event.rang",
+                    who = node,
+                    what = self.protocol.timer_label(timer)
+                )
             }
-            Happening::Asked(client) => say!("event.asked", who = client),
-            Happening::Acted(action) => timeline::describe(&action),
+            SimEvent::ClientRequest(client) => say!("event.asked", who = client),
+            SimEvent::Action(action) => timeline::describe_action(&action),
         };
-        EventLine {
+        EventSummary {
             step,
             at: event.at,
             kind,
-            what,
+            description,
         }
     }
 
     /// Returns the details of a message as of the cursor, if it is retained.
-    pub fn message(&self, no: MessageNo) -> Option<MessageDetail> {
-        let message = self.branch().record.message(no.0)?;
+    pub fn message(&self, id: MessageId) -> Option<MessageDetail> {
+        let message = self.branch().trace.message(id.0)?;
         Some(MessageDetail {
-            no,
+            id,
             key: message.key,
-            face: self.face_of(message),
-            sent: message.sent,
+            view: self.message_view(message),
+            sent_at: message.sent_at,
             due: message.due,
-            fate: fate_at(message, self.here.at),
-            cause: self.event_line(message.sent_by),
+            status: status_at(message, self.cursor.at),
+            cause: self.event_summary(message.send_step),
         })
     }
 
-    /// Returns the last `at_most` client operations before the cursor, oldest first.
-    pub fn history(&self, at_most: usize) -> Vec<Seen> {
-        let steps = self.here.world.steps();
-        let operations = &self.branch().record.operations;
-        let asked = operations.partition_point(|operation| operation.is_asked_by(steps));
-        let seen = operations.range(asked.saturating_sub(at_most)..asked);
-        let judge = self.branch().record.judge.as_ref();
-        let broken = judge.and_then(|judge| judge.broken());
-        let broken = broken.filter(|broken| broken.step <= steps);
-        let clashes = |id| broken.is_some_and(|broken| broken.between.contains(&id));
-        seen.map(|operation| Seen {
-            client: operation.id.client,
-            number: operation.id.number,
-            command: operation.command,
-            asked: operation.asked,
-            answered: operation.answered_by(steps),
-            clashes: clashes(operation.id),
-        })
-        .collect()
+    /// Returns the last `limit` client operations before the cursor, oldest first.
+    pub fn history(&self, limit: usize) -> Vec<ClientOp> {
+        let steps = self.cursor.world.steps();
+        let operations = &self.branch().trace.operations;
+        let invoked = operations.partition_point(|operation| operation.is_invoked_by(steps));
+        let recent = operations.range(invoked.saturating_sub(limit)..invoked);
+        let monitor = self.branch().trace.consistency.as_ref();
+        let violation = monitor.and_then(|monitor| monitor.violation());
+        let violation = violation.filter(|violation| violation.step <= steps);
+        let in_conflict =
+            |id| violation.is_some_and(|violation| violation.operations.contains(&id));
+        recent
+            .map(|operation| ClientOp {
+                client: operation.id.client,
+                number: operation.id.number,
+                command: operation.command,
+                invoked_at: operation.invoked_at,
+                answered: operation.answered_by(steps),
+                in_conflict: in_conflict(operation.id),
+            })
+            .collect()
     }
 
     /// Returns the oldest request that is pending at the cursor.
-    pub(crate) fn oldest(&self) -> Option<RequestId> {
-        let clients = self.here.world.clients.iter();
-        let waiting = clients.filter_map(|slot| slot.client.asking);
-        let operations = &self.branch().record.operations;
-        let place = |id| operations.iter().rposition(|operation| operation.id == id);
-        waiting.map(|asking| asking.id).min_by_key(|id| place(*id))
+    pub(crate) fn oldest_pending_request(&self) -> Option<RequestId> {
+        let clients = self.cursor.world.clients.iter();
+        let waiting = clients.filter_map(|slot| slot.client.pending);
+        let operations = &self.branch().trace.operations;
+        let index_of = |id| operations.iter().rposition(|operation| operation.id == id);
+        waiting
+            .map(|asking| asking.id)
+            .min_by_key(|id| index_of(*id))
     }
 
     /// Returns the operation for a request, if it is retained.
     pub(crate) fn operation(&self, id: RequestId) -> Option<&Operation> {
-        let operations = &self.branch().record.operations;
+        let operations = &self.branch().trace.operations;
         operations.iter().rev().find(|operation| operation.id == id)
     }
 
     /// Returns the message that delivered the response to a request, if it arrived before the
     /// cursor.
-    pub(crate) fn answer_of(&self, id: RequestId) -> Option<MessageNo> {
-        let record = &self.branch().record;
+    pub(crate) fn response_message_for(&self, id: RequestId) -> Option<MessageId> {
+        let trace = &self.branch().trace;
         let operation = self.operation(id)?;
-        let (when, _) = operation.answered_by(self.here.world.steps())?;
-        let mut messages = record.messages_between(when, when);
+        let (answered_at, _) = operation.answered_by(self.cursor.world.steps())?;
+        let mut messages = trace.messages_between(answered_at, answered_at);
         let answer = messages.find(|(_, message)| {
-            let brings =
-                matches!(message.body, Body::Response { id: answered, .. } if answered == id);
-            brings && message.fate == Fate::Delivered(when)
+            let is_response =
+                matches!(message.body, MessageBody::Response { id: answered, .. } if answered == id);
+            is_response && message.status == DeliveryStatus::Delivered(answered_at)
         });
-        answer.map(|(no, _)| MessageNo(no))
+        answer.map(|(id, _)| MessageId(id))
     }
 
     /// Returns the protocol events reported before the cursor, oldest first.
-    pub fn notes(&self) -> Vec<(NodeId, Note)> {
-        let steps = self.here.world.steps();
-        let marks = self.branch().record.marks.iter();
-        let until_now = marks.take_while(|mark| mark.step < steps);
-        let noted = until_now.filter_map(|mark| match mark.what {
-            MarkedWhat::Noted(node, note) => Some((node, note)),
+    pub fn protocol_events(&self) -> Vec<(NodeId, ProtocolEvent)> {
+        let steps = self.cursor.world.steps();
+        let markers = self.branch().trace.markers.iter();
+        let until_now = markers.take_while(|marker| marker.step < steps);
+        let events = until_now.filter_map(|marker| match marker.event {
+            MarkerEvent::Protocol(node, note) => Some((node, note)),
             _ => None,
         });
-        noted.collect()
+        events.collect()
     }
 
     /// Returns the messages in flight at any time in `from..=to`.
     pub fn arrows(&self, from: Micros, to: Micros) -> Vec<Arrow> {
-        let messages = self.branch().record.messages_between(from, to);
+        let messages = self.branch().trace.messages_between(from, to);
         messages
-            .map(|(no, message)| {
-                let (tone, background) = self.tone_of(message);
-                let lost = matches!(message.fate, Fate::Lost(..));
-                let end = match message.fate {
-                    Fate::AtTheDoor => message.door.unwrap_or(message.due),
+            .map(|(id, message)| {
+                let (color, background) = self.message_color(message);
+                let lost = matches!(message.status, DeliveryStatus::Lost(..));
+                let end = match message.status {
+                    DeliveryStatus::Deferred => message.queued_at.unwrap_or(message.due),
                     _ => message.end(),
                 };
                 Arrow {
-                    message: MessageNo(no),
+                    message: MessageId(id),
                     from: message.key.from,
                     to: message.key.to,
-                    sent: message.sent,
+                    sent_at: message.sent_at,
                     end,
-                    reach: if lost { message.progress(end) } else { 1.0 },
+                    progress: if lost { message.progress(end) } else { 1.0 },
                     lost,
-                    tone,
+                    color,
                     background,
                 }
             })
@@ -169,22 +179,26 @@ impl Run {
     /// Returns the markers, fault intervals and leader terms that overlap `from..=to`.
     pub fn timeline(&self, from: Micros, to: Micros) -> Timeline {
         let branch = self.branch();
-        let marks = branch
-            .record
-            .marks
+        let markers = branch
+            .trace
+            .markers
             .iter()
-            .filter(|mark| (from..=to).contains(&mark.at));
+            .filter(|marker| (from..=to).contains(&marker.at));
         Timeline {
-            marks: marks
-                .filter_map(|mark| timeline::mark(mark, &self.protocol))
+            markers: markers
+                .filter_map(|marker| timeline::timeline_marker(marker, &self.protocol))
                 .collect(),
-            bands: timeline::bands(branch.actions(), self.protocol.size(), branch.end.at)
+            faults: timeline::fault_intervals(
+                branch.actions(),
+                self.protocol.size(),
+                branch.end.at,
+            )
+            .into_iter()
+            .filter(|fault| fault.from <= to && fault.to.is_none_or(|end| end >= from))
+            .collect(),
+            leader_terms: timeline::leader_terms(branch.trace.markers.iter())
                 .into_iter()
-                .filter(|band| band.from <= to && band.to.is_none_or(|end| end >= from))
-                .collect(),
-            reigns: timeline::reigns(branch.record.marks.iter())
-                .into_iter()
-                .filter(|reign| reign.from <= to && reign.to.is_none_or(|end| end >= from))
+                .filter(|term| term.from <= to && term.to.is_none_or(|end| end >= from))
                 .collect(),
         }
     }
@@ -192,10 +206,14 @@ impl Run {
 
 /// Returns a message's delivery status as of `at`. A message lost on sending is reported as lost
 /// immediately.
-fn fate_at(message: &Message, at: Micros) -> Fate {
-    match message.fate {
-        Fate::Delivered(end) | Fate::Lost(end, _) if end <= at || message.doomed => message.fate,
-        _ if message.door.is_some_and(|door| door <= at) => Fate::AtTheDoor,
-        _ => Fate::UnderWay,
+fn status_at(message: &RecordedMessage, at: Micros) -> DeliveryStatus {
+    match message.status {
+        DeliveryStatus::Delivered(end) | DeliveryStatus::Lost(end, _)
+            if end <= at || message.lost_on_send =>
+        {
+            message.status
+        }
+        _ if message.queued_at.is_some_and(|queued_at| queued_at <= at) => DeliveryStatus::Deferred,
+        _ => DeliveryStatus::InFlight,
     }
 }

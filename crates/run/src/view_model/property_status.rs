@@ -1,50 +1,56 @@
 //! Evaluates safety, liveness and reachability properties at the cursor and explains the result.
 
 use quorate_check::consistency::Consistency;
-use quorate_check::monitor::Break;
+use quorate_check::monitor::Violation;
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::say;
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::view_model::{Condition, Promise};
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::view_model::{NodeStatus, PropertyInfo};
 use quorate_protocols::{PropertyId, Protocol};
 
-use super::{Moment, PromiseState, Standing};
+use super::{PropertyState, PropertyStatus, RunPosition};
 use crate::cursor::Cursor;
-use crate::probe::{Expected, Probe};
+use crate::probe::{Probe, Prognosis};
 use crate::tree::Run;
 
 impl Run {
-    pub(crate) fn promise(&self, promise: Promise) -> PromiseState {
-        let monitor = &self.here.monitor;
-        let (standing, why, broken_at) = match promise.id {
-            PropertyId::Agreement => always(&monitor.agreement, held(monitor.commits)),
-            PropertyId::Survival => always(&monitor.survival, held(monitor.commits)),
+    pub(crate) fn property_state(&self, property: PropertyInfo) -> PropertyState {
+        let monitor = &self.cursor.monitor;
+        let (status, reason, violated_at) = match property.id {
+            PropertyId::Agreement => {
+                invariant_status(&monitor.agreement, holds_message(monitor.commits))
+            }
+            PropertyId::Survival => {
+                invariant_status(&monitor.survival, holds_message(monitor.commits))
+            }
             PropertyId::SpentOnce
             | PropertyId::Fenced
             | PropertyId::Once
-            | PropertyId::Asserted => always(&monitor.unsound, held(monitor.commits)),
-            PropertyId::Final => always(&monitor.taken_back, held(monitor.commits)),
-            PropertyId::OneLeader => always(
-                &monitor.one_leader,
-                say!("promise.held_leaders", count = monitor.led),
+            | PropertyId::Asserted => {
+                invariant_status(&monitor.invariant, holds_message(monitor.commits))
+            }
+            PropertyId::Final => invariant_status(&monitor.revoked, holds_message(monitor.commits)),
+            PropertyId::OneLeader => invariant_status(
+                &monitor.election_safety,
+                say!("promise.held_leaders", count = monitor.terms_with_leader),
             ),
-            PropertyId::Linearizable => self.linearizable(),
-            PropertyId::Sequential => self.sequential(),
-            PropertyId::Converges => self.converges(),
+            PropertyId::Linearizable => self.linearizability_status(),
+            PropertyId::Sequential => self.sequential_consistency_status(),
+            PropertyId::Converges => self.convergence_status(),
             PropertyId::Commits if monitor.commits > 0 => (
-                Standing::Reached,
+                PropertyStatus::Reached,
                 say!("promise.commits", count = monitor.commits),
                 None,
             ),
             PropertyId::Commits if monitor.writes > 0 => (
-                Standing::Reached,
+                PropertyStatus::Reached,
                 say!("promise.writes", count = monitor.writes),
                 None,
             ),
-            PropertyId::Commits => (Standing::Pending, say!("promise.not_yet"), None),
-            PropertyId::Answered => self.answered(),
+            PropertyId::Commits => (PropertyStatus::Pending, say!("promise.not_yet"), None),
+            PropertyId::Answered => self.response_status(),
             PropertyId::ValueSeen
             | PropertyId::Steady
             | PropertyId::Undisturbed
@@ -53,73 +59,91 @@ impl Run {
             | PropertyId::AllCommit => {
                 unreachable!(
                     "no protocol lists {}, which is specific to the model checker",
-                    promise.id
+                    property.id
                 )
             }
         };
-        let counts_on_disks = promise.is_invariant();
-        let lost = broken_at
-            .filter(|_| counts_on_disks)
-            .map(|it: Moment| monitor.lost_disks(it.at));
-        let why = match lost {
-            Some(lost) if !lost.is_empty() => say!("broken.disk", why = why, who = lost),
-            _ => why,
+        let relies_on_storage = property.is_invariant();
+        let lost_disks = violated_at
+            .filter(|_| relies_on_storage)
+            .map(|position: RunPosition| monitor.lost_disks(position.at));
+        let reason = match lost_disks {
+            Some(lost_disks) if !lost_disks.is_empty() => {
+                say!("broken.disk", why = reason, who = lost_disks)
+            }
+            _ => reason,
         };
         // A property that is not guaranteed is never reported as violated, but the explanation is
         // kept.
-        let (standing, why) = match (promise.guaranteed, standing) {
-            (false, Standing::Broken) => (Standing::NotMade, why),
-            (false, _) => (Standing::NotMade, say!("promise.not_made")),
-            _ => (standing, why),
+        let (status, reason) = match (property.guaranteed, status) {
+            (false, PropertyStatus::Violated) => (PropertyStatus::NotGuaranteed, reason),
+            (false, _) => (PropertyStatus::NotGuaranteed, say!("promise.not_made")),
+            _ => (status, reason),
         };
-        PromiseState {
-            promise,
-            standing,
-            why,
-            broken_at,
+        PropertyState {
+            property,
+            status,
+            reason,
+            violated_at,
         }
     }
 
-    fn linearizable(&self) -> (Standing, Say, Option<Moment>) {
-        let Some(judge) = &self.branch().record.judge else {
-            return (Standing::Pending, say!("promise.not_yet"), None);
+    fn linearizability_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+        let Some(monitor) = &self.branch().trace.consistency else {
+            return (PropertyStatus::Pending, say!("promise.not_yet"), None);
         };
-        match judge.broken() {
-            Some(broken) if broken.step <= self.here.world.steps() => {
-                let moment = Moment {
-                    step: broken.step,
-                    at: broken.at,
+        match monitor.violation() {
+            Some(violation) if violation.step <= self.cursor.world.steps() => {
+                let position = RunPosition {
+                    step: violation.step,
+                    at: violation.at,
                 };
-                (Standing::Broken, broken.why.clone(), Some(moment))
+                (
+                    PropertyStatus::Violated,
+                    violation.message.clone(),
+                    Some(position),
+                )
             }
-            None if judge.verdict() == Consistency::Unknown => {
-                (Standing::Pending, say!("promise.too_much"), None)
+            None if monitor.verdict() == Consistency::Unknown => {
+                (PropertyStatus::Pending, say!("promise.too_much"), None)
             }
-            _ => (Standing::Holds, self.answers_so_far(), None),
+            _ => (
+                PropertyStatus::Holds,
+                self.consistent_responses_message(),
+                None,
+            ),
         }
     }
 
-    fn sequential(&self) -> (Standing, Say, Option<Moment>) {
-        let Some(judge) = &self.branch().record.judge else {
-            return (Standing::Pending, say!("promise.not_yet"), None);
+    fn sequential_consistency_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+        let Some(monitor) = &self.branch().trace.consistency else {
+            return (PropertyStatus::Pending, say!("promise.not_yet"), None);
         };
-        match judge.sequential() {
-            (Consistency::Violated, Some((step, at))) if step <= self.here.world.steps() => {
-                let why = say!("promise.not_sequential");
-                (Standing::Broken, why, Some(Moment { step, at }))
+        match monitor.sequential() {
+            (Consistency::Violated, Some((step, at))) if step <= self.cursor.world.steps() => {
+                let reason = say!("promise.not_sequential");
+                (
+                    PropertyStatus::Violated,
+                    reason,
+                    Some(RunPosition { step, at }),
+                )
             }
-            (Consistency::Unknown, _) => (Standing::Pending, say!("promise.too_much"), None),
-            _ => (Standing::Holds, self.answers_so_far(), None),
+            (Consistency::Unknown, _) => (PropertyStatus::Pending, say!("promise.too_much"), None),
+            _ => (
+                PropertyStatus::Holds,
+                self.consistent_responses_message(),
+                None,
+            ),
         }
     }
 
-    fn answers_so_far(&self) -> Say {
-        let record = &self.branch().record;
-        if let (true, Some(judge)) = (self.at_the_tip(), &record.judge) {
-            return say!("promise.answers_fit", count = judge.answers());
+    fn consistent_responses_message(&self) -> LocalizedMsg {
+        let trace = &self.branch().trace;
+        if let (true, Some(monitor)) = (self.is_at_tip(), &trace.consistency) {
+            return say!("promise.answers_fit", count = monitor.response_count());
         }
-        let steps = self.here.world.steps();
-        let operations = record.operations.iter();
+        let steps = self.cursor.world.steps();
+        let operations = trace.operations.iter();
         let answered = operations.filter(|operation| operation.answered_by(steps).is_some());
         let count = answered.count() as u32;
         say!("promise.answers_fit", count = count)
@@ -127,92 +151,110 @@ impl Run {
 
     /// Checks that the replicas agree within a deadline after the last response or fault. The
     /// deadline applies only while all nodes and links are healthy and no request is pending.
-    fn converges(&self) -> (Standing, Say, Option<Moment>) {
-        let Cursor { world, monitor, .. } = &self.here;
-        let Some((key, one, other)) = monitor.apart(world) else {
-            return (Standing::Holds, say!("promise.same"), None);
+    fn convergence_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+        let Cursor { world, monitor, .. } = &self.cursor;
+        let Some((key, node_a, node_b)) = monitor.find_divergence(world) else {
+            return (PropertyStatus::Holds, say!("promise.same"), None);
         };
-        let shown = |node: NodeId| {
+        let describe = |node: NodeId| {
             let slot = &world.nodes[node.index()];
-            match self.protocol.stored(&slot.durable, &slot.volatile, key) {
+            match self
+                .protocol
+                .local_value(&slot.durable, &slot.volatile, key)
+            {
                 Some(value) => say!("clash.value", what = Command::Write { key, value }),
                 None => say!("clash.nothing", key = &*key.letter().to_string()),
             }
         };
-        let (this, that) = (shown(one), shown(other));
-        let why = say!(
+        let (value_a, value_b) = (describe(node_a), describe(node_b));
+        let reason = say!(
             "promise.differ",
-            one = one,
-            this = this,
-            other = other,
-            that = that
+            one = node_a,
+            this = value_a,
+            other = node_b,
+            that = value_b
         );
-        let all_up = world
-            .nodes
-            .iter()
-            .all(|slot| slot.condition == Condition::Up);
-        let waits = world
+        let all_up = world.nodes.iter().all(|slot| slot.status == NodeStatus::Up);
+        let has_pending = world
             .clients
             .iter()
-            .any(|slot| slot.client.asking.is_some());
-        if !all_up || waits || !world.network.is_healthy() {
-            return (Standing::Pending, why, None);
+            .any(|slot| slot.client.pending.is_some());
+        if !all_up || has_pending || !world.network.is_healthy() {
+            return (PropertyStatus::Pending, reason, None);
         }
-        let operations = self.branch().record.operations.iter();
+        let operations = self.branch().trace.operations.iter();
         let answered = operations.filter_map(|operation| Some(operation.answered?.0));
-        let quiet = answered.filter(|at| *at <= self.here.at).max();
-        let quiet = quiet.max(Some(monitor.calm_since)).unwrap_or_default();
-        let at = quiet.plus(self.answer_within());
-        match at <= self.here.at {
-            true => (Standing::Broken, why, Some(Moment { step: 0, at })),
-            false => (Standing::Pending, why, None),
+        let quiet_since = answered.filter(|at| *at <= self.cursor.at).max();
+        let quiet_since = quiet_since
+            .max(Some(monitor.last_action_at))
+            .unwrap_or_default();
+        let at = quiet_since.saturating_add(self.liveness_timeout());
+        match at <= self.cursor.at {
+            true => (
+                PropertyStatus::Violated,
+                reason,
+                Some(RunPosition { step: 0, at }),
+            ),
+            false => (PropertyStatus::Pending, reason, None),
         }
     }
 
     /// Returns the liveness deadline, measured from the last fault. It grows with the client
     /// timeout and the number of nodes that a client may have to try.
-    fn answer_within(&self) -> Micros {
-        let asks = 20.max(2 * u64::from(self.protocol.size()));
-        let patience = self.scenario.clients.patience;
-        let within = self.protocol.spec().answer_within;
-        within.max(Micros(patience.0 * asks))
+    fn liveness_timeout(&self) -> Micros {
+        let attempts = 20.max(2 * u64::from(self.protocol.size()));
+        let client_timeout = self.scenario.clients.timeout;
+        let timeout = self.protocol.info().response_deadline;
+        timeout.max(Micros(client_timeout.0 * attempts))
     }
 
-    fn answered(&self) -> (Standing, Say, Option<Moment>) {
-        let world = &self.here.world;
-        let waiting = world.clients.iter().filter_map(|slot| slot.client.asking);
-        let open = waiting.count() as u32;
-        if open == 0 {
-            return (Standing::Holds, say!("promise.nobody_waits"), None);
+    fn response_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+        let world = &self.cursor.world;
+        let waiting = world.clients.iter().filter_map(|slot| slot.client.pending);
+        let pending = waiting.count() as u32;
+        if pending == 0 {
+            return (PropertyStatus::Holds, say!("promise.nobody_waits"), None);
         }
-        let why = match self.expected() {
-            Expected::Answer => None,
-            Expected::TooFew => Some(say!("promise.no_group", open = open)),
-            Expected::HeldUpBy(node) => Some(say!("promise.one_way", open = open, who = node)),
-            Expected::LinksCut => Some(say!("promise.links_cut", open = open)),
+        let reason = match self.prognosis() {
+            Prognosis::Answered => None,
+            Prognosis::NoQuorum => Some(say!("promise.no_group", open = pending)),
+            Prognosis::BlockedBy(node) => Some(say!("promise.one_way", open = pending, who = node)),
+            Prognosis::Partitioned => Some(say!("promise.links_cut", open = pending)),
         };
-        if let Some(why) = why {
-            return (Standing::Waits, why, None);
+        if let Some(reason) = reason {
+            return (PropertyStatus::Blocked, reason, None);
         }
-        let within = self.answer_within();
-        let operations = self.branch().record.operations.iter();
+        let timeout = self.liveness_timeout();
+        let operations = self.branch().trace.operations.iter();
         let mut unanswered = operations.filter(|operation| {
-            operation.asked <= self.here.at
+            operation.invoked_at <= self.cursor.at
                 && operation
                     .answered
-                    .is_none_or(|(when, _)| when > self.here.at)
+                    .is_none_or(|(answered_at, _)| answered_at > self.cursor.at)
         });
-        let calm = self.here.monitor.calm_since;
+        let stable_since = self.cursor.monitor.last_action_at;
         // The violation dates from the deadline of the oldest overdue request.
-        let due = |asked: Micros| asked.max(calm).plus(within);
-        let overdue = unanswered.find(|operation| due(operation.asked) <= self.here.at);
+        let due = |invoked_at: Micros| invoked_at.max(stable_since).saturating_add(timeout);
+        let overdue = unanswered.find(|operation| due(operation.invoked_at) <= self.cursor.at);
         match overdue {
             Some(operation) => {
-                let why = say!("promise.overdue", what = operation.command, within = within);
-                let at = due(operation.asked);
-                (Standing::Broken, why, Some(Moment { step: 0, at }))
+                let reason = say!(
+                    "promise.overdue",
+                    what = operation.command,
+                    within = timeout
+                );
+                let at = due(operation.invoked_at);
+                (
+                    PropertyStatus::Violated,
+                    reason,
+                    Some(RunPosition { step: 0, at }),
+                )
             }
-            None => (Standing::Pending, say!("promise.open", open = open), None),
+            None => (
+                PropertyStatus::Pending,
+                say!("promise.open", open = pending),
+                None,
+            ),
         }
     }
 }
@@ -220,45 +262,64 @@ impl Run {
 impl Run {
     /// Returns the prognosis for the oldest pending request. Cached, because properties are
     /// evaluated after every event.
-    fn expected(&self) -> Expected {
-        let occasion = self.occasion();
-        if let Some((known, expected)) = self.expected.get()
-            && known == occasion
+    fn prognosis(&self) -> Prognosis {
+        let key = self.probe_cache_key();
+        if let Some((cached_key, prognosis)) = self.prognosis_cache.get()
+            && cached_key == key
         {
-            return expected;
+            return prognosis;
         }
-        let Cursor { world, monitor, .. } = &self.here;
-        let probe = Probe::new(world.clone(), monitor.clone(), occasion.waiting);
-        let expected = probe.expected();
-        self.expected.set(Some((occasion, expected)));
-        expected
+        let Cursor { world, monitor, .. } = &self.cursor;
+        let probe = Probe::new(world.clone(), monitor.clone(), key.oldest_pending);
+        let prognosis = probe.prognosis();
+        self.prognosis_cache.set(Some((key, prognosis)));
+        prognosis
     }
 }
 
 /// Returns the earliest violation in `now` that is not in `before`.
-pub fn first_broken<'a>(
-    before: &[PromiseState],
-    now: &'a [PromiseState],
-) -> Option<&'a PromiseState> {
-    let broken = |state: &&PromiseState| state.standing == Standing::Broken;
-    let known = |id| before.iter().filter(broken).any(|it| it.promise.id == id);
-    let news = now.iter().filter(broken).filter(|it| !known(it.promise.id));
-    news.min_by_key(|state| state.broken_at.map(|moment| (moment.at, moment.step)))
+pub fn first_new_violation<'a>(
+    before: &[PropertyState],
+    now: &'a [PropertyState],
+) -> Option<&'a PropertyState> {
+    let is_violated = |state: &&PropertyState| state.status == PropertyStatus::Violated;
+    let was_violated = |id| {
+        before
+            .iter()
+            .filter(is_violated)
+            .any(|state| state.property.id == id)
+    };
+    let new_violations = now
+        .iter()
+        .filter(is_violated)
+        .filter(|state| !was_violated(state.property.id));
+    new_violations.min_by_key(|state| {
+        state
+            .violated_at
+            .map(|position| (position.at, position.step))
+    })
 }
 
-fn held(commits: u64) -> Say {
+fn holds_message(commits: u64) -> LocalizedMsg {
     say!("promise.held", count = commits)
 }
 
-fn always(broken: &Option<Break>, held: Say) -> (Standing, Say, Option<Moment>) {
-    match broken {
-        Some(broken) => {
-            let moment = Moment {
-                step: broken.step,
-                at: broken.at,
+fn invariant_status(
+    violation: &Option<Violation>,
+    ok_message: LocalizedMsg,
+) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+    match violation {
+        Some(violation) => {
+            let position = RunPosition {
+                step: violation.step,
+                at: violation.at,
             };
-            (Standing::Broken, broken.why.clone(), Some(moment))
+            (
+                PropertyStatus::Violated,
+                violation.message.clone(),
+                Some(position),
+            )
         }
-        None => (Standing::Holds, held, None),
+        None => (PropertyStatus::Holds, ok_message, None),
     }
 }

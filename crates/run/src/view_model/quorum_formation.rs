@@ -3,156 +3,179 @@
 //! Completed quorums are read from the trace, because a node usually discards its tally as soon as
 //! it has one.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::Command;
-use quorate_protocols::Note;
-use quorate_protocols::view_model::Condition;
+use quorate_protocols::ProtocolEvent;
+use quorate_protocols::view_model::NodeStatus;
 use quorate_sim::action::Action;
 
-use super::{Gathering, NodeDetail, Outcome};
-use crate::record::{Marked, MarkedWhat, Vote};
+use super::{NodeDetail, QuorumFormation, QuorumState};
+use crate::record::{MarkerEvent, TraceMarker, Vote};
 use crate::tree::Run;
 
 /// Minimum time for which a completed quorum stays visible.
-const SHOWN: Micros = Micros::from_millis(30);
+const MIN_DISPLAY_TIME: Micros = Micros::from_millis(30);
 /// How long a vote counts as recent.
-const FRESH: Micros = Micros::from_millis(30);
+const RECENT_VOTE_WINDOW: Micros = Micros::from_millis(30);
 /// Limit on the votes searched for the last quorum.
-const LOOKED_AT: usize = 4_000;
+const MAX_VOTES_SEARCHED: usize = 4_000;
 
 impl Run {
     /// Returns the current or most recent quorum formation in each network component, plus any
     /// conflicting quorums.
-    pub(crate) fn gatherings(&self, nodes: &[NodeDetail], islands: &[NodeSet]) -> Vec<Gathering> {
-        let up = |node: &&NodeDetail| node.condition == Condition::Up;
+    pub(crate) fn quorum_formations(
+        &self,
+        nodes: &[NodeDetail],
+        components: &[NodeSet],
+    ) -> Vec<QuorumFormation> {
+        let up = |node: &&NodeDetail| node.status == NodeStatus::Up;
         let up: NodeSet = nodes.iter().filter(up).map(|node| node.id).collect();
         // Quorums from before a partition say nothing about its components.
-        let since = match islands {
-            [_, _, ..] => self.cut_at(),
+        let since = match components {
+            [_, _, ..] => self.last_cut_step(),
             _ => 0,
         };
-        let islands = islands.iter().map(|island| island.intersection(up));
-        let on = islands.filter_map(|island| {
-            let closed = self.last_quorum(island, since);
-            let open = open(nodes, island);
-            let is_news = |it: &Gathering| self.here.at.minus(it.since) < SHOWN;
-            match open {
-                Some(open) if !closed.as_ref().is_some_and(is_news) => Some(self.dated(open)),
-                _ => closed,
+        let components = components
+            .iter()
+            .map(|component| component.intersection(up));
+        let formations = components.filter_map(|component| {
+            let completed = self.last_quorum(component, since);
+            let pending = best_open_tally(nodes, component);
+            let is_recent = |formation: &QuorumFormation| {
+                self.cursor.at.saturating_sub(formation.since) < MIN_DISPLAY_TIME
+            };
+            match pending {
+                Some(pending) if !completed.as_ref().is_some_and(is_recent) => {
+                    Some(self.with_vote_times(pending))
+                }
+                _ => completed,
             }
         });
-        let mut on: Vec<Gathering> = on.collect();
-        if self.here.monitor.agreement.is_some() {
-            let others: Vec<Gathering> = on.iter().filter_map(|it| self.contrary(it)).collect();
-            for other in others {
-                if on.iter().all(|it| it.by != other.by) {
-                    on.push(other);
+        let mut formations: Vec<QuorumFormation> = formations.collect();
+        if self.cursor.monitor.agreement.is_some() {
+            let conflicts: Vec<QuorumFormation> = formations
+                .iter()
+                .filter_map(|formation| self.conflicting_quorum(formation))
+                .collect();
+            for conflict in conflicts {
+                if formations
+                    .iter()
+                    .all(|formation| formation.collector != conflict.collector)
+                {
+                    formations.push(conflict);
                 }
             }
         }
-        on
+        formations
     }
 
     /// Returns another node's quorum that decided a different value for the same slot.
-    fn contrary(&self, to: &Gathering) -> Option<Gathering> {
+    fn conflicting_quorum(&self, formation: &QuorumFormation) -> Option<QuorumFormation> {
         let decided = |vote: &Vote| match self.decision(vote) {
-            Some(Note::Decided { slot, decree }) => Some((slot, decree)),
+            Some(ProtocolEvent::Decided {
+                slot,
+                decree: entry,
+            }) => Some((slot, entry)),
             _ => None,
         };
         let mut own = self
-            .votes()
-            .filter(|vote| vote.by == to.by && vote.closes());
-        let (slot, decree) = own.find_map(decided)?;
+            .recent_votes()
+            .filter(|vote| vote.collector == formation.collector && vote.reaches_quorum());
+        let (slot, entry) = own.find_map(decided)?;
         let others = self
-            .votes()
-            .filter(|vote| vote.by != to.by && vote.closes());
+            .recent_votes()
+            .filter(|vote| vote.collector != formation.collector && vote.reaches_quorum());
         let mut others = others.filter(|vote| {
-            decided(vote).is_some_and(|(other, than)| other == slot && than != decree)
+            decided(vote)
+                .is_some_and(|(other_slot, other_entry)| other_slot == slot && other_entry != entry)
         });
-        others.next().map(|vote| self.closed(vote, true))
+        others
+            .next()
+            .map(|vote| self.completed_formation(vote, true))
     }
 
     /// Returns `true` if there has been a decision and no request since.
-    pub(crate) fn has_decided_last(&self) -> bool {
-        let steps = self.here.world.steps();
+    pub(crate) fn is_decision_latest(&self) -> bool {
+        let steps = self.cursor.world.steps();
         let mut decisions = self
-            .votes()
-            .filter(|vote| vote.closes() && self.decides(vote));
+            .recent_votes()
+            .filter(|vote| vote.reaches_quorum() && self.decides(vote));
         let Some(decision) = decisions.next() else {
             return false;
         };
-        let operations = self.branch().record.operations.iter().rev();
-        let mut asked = operations.filter(|operation| operation.is_asked_by(steps));
-        asked
+        let operations = self.branch().trace.operations.iter().rev();
+        let mut invoked = operations.filter(|operation| operation.is_invoked_by(steps));
+        invoked
             .next()
-            .is_none_or(|last| last.is_asked_by(decision.step))
+            .is_none_or(|last| last.is_invoked_by(decision.step))
     }
 
     /// Returns the most recent votes before the cursor, newest first.
-    pub(crate) fn votes(&self) -> impl Iterator<Item = &Vote> {
-        let steps = self.here.world.steps();
-        let votes = &self.branch().record.votes;
+    pub(crate) fn recent_votes(&self) -> impl Iterator<Item = &Vote> {
+        let steps = self.cursor.world.steps();
+        let votes = &self.branch().trace.votes;
         let end = votes.partition_point(|vote| vote.step < steps);
-        votes.range(..end).rev().take(LOOKED_AT)
+        votes.range(..end).rev().take(MAX_VOTES_SEARCHED)
     }
 
     /// Returns the last quorum formed in a component from step `since` on, provided that all its
     /// voters are still in the component.
-    fn last_quorum(&self, island: NodeSet, since: u64) -> Option<Gathering> {
-        let closed = |vote: &&Vote| vote.closes() && island.contains(vote.by);
-        let votes = self.votes().take_while(|vote| vote.step >= since);
-        let mut closed = votes.filter(closed);
-        let mut last = closed.next()?;
+    fn last_quorum(&self, component: NodeSet, since: u64) -> Option<QuorumFormation> {
+        let completing = |vote: &&Vote| vote.reaches_quorum() && component.contains(vote.collector);
+        let votes = self.recent_votes().take_while(|vote| vote.step >= since);
+        let mut completing = votes.filter(completing);
+        let mut last = completing.next()?;
         let decides = self.decides(last);
         // When every node collects votes, show the first of several near-simultaneous quorums.
-        for earlier in closed {
-            let together = last.at.minus(earlier.at) < SHOWN && earlier.by != last.by;
-            if !together || self.decides(earlier) != decides {
+        for earlier in completing {
+            let is_simultaneous = last.at.saturating_sub(earlier.at) < MIN_DISPLAY_TIME
+                && earlier.collector != last.collector;
+            if !is_simultaneous || self.decides(earlier) != decides {
                 break;
             }
             last = earlier;
         }
-        if !last.yes.difference(island).is_empty() {
+        if !last.yes.difference(component).is_empty() {
             return None;
         }
-        Some(self.closed(last, decides))
+        Some(self.completed_formation(last, decides))
     }
 
-    fn closed(&self, vote: &Vote, decides: bool) -> Gathering {
-        Gathering {
-            by: vote.by,
+    fn completed_formation(&self, vote: &Vote, decides: bool) -> QuorumFormation {
+        QuorumFormation {
+            collector: vote.collector,
             members: vote.yes,
-            fresh: self.fresh(vote.by, vote.yes),
+            recent_votes: self.recent_voters(vote.collector, vote.yes),
             have: vote.have,
             need: vote.need,
-            of: vote.of,
-            outcome: match decides {
-                true => Outcome::Decided,
-                false => Outcome::Quorum,
+            total: vote.total,
+            state: match decides {
+                true => QuorumState::Decided,
+                false => QuorumState::Reached,
             },
             since: vote.at,
         }
     }
 
     /// Returns the step of the last action that cut links between nodes.
-    fn cut_at(&self) -> u64 {
-        let steps = self.here.world.steps();
-        let marks = self.branch().record.marks.iter().rev();
-        let mut marks = marks.skip_while(|mark| mark.step >= steps);
-        let cut = marks.find(|mark| {
+    fn last_cut_step(&self) -> u64 {
+        let steps = self.cursor.world.steps();
+        let markers = self.branch().trace.markers.iter().rev();
+        let mut markers = markers.skip_while(|marker| marker.step >= steps);
+        let cut = markers.find(|marker| {
             matches!(
-                mark.what,
-                MarkedWhat::Acted(
+                marker.event,
+                MarkerEvent::Action(
                     Action::Cut {
-                        from: Peer::Node(_),
-                        to: Peer::Node(_),
+                        from: Endpoint::Node(_),
+                        to: Endpoint::Node(_),
                         ..
-                    } | Action::Split(_)
+                    } | Action::Partition(_)
                         | Action::Isolate(_)
                 )
             )
         });
-        cut.map_or(0, |mark| mark.step)
+        cut.map_or(0, |marker| marker.step)
     }
 
     fn decides(&self, vote: &Vote) -> bool {
@@ -161,75 +184,86 @@ impl Run {
 
     /// Returns the decision that the collector made after this vote and before counting its next
     /// one.
-    fn decision(&self, vote: &Vote) -> Option<Note> {
-        let record = &self.branch().record;
-        let steps = self.here.world.steps();
-        let later = record.votes.partition_point(|one| one.step <= vote.step);
-        let mut later = record.votes.range(later..);
-        let next = later.find(|one| one.by == vote.by);
+    fn decision(&self, vote: &Vote) -> Option<ProtocolEvent> {
+        let trace = &self.branch().trace;
+        let steps = self.cursor.world.steps();
+        let later = trace
+            .votes
+            .partition_point(|other_vote| other_vote.step <= vote.step);
+        let mut later = trace.votes.range(later..);
+        let next = later.find(|other_vote| other_vote.collector == vote.collector);
         let end = next.map_or(steps, |next| next.step.min(steps));
-        let marks = &record.marks;
-        let start = marks.partition_point(|mark| mark.step < vote.step);
+        let markers = &trace.markers;
+        let start = markers.partition_point(|marker| marker.step < vote.step);
         // Election votes decide no value, even if the new leader then decides alone.
-        let took_the_lead = |mark: &Marked| match mark.what {
-            MarkedWhat::Noted(node, Note::Leads { .. }) => node == vote.by,
+        let became_leader = |marker: &TraceMarker| match marker.event {
+            MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { .. }) => {
+                node == vote.collector
+            }
             _ => false,
         };
-        let mut then = marks
+        let mut following = markers
             .range(start..)
-            .take_while(|mark| mark.step == vote.step || mark.step < end)
-            .take_while(|mark| !took_the_lead(mark));
-        then.find_map(|mark| match mark.what {
-            MarkedWhat::Noted(node, note) if node == vote.by => match note {
-                Note::Wrote { .. } => Some(note),
+            .take_while(|marker| marker.step == vote.step || marker.step < end)
+            .take_while(|marker| !became_leader(marker));
+        following.find_map(|marker| match marker.event {
+            MarkerEvent::Protocol(node, note) if node == vote.collector => match note {
+                ProtocolEvent::WriteCommitted { .. } => Some(note),
                 // A new leader's no-op only commits earlier entries.
-                Note::Decided { decree, .. } if decree.command != Command::Nothing => Some(note),
+                ProtocolEvent::Decided { decree: entry, .. } if entry.command != Command::Noop => {
+                    Some(note)
+                }
                 _ => None,
             },
             _ => None,
         })
     }
 
-    /// Returns the recent votes that `by` counted from `members`, with their times.
-    fn fresh(&self, by: NodeId, members: NodeSet) -> Vec<(NodeId, Micros)> {
-        let now = self.here.at;
-        let recent = self.votes().take_while(|vote| now.minus(vote.at) < FRESH);
-        let theirs = recent.filter(|vote| vote.by == by && members.contains(vote.from));
-        theirs.map(|vote| (vote.from, vote.at)).collect()
+    /// Returns the recent votes that `collector` counted from `members`, with their times.
+    fn recent_voters(&self, collector: NodeId, members: NodeSet) -> Vec<(NodeId, Micros)> {
+        let now = self.cursor.at;
+        let recent = self
+            .recent_votes()
+            .take_while(|vote| now.saturating_sub(vote.at) < RECENT_VOTE_WINDOW);
+        let matching =
+            recent.filter(|vote| vote.collector == collector && members.contains(vote.voter));
+        matching.map(|vote| (vote.voter, vote.at)).collect()
     }
 
     /// Fills in the vote times of an incomplete formation.
-    fn dated(&self, open: Gathering) -> Gathering {
-        let fresh = self.fresh(open.by, open.members);
-        let last = self.votes().find(|vote| vote.by == open.by);
-        Gathering {
+    fn with_vote_times(&self, pending: QuorumFormation) -> QuorumFormation {
+        let recent_votes = self.recent_voters(pending.collector, pending.members);
+        let last = self
+            .recent_votes()
+            .find(|vote| vote.collector == pending.collector);
+        QuorumFormation {
             since: last.map_or(Micros::ZERO, |vote| vote.at),
-            fresh,
-            ..open
+            recent_votes,
+            ..pending
         }
     }
 }
 
 /// Returns the most promising incomplete tally in a component.
-fn open(nodes: &[NodeDetail], island: NodeSet) -> Option<Gathering> {
-    let counts = island.iter().filter_map(|node| {
-        let tally = nodes[node.index()].face.tally.as_ref()?;
-        let counts = !tally.blocks && !tally.yes.is_empty() && !tally.met();
+fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFormation> {
+    let counts = component.iter().filter_map(|node| {
+        let tally = nodes[node.index()].view.tally.as_ref()?;
+        let counts = !tally.counts_blocks && !tally.yes.is_empty() && !tally.is_reached();
         counts.then_some((node, tally))
     });
-    let first = |node| std::cmp::Reverse(node);
-    let (by, tally) =
-        counts.max_by_key(|(node, tally)| (tally.can(), tally.have(), first(*node)))?;
-    Some(Gathering {
-        by,
+    let lowest_id = |node| std::cmp::Reverse(node);
+    let (collector, tally) = counts
+        .max_by_key(|(node, tally)| (tally.is_reachable(), tally.yes_weight(), lowest_id(*node)))?;
+    Some(QuorumFormation {
+        collector,
         members: tally.yes,
-        fresh: Vec::new(),
-        have: tally.have(),
-        need: tally.need,
-        of: tally.seats_of(tally.members),
-        outcome: match tally.can() || !tally.possible.is_empty() {
-            true => Outcome::Open,
-            false => Outcome::Short,
+        recent_votes: Vec::new(),
+        have: tally.yes_weight(),
+        need: tally.quorum_size,
+        total: tally.weight_of(tally.members),
+        state: match tally.is_reachable() || !tally.possible.is_empty() {
+            true => QuorumState::Collecting,
+            false => QuorumState::Unreachable,
         },
         since: Micros::ZERO,
     })

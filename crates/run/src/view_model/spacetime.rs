@@ -3,66 +3,66 @@
 //! Each node or client has a line of events, and messages are edges between events.
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{Micros, NodeId, Peer};
-use quorate_core::localized::Say;
+use quorate_core::ids::{Endpoint, Micros, NodeId};
+use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::extensions::SourceView;
 use quorate_sim::action::Action;
-use quorate_sim::observer::{Fate, Happening};
+use quorate_sim::observer::{DeliveryStatus, SimEvent};
 
-use super::{Arrow, MessageNo, Moment, Timeline};
-use crate::record::{Event, Record};
+use super::{Arrow, MessageId, RunPosition, Timeline};
+use crate::record::{RecordedEvent, Trace};
 use crate::tree::Run;
 
 /// A message with its send and receive events.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Way {
+pub struct MessageEdge {
     pub arrow: Arrow,
     /// The key of the message's label, which identifies its type.
     pub kind: TextKey,
     /// Index into the table that [`Run::labels`] returns.
     pub label: u16,
-    pub sent_in: u64,
+    pub send_step: u64,
     /// The step of the receive event, if that is within the requested range.
-    pub taken_in: Option<u64>,
+    pub receive_step: Option<u64>,
 }
 
 /// The kind of a diagram event, which determines its shape.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Sort {
-    Taken(MessageNo),
-    Rang,
-    Asked,
+pub enum DiagramEventKind {
+    Received(MessageId),
+    TimerFired,
+    Requested,
     /// A user or scenario action.
-    Done,
+    Action,
 }
 
 /// An event on the line of a node or client.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Spot {
+pub struct DiagramEvent {
     pub step: u64,
     pub at: Micros,
-    pub peer: Peer,
-    pub sort: Sort,
+    pub peer: Endpoint,
+    pub kind: DiagramEventKind,
 }
 
 /// The contents of the diagram for a time range.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Spacetime {
-    pub ways: Vec<Way>,
-    pub spots: Vec<Spot>,
+    pub edges: Vec<MessageEdge>,
+    pub events: Vec<DiagramEvent>,
     pub timeline: Timeline,
 }
 
 /// The causal relation of an event to a selected event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Relation {
+pub enum CausalRelation {
     /// Happened before the selected event, through local order or a chain of messages.
     Before,
-    Chosen,
+    Selected,
     /// The selected event happened before this one.
     After,
     /// Causally unrelated, whichever came first in time.
-    Apart,
+    Concurrent,
 }
 
 /// The causal past and future of an event.
@@ -70,75 +70,78 @@ pub enum Relation {
 /// On each line the past is a prefix and the future a suffix, so two bounds per line describe them
 /// completely.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Causes {
+pub struct CausalCone {
     pub step: u64,
-    pub peer: Peer,
+    pub peer: Endpoint,
     /// The last step in the causal past, per line.
-    before: Vec<(Peer, u64)>,
+    before: Vec<(Endpoint, u64)>,
     /// The first step in the causal future, per line.
-    after: Vec<(Peer, u64)>,
+    after: Vec<(Endpoint, u64)>,
     /// The number of events in the causal past, excluding the event itself.
-    pub led: usize,
+    pub past_count: usize,
     /// The number of events in the causal future, excluding the event itself.
-    pub followed: usize,
+    pub future_count: usize,
 }
 
-impl Causes {
+impl CausalCone {
     /// Returns the relation of the event at `step` on the line of `peer` to the selected event.
-    pub fn of(&self, peer: Peer, step: u64) -> Relation {
+    pub fn relation(&self, peer: Endpoint, step: u64) -> CausalRelation {
         if step == self.step {
-            return Relation::Chosen;
+            return CausalRelation::Selected;
         }
-        let bound = |bounds: &[(Peer, u64)]| {
+        let bound = |bounds: &[(Endpoint, u64)]| {
             let found = bounds.iter().find(|(line, _)| *line == peer);
             found.map(|(_, step)| *step)
         };
         if bound(&self.before).is_some_and(|last| step <= last) {
-            Relation::Before
+            CausalRelation::Before
         } else if bound(&self.after).is_some_and(|first| step >= first) {
-            Relation::After
+            CausalRelation::After
         } else {
-            Relation::Apart
+            CausalRelation::Concurrent
         }
     }
 }
 
 /// Returns the endpoint at which an event occurred, if it belongs to exactly one.
-fn line_of(event: &Event, record: &Record) -> Option<Peer> {
-    match event.what {
-        Happening::Started => None,
-        Happening::Arrived(no) => {
-            let message = record.message(no)?;
+fn endpoint_of(event: &RecordedEvent, trace: &Trace) -> Option<Endpoint> {
+    match event.kind {
+        SimEvent::Started => None,
+        SimEvent::Arrived(number) => {
+            let message = trace.message(number)?;
             // A message lost in transit or sent to a crashed node has no receive event.
-            let taken = matches!(message.fate, Fate::Delivered(_) | Fate::AtTheDoor);
-            taken.then_some(message.key.to)
+            let received = matches!(
+                message.status,
+                DeliveryStatus::Delivered(_) | DeliveryStatus::Deferred
+            );
+            received.then_some(message.key.to)
         }
-        Happening::Rang(node, _) => Some(Peer::Node(node)),
-        Happening::Asked(client) => Some(Peer::Client(client)),
-        Happening::Acted(action) => match action {
+        SimEvent::TimerFired(node, _) => Some(Endpoint::Node(node)),
+        SimEvent::ClientRequest(client) => Some(Endpoint::Client(client)),
+        SimEvent::Action(action) => match action {
             Action::Kill(node)
             | Action::LoseDisk(node)
             | Action::Restart(node)
             | Action::Pause(node)
             | Action::Resume(node)
             | Action::Skew { node, .. }
-            | Action::Ring { node, .. }
-            | Action::Order { node, .. }
-            | Action::Lie { node, .. } => Some(Peer::Node(node)),
-            Action::Request { client, .. } => Some(Peer::Client(client)),
+            | Action::FireTimer { node, .. }
+            | Action::Admin { node, .. }
+            | Action::Equivocate { node, .. } => Some(Endpoint::Node(node)),
+            Action::Request { client, .. } => Some(Endpoint::Client(client)),
             _ => None,
         },
     }
 }
 
-fn raise(bounds: &mut Vec<(Peer, u64)>, peer: Peer, step: u64) {
+fn raise_bound(bounds: &mut Vec<(Endpoint, u64)>, peer: Endpoint, step: u64) {
     match bounds.iter_mut().find(|(line, _)| *line == peer) {
         Some((_, last)) => *last = (*last).max(step),
         None => bounds.push((peer, step)),
     }
 }
 
-fn has_at_least(bounds: &[(Peer, u64)], peer: Peer, step: u64) -> bool {
+fn is_within_bound(bounds: &[(Endpoint, u64)], peer: Endpoint, step: u64) -> bool {
     bounds
         .iter()
         .any(|(line, last)| *line == peer && step <= *last)
@@ -147,29 +150,31 @@ fn has_at_least(bounds: &[(Peer, u64)], peer: Peer, step: u64) -> bool {
 impl Run {
     /// Seeks to a violation and returns the responsible line of the user's program: where a node
     /// produced the offending output or, for a timeout, where the contacted node is blocked.
-    pub fn line_to_mend(&mut self, broken_at: Moment) -> Option<u32> {
-        self.go_to_break(broken_at);
-        let (world, record) = (&self.here.world, &self.branch().record);
+    pub fn blame_line(&mut self, violated_at: RunPosition) -> Option<u32> {
+        self.seek_to_violation(violated_at);
+        let (world, trace) = (&self.cursor.world, &self.branch().trace);
         let source = |node: NodeId| {
             let slot = &world.nodes[node.index()];
             self.protocol
                 .source_view(node, &slot.durable, &slot.volatile)
         };
         // Step 0 means that a deadline passed.
-        if broken_at.step == 0 {
+        if violated_at.step == 0 {
             let mut clients = world.clients.iter();
-            let asked = source(clients.find_map(|slot| slot.client.asking)?.node)?;
-            let current = asked.current_lines().last().map(|(line, _)| *line);
-            return current.or_else(|| asked.last_source_line());
+            let contacted = source(clients.find_map(|slot| slot.client.pending)?.node)?;
+            let current = contacted.current_lines().last().map(|(line, _)| *line);
+            return current.or_else(|| contacted.last_source_line());
         }
-        let event = record.event(world.steps().checked_sub(1)?)?;
-        let node = match (line_of(event, record)?, event.what) {
-            (Peer::Node(node), _) => node,
+        let event = trace.event(world.steps().checked_sub(1)?)?;
+        let node = match (endpoint_of(event, trace)?, event.kind) {
+            (Endpoint::Node(node), _) => node,
             // Blame the node that sent the response, not the client.
-            (Peer::Client(_), Happening::Arrived(no)) => match record.message(no)?.key.from {
-                Peer::Node(node) => node,
-                Peer::Client(_) => return None,
-            },
+            (Endpoint::Client(_), SimEvent::Arrived(number)) => {
+                match trace.message(number)?.key.from {
+                    Endpoint::Node(node) => node,
+                    Endpoint::Client(_) => return None,
+                }
+            }
             _ => return None,
         };
         source(node)?.last_source_line()
@@ -177,110 +182,110 @@ impl Run {
 
     pub fn spacetime(&self, from: Micros, to: Micros) -> Spacetime {
         let branch = self.branch();
-        let record = &branch.record;
-        let mut spots = Vec::new();
-        let mut taken: Vec<(u32, u64)> = Vec::new();
+        let trace = &branch.trace;
+        let mut events = Vec::new();
+        let mut received: Vec<(u32, u64)> = Vec::new();
         // A message received after `to` has an edge but no receive event.
-        for (step, event) in record.events_between(from, to) {
-            let Some(peer) = line_of(event, record) else {
+        for (step, event) in trace.events_between(from, to) {
+            let Some(peer) = endpoint_of(event, trace) else {
                 continue;
             };
-            let sort = match event.what {
-                Happening::Arrived(no) => {
-                    taken.push((no, step));
-                    Sort::Taken(MessageNo(no))
+            let kind = match event.kind {
+                SimEvent::Arrived(number) => {
+                    received.push((number, step));
+                    DiagramEventKind::Received(MessageId(number))
                 }
-                Happening::Rang(..) => Sort::Rang,
-                Happening::Asked(_) => Sort::Asked,
-                _ => Sort::Done,
+                SimEvent::TimerFired(..) => DiagramEventKind::TimerFired,
+                SimEvent::ClientRequest(_) => DiagramEventKind::Requested,
+                _ => DiagramEventKind::Action,
             };
             let at = event.at;
-            spots.push(Spot {
+            events.push(DiagramEvent {
                 step,
                 at,
                 peer,
-                sort,
+                kind,
             });
         }
-        taken.sort();
-        let ways = self.arrows(from, to).into_iter();
-        let ways = ways.filter_map(|arrow| {
-            let message = record.message(arrow.message.0)?;
-            let label = self.label_of(message);
-            let found = taken.binary_search_by_key(&arrow.message.0, |(no, _)| *no);
-            Some(Way {
+        received.sort();
+        let edges = self.arrows(from, to).into_iter();
+        let edges = edges.filter_map(|arrow| {
+            let message = trace.message(arrow.message.0)?;
+            let label = self.label_index(message);
+            let found = received.binary_search_by_key(&arrow.message.0, |(number, _)| *number);
+            Some(MessageEdge {
                 arrow,
                 kind: self.labels.borrow().1[usize::from(label)].key,
                 label,
-                sent_in: message.sent_by,
-                taken_in: found.ok().map(|place| taken[place].1),
+                send_step: message.send_step,
+                receive_step: found.ok().map(|index| received[index].1),
             })
         });
         Spacetime {
-            ways: ways.collect(),
-            spots,
+            edges: edges.collect(),
+            events,
             timeline: self.timeline(from, to),
         }
     }
 
     /// Returns the causal past and future of an event, or `None` if it was discarded or is on no
     /// line.
-    pub fn causes(&self, step: u64) -> Option<Causes> {
-        let record = &self.branch().record;
-        let peer = line_of(record.event(step)?, record)?;
+    pub fn causal_cone(&self, step: u64) -> Option<CausalCone> {
+        let trace = &self.branch().trace;
+        let peer = endpoint_of(trace.event(step)?, trace)?;
         let mut before = vec![(peer, step)];
-        let mut led = 0;
-        for earlier in (record.first_step()..=step).rev() {
-            let Some(event) = record.event(earlier) else {
+        let mut past_count = 0;
+        for earlier in (trace.first_step()..=step).rev() {
+            let Some(event) = trace.event(earlier) else {
                 break;
             };
-            let Some(line) = line_of(event, record) else {
+            let Some(line) = endpoint_of(event, trace) else {
                 continue;
             };
-            if !has_at_least(&before, line, earlier) {
+            if !is_within_bound(&before, line, earlier) {
                 continue;
             }
-            led += usize::from(earlier != step);
-            if let Happening::Arrived(no) = event.what
-                && let Some(message) = record.message(no)
+            past_count += usize::from(earlier != step);
+            if let SimEvent::Arrived(number) = event.kind
+                && let Some(message) = trace.message(number)
             {
-                raise(&mut before, message.key.from, message.sent_by);
+                raise_bound(&mut before, message.key.from, message.send_step);
             }
         }
         let mut after = vec![(peer, step)];
-        let mut followed = 0;
-        for later in step + 1..record.steps() {
-            let Some(event) = record.event(later) else {
+        let mut future_count = 0;
+        for later in step + 1..trace.steps() {
+            let Some(event) = trace.event(later) else {
                 break;
             };
-            let Some(line) = line_of(event, record) else {
+            let Some(line) = endpoint_of(event, trace) else {
                 continue;
             };
-            let told = match event.what {
-                Happening::Arrived(no) => record.message(no).is_some_and(|message| {
+            let is_from_future = match event.kind {
+                SimEvent::Arrived(number) => trace.message(number).is_some_and(|message| {
                     let from = after.iter().find(|(peer, _)| *peer == message.key.from);
-                    from.is_some_and(|(_, first)| message.sent_by >= *first)
+                    from.is_some_and(|(_, first)| message.send_step >= *first)
                 }),
                 _ => false,
             };
-            let known = after.iter().any(|(peer, _)| *peer == line);
-            if told && !known {
+            let line_in_future = after.iter().any(|(peer, _)| *peer == line);
+            if is_from_future && !line_in_future {
                 after.push((line, later));
             }
-            followed += usize::from(told || known);
+            future_count += usize::from(is_from_future || line_in_future);
         }
-        Some(Causes {
+        Some(CausalCone {
             step,
             peer,
             before,
             after,
-            led,
-            followed,
+            past_count,
+            future_count,
         })
     }
 }
 
 /// Returns the display name of an endpoint.
-pub fn peer_words(peer: Peer) -> Say {
+pub fn peer_label(peer: Endpoint) -> LocalizedMsg {
     super::timeline::peer(peer)
 }

@@ -1,74 +1,78 @@
 //! Builds the status line from the protocol's summary, the probe's diagnosis and any violations.
 
 use quorate_core::say;
-use quorate_protocols::view_model::{Scene, Verdict, VerdictKind};
+use quorate_protocols::view_model::{ClusterSummary, StatusKind, StatusLine};
 
-use super::{PromiseState, Standing};
-use crate::probe::Advice;
+use super::{PropertyState, PropertyStatus};
+use crate::probe::Diagnosis;
 
 /// Returns the cluster summary adjusted for a diagnosis and for violated invariants.
 ///
 /// A protocol sees only its nodes' state, so an externally observed violation takes precedence over
 /// its own status.
-pub fn summary(scene: &Scene, advice: Option<&Advice>, promises: &[PromiseState]) -> Scene {
-    weigh(&advised(scene, advice), promises)
+pub fn merge_status(
+    summary: &ClusterSummary,
+    diagnosis: Option<&Diagnosis>,
+    properties: &[PropertyState],
+) -> ClusterSummary {
+    with_violation(&with_diagnosis(summary, diagnosis), properties)
 }
 
-fn weigh(scene: &Scene, promises: &[PromiseState]) -> Scene {
-    let broken = promises
+fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> ClusterSummary {
+    let violated = properties
         .iter()
-        .find(|state| state.standing == Standing::Broken && state.promise.is_invariant());
-    let mut scene = scene.clone();
-    if let Some(state) = broken {
-        let was = &scene.verdict;
-        scene.verdict = Verdict {
-            kind: VerdictKind::Broken,
-            head: say!("verdict.broken"),
-            body: state.why.clone(),
-            more: Some(say!(
+        .find(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
+    let mut summary = summary.clone();
+    if let Some(state) = violated {
+        let previous = &summary.status;
+        summary.status = StatusLine {
+            kind: StatusKind::Broken,
+            headline: say!("verdict.broken"),
+            body: state.reason.clone(),
+            detail: Some(say!(
                 "verdict.broken.more",
-                head = was.head.clone(),
-                body = was.body.clone()
+                head = previous.headline.clone(),
+                body = previous.body.clone()
             )),
         };
     }
-    scene
+    summary
 }
 
 /// Merges in a diagnosis, which determines whether the cluster is blocked and supplies the second
 /// line.
-fn advised(scene: &Scene, advice: Option<&Advice>) -> Scene {
-    let advice = advice.filter(|advice| !advice.unasked);
-    let mut scene = scene.clone();
-    let Scene { verdict, tally, .. } = &mut scene;
+fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> ClusterSummary {
+    let diagnosis = diagnosis.filter(|diagnosis| !diagnosis.not_applicable);
+    let mut summary = summary.clone();
+    let ClusterSummary { status, tally, .. } = &mut summary;
     // Keep the protocol's note about a proposal that lost to the decision.
-    if verdict.kind != VerdictKind::Committed || verdict.more.is_none() {
-        verdict.more = advice.map(Advice::say);
+    if status.kind != StatusKind::Committed || status.detail.is_none() {
+        status.detail = diagnosis.map(Diagnosis::to_message);
     }
-    let Some(advice) = advice else {
-        return scene;
+    let Some(diagnosis) = diagnosis else {
+        return summary;
     };
-    match (advice.blocked, verdict.kind, advice.request) {
-        (true, was, _) => {
+    match (diagnosis.blocked, status.kind, diagnosis.request) {
+        (true, previous, _) => {
             // A blocked tally explains the problem; any other status is out of date.
-            if was != VerdictKind::Blocked {
-                verdict.body = say!("advice.stuck");
+            if previous != StatusKind::Blocked {
+                status.body = say!("advice.stuck");
                 *tally = None;
             }
-            verdict.kind = VerdictKind::Blocked;
-            verdict.head = say!("verdict.blocked");
+            status.kind = StatusKind::Blocked;
+            status.headline = say!("verdict.blocked");
         }
         // The request will be answered by another route, but the tally is still accurate.
-        (false, VerdictKind::Blocked, Some(_)) => {
-            verdict.kind = VerdictKind::Working;
-            verdict.head = say!("verdict.waiting");
+        (false, StatusKind::Blocked, Some(_)) => {
+            status.kind = StatusKind::Working;
+            status.headline = say!("verdict.waiting");
         }
-        (false, VerdictKind::Blocked, None) => {
-            verdict.kind = VerdictKind::Idle;
-            verdict.head = say!("verdict.idle");
-            verdict.body = say!("advice.goes_on");
+        (false, StatusKind::Blocked, None) => {
+            status.kind = StatusKind::Idle;
+            status.headline = say!("verdict.idle");
+            status.body = say!("advice.goes_on");
         }
         _ => {}
     }
-    scene
+    summary
 }

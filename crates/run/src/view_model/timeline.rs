@@ -1,38 +1,38 @@
 //! Builds the timeline's markers, fault intervals and leader terms, and describes actions in words.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet, Peer};
-use quorate_core::localized::Say;
-use quorate_core::op::Order;
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::AdminCommand;
 use quorate_core::say;
-use quorate_protocols::Note;
+use quorate_protocols::ProtocolEvent;
 use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Teach;
-use quorate_sim::action::{Action, LinkTrouble};
+use quorate_protocols::inspect::Inspect;
+use quorate_sim::action::{Action, LinkOverride};
 
-use super::{Band, Mark, MarkKind, Moment, Reign};
-use crate::record::{Marked, MarkedWhat};
+use super::{FaultInterval, LeaderTerm, MarkerKind, RunPosition, TimelineMarker};
+use crate::record::{MarkerEvent, TraceMarker};
 
 /// Returns the display name of an endpoint.
-pub fn peer(peer: Peer) -> Say {
+pub fn peer(peer: Endpoint) -> LocalizedMsg {
     match peer {
-        Peer::Node(node) => say!("peer.node", who = node),
-        Peer::Client(client) => say!("peer.client", who = client),
+        Endpoint::Node(node) => say!("peer.node", who = node),
+        Endpoint::Client(client) => say!("peer.client", who = client),
     }
 }
 
 /// Describes an admin command.
-pub fn order(order: Order) -> Say {
-    match order {
-        Order::HandOver(to) => say!("order.hand_over", who = to),
-        Order::AddLearner(node) => say!("order.add_learner", who = node),
-        Order::AddVoter(node) => say!("order.add_voter", who = node),
-        Order::Remove(node) => say!("order.remove", who = node),
-        Order::Voters(nodes) => say!("order.voters", nodes = nodes),
+pub fn describe_command(command: AdminCommand) -> LocalizedMsg {
+    match command {
+        AdminCommand::TransferLeadership(to) => say!("order.hand_over", who = to),
+        AdminCommand::AddLearner(node) => say!("order.add_learner", who = node),
+        AdminCommand::AddVoter(node) => say!("order.add_voter", who = node),
+        AdminCommand::Remove(node) => say!("order.remove", who = node),
+        AdminCommand::SetVoters(nodes) => say!("order.voters", nodes = nodes),
     }
 }
 
 /// Describes an action that has been performed.
-pub fn describe(action: &Action) -> Say {
+pub fn describe_action(action: &Action) -> LocalizedMsg {
     match *action {
         Action::Kill(node) => say!("did.kill", who = node),
         Action::Restart(node) => say!("did.restart", who = node),
@@ -51,11 +51,11 @@ pub fn describe(action: &Action) -> Say {
         } => {
             say!("did.cut_one_way", from = peer(from), to = peer(to))
         }
-        Action::Mend { from, to, .. } => say!("did.mend", from = peer(from), to = peer(to)),
-        Action::Split(group) => say!("did.split", group = group),
+        Action::Heal { from, to, .. } => say!("did.mend", from = peer(from), to = peer(to)),
+        Action::Partition(group) => say!("did.split", group = group),
         Action::Isolate(node) => say!("did.isolate", who = node),
         Action::HealAll => say!("did.heal_all"),
-        Action::Trouble { a, b, .. } => say!("did.trouble", from = peer(a), to = peer(b)),
+        Action::Degrade { a, b, .. } => say!("did.trouble", from = peer(a), to = peer(b)),
         Action::Drop(key) => say!("did.drop", from = peer(key.from), to = peer(key.to)),
         Action::Duplicate(key) => say!("did.duplicate", from = peer(key.from), to = peer(key.to)),
         Action::Delay { message, .. } => {
@@ -71,115 +71,134 @@ pub fn describe(action: &Action) -> Say {
         } => {
             say!("did.request", who = client, what = command)
         }
-        Action::Ring { node, .. } => say!("did.ring", who = node),
-        Action::Lie { node, .. } => say!("did.lie", who = node),
-        Action::Order { node, order } => say!("did.order", who = node, what = self::order(order)),
+        Action::FireTimer { node, .. } => say!("did.ring", who = node),
+        Action::Equivocate { node, .. } => say!("did.lie", who = node),
+        Action::Admin { node, command } => say!(
+            "did.order",
+            who = node,
+            what = self::describe_command(command)
+        ),
         Action::LoseDisk(node) => say!("did.lose_disk", who = node),
     }
 }
 
 /// Converts a trace marker for display, or returns `None` if the timeline does not show it.
-pub fn mark(marked: &Marked, protocol: &AnyProtocol) -> Option<Mark> {
-    let moment = Moment {
-        step: marked.step + 1,
-        at: marked.at,
+pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<TimelineMarker> {
+    let position = RunPosition {
+        step: marker.step + 1,
+        at: marker.at,
     };
-    let node = |node: NodeId| Some(Peer::Node(node));
-    let (peer, kind, what) = match marked.what {
-        MarkedWhat::Acted(action) => {
+    let node = |node: NodeId| Some(Endpoint::Node(node));
+    let (peer, kind, description) = match marker.event {
+        MarkerEvent::Action(action) => {
             let (peer, kind) = match action {
-                Action::Kill(n) | Action::LoseDisk(n) => (node(n), MarkKind::Killed),
-                Action::Restart(n) => (node(n), MarkKind::Restarted),
-                Action::Pause(n) => (node(n), MarkKind::Paused),
-                Action::Resume(n) => (node(n), MarkKind::Resumed),
-                Action::Skew { node: n, .. } | Action::Isolate(n) | Action::Lie { node: n, .. } => {
-                    (node(n), MarkKind::Fault)
-                }
-                Action::Mend { .. } | Action::HealAll => (None, MarkKind::Healed),
+                Action::Kill(n) | Action::LoseDisk(n) => (node(n), MarkerKind::Killed),
+                Action::Restart(n) => (node(n), MarkerKind::Restarted),
+                Action::Pause(n) => (node(n), MarkerKind::Paused),
+                Action::Resume(n) => (node(n), MarkerKind::Resumed),
+                Action::Skew { node: n, .. }
+                | Action::Isolate(n)
+                | Action::Equivocate { node: n, .. } => (node(n), MarkerKind::Fault),
+                Action::Heal { .. } | Action::HealAll => (None, MarkerKind::Healed),
                 Action::Request { .. } => return None, // The invocation has its own marker.
-                Action::Ring { node: n, .. } => (node(n), MarkKind::Fault),
-                Action::Order { node: n, .. } => (node(n), MarkKind::Ordered),
-                _ => (None, MarkKind::Fault),
+                Action::FireTimer { node: n, .. } => (node(n), MarkerKind::Fault),
+                Action::Admin { node: n, .. } => (node(n), MarkerKind::AdminCommand),
+                _ => (None, MarkerKind::Fault),
             };
-            (peer, kind, describe(&action))
+            (peer, kind, describe_action(&action))
         }
-        MarkedWhat::Noted(n, Note::Decided { slot, decree }) => {
-            let what = say!(
+        MarkerEvent::Protocol(
+            n,
+            ProtocolEvent::Decided {
+                slot,
+                decree: entry,
+            },
+        ) => {
+            let description = say!(
                 "mark.decided",
                 who = n,
-                what = protocol.labels().decision_label(decree),
+                what = protocol.labels().decision_label(entry),
                 place = protocol.labels().slot_label(slot)
             );
-            (node(n), MarkKind::Decided, what)
+            (node(n), MarkerKind::Decided, description)
         }
-        MarkedWhat::Noted(n, Note::Wrote { command }) => (
+        MarkerEvent::Protocol(n, ProtocolEvent::WriteCommitted { command }) => (
             node(n),
-            MarkKind::Decided,
+            MarkerKind::Decided,
             say!("mark.wrote", who = n, what = command),
         ),
-        MarkedWhat::Noted(n, Note::Leads { term }) => (
+        MarkerEvent::Protocol(n, ProtocolEvent::BecameLeader { term }) => (
             node(n),
-            MarkKind::Leads,
+            MarkerKind::Elected,
             say!("mark.leads", who = n, term = term),
         ),
-        MarkedWhat::Noted(n, Note::TakenBack { slot, decree, lost }) if lost => (
+        MarkerEvent::Protocol(
+            n,
+            ProtocolEvent::Reverted {
+                slot,
+                decree: entry,
+                lost,
+            },
+        ) if lost => (
             node(n),
-            MarkKind::GaveUp,
+            MarkerKind::GaveUp,
             say!(
                 "mark.taken_back",
                 who = n,
-                what = decree.command,
+                what = entry.command,
                 place = protocol.labels().slot_label(slot)
             ),
         ),
-        MarkedWhat::Noted(n, Note::Dropped { decree }) => (
+        MarkerEvent::Protocol(n, ProtocolEvent::Discarded { decree: entry }) => (
             node(n),
-            MarkKind::GaveUp,
-            say!("mark.dropped", who = n, what = decree.command),
+            MarkerKind::GaveUp,
+            say!("mark.dropped", who = n, what = entry.command),
         ),
-        MarkedWhat::Noted(n, Note::GaveUp { slot }) => (
+        MarkerEvent::Protocol(n, ProtocolEvent::Abandoned { slot }) => (
             node(n),
-            MarkKind::GaveUp,
+            MarkerKind::GaveUp,
             say!(
                 "mark.gave_up",
                 who = n,
                 place = protocol.labels().slot_label(slot)
             ),
         ),
-        MarkedWhat::Noted(
+        MarkerEvent::Protocol(
             _,
-            Note::Holds { .. }
-            | Note::Settled { .. }
-            | Note::Cleared { .. }
-            | Note::TakenBack { .. }
-            | Note::Voters { .. },
+            ProtocolEvent::Stored { .. }
+            | ProtocolEvent::Compacted { .. }
+            | ProtocolEvent::Truncated { .. }
+            | ProtocolEvent::Reverted { .. }
+            | ProtocolEvent::VotersCommitted { .. },
         ) => return None,
-        MarkedWhat::Asked(id, command) => (
-            Some(Peer::Client(id.client)),
-            MarkKind::Asked,
+        MarkerEvent::Invoked(id, command) => (
+            Some(Endpoint::Client(id.client)),
+            MarkerKind::Requested,
             say!("mark.asked", who = id.client, what = command),
         ),
-        MarkedWhat::Settled(id) => (
-            Some(Peer::Client(id.client)),
-            MarkKind::Answered,
+        MarkerEvent::Completed(id) => (
+            Some(Endpoint::Client(id.client)),
+            MarkerKind::Answered,
             say!("mark.answered", who = id.client),
         ),
     };
-    Some(Mark {
-        moment,
+    Some(TimelineMarker {
+        position,
         peer,
         kind,
-        what,
+        description,
     })
 }
 
 /// Returns the intervals of leadership. If several nodes claim to lead, the latest claim counts.
-pub fn reigns<'a>(marks: impl Iterator<Item = &'a Marked>) -> Vec<Reign> {
-    let mut reigns: Vec<Reign> = Vec::new();
-    for mark in marks {
-        let next = match mark.what {
-            MarkedWhat::Noted(leader, Note::Leads { term }) => Some((leader, term)),
-            MarkedWhat::Acted(Action::Kill(node) | Action::LoseDisk(node))
+pub fn leader_terms<'a>(markers: impl Iterator<Item = &'a TraceMarker>) -> Vec<LeaderTerm> {
+    let mut reigns: Vec<LeaderTerm> = Vec::new();
+    for marker in markers {
+        let next = match marker.event {
+            MarkerEvent::Protocol(leader, ProtocolEvent::BecameLeader { term }) => {
+                Some((leader, term))
+            }
+            MarkerEvent::Action(Action::Kill(node) | Action::LoseDisk(node))
                 if reigns.last().is_some_and(|last| last.leader == node) =>
             {
                 None
@@ -187,12 +206,12 @@ pub fn reigns<'a>(marks: impl Iterator<Item = &'a Marked>) -> Vec<Reign> {
             _ => continue,
         };
         if let Some(last) = reigns.last_mut() {
-            last.to.get_or_insert(mark.at);
+            last.to.get_or_insert(marker.at);
         }
-        reigns.extend(next.map(|(leader, term)| Reign {
+        reigns.extend(next.map(|(leader, term)| LeaderTerm {
             leader,
             term,
-            from: mark.at,
+            from: marker.at,
             to: None,
         }));
     }
@@ -200,37 +219,39 @@ pub fn reigns<'a>(marks: impl Iterator<Item = &'a Marked>) -> Vec<Reign> {
 }
 
 /// Returns the fault intervals that the actions up to `now` cause in a cluster of `nodes` nodes.
-pub fn bands(
+pub fn fault_intervals(
     actions: impl Iterator<Item = (u64, Micros, Action)>,
     nodes: u8,
     now: Micros,
-) -> Vec<Band> {
-    let mut bands: Vec<(Trouble, Band)> = Vec::new();
+) -> Vec<FaultInterval> {
+    let mut bands: Vec<(FaultKind, FaultInterval)> = Vec::new();
     for (_, at, action) in actions.take_while(|(_, at, _)| *at <= now) {
-        let mut close = |ends: &dyn Fn(&mut Trouble) -> bool| {
-            for (trouble, band) in &mut bands {
-                if band.to.is_none() && ends(trouble) {
-                    band.to = Some(at);
+        let mut close = |ends: &dyn Fn(&mut FaultKind) -> bool| {
+            for (fault, interval) in &mut bands {
+                if interval.to.is_none() && ends(fault) {
+                    interval.to = Some(at);
                 }
             }
         };
         let opened = match action {
             Action::Kill(node) => {
-                close(&|trouble| *trouble == Trouble::Paused(node));
-                Some((Trouble::Down(node), Some(Peer::Node(node))))
+                close(&|fault| *fault == FaultKind::Paused(node));
+                Some((FaultKind::Down(node), Some(Endpoint::Node(node))))
             }
             Action::LoseDisk(node) => {
-                close(&|trouble| [Trouble::Paused(node), Trouble::Down(node)].contains(trouble));
-                Some((Trouble::Down(node), Some(Peer::Node(node))))
+                close(&|fault| [FaultKind::Paused(node), FaultKind::Down(node)].contains(fault));
+                Some((FaultKind::Down(node), Some(Endpoint::Node(node))))
             }
-            Action::Pause(node) => Some((Trouble::Paused(node), Some(Peer::Node(node)))),
-            Action::Lie { node, .. } => Some((Trouble::Lies, Some(Peer::Node(node)))),
+            Action::Pause(node) => Some((FaultKind::Paused(node), Some(Endpoint::Node(node)))),
+            Action::Equivocate { node, .. } => {
+                Some((FaultKind::Byzantine, Some(Endpoint::Node(node))))
+            }
             Action::Restart(node) => {
-                close(&|trouble| *trouble == Trouble::Down(node));
+                close(&|fault| *fault == FaultKind::Down(node));
                 None
             }
             Action::Resume(node) => {
-                close(&|trouble| *trouble == Trouble::Paused(node));
+                close(&|fault| *fault == FaultKind::Paused(node));
                 None
             }
             Action::Cut { from, to, both } => {
@@ -238,23 +259,31 @@ pub fn bands(
                 if both {
                     cut.push((to, from));
                 }
-                Some((Trouble::Cut(cut), None))
+                Some((FaultKind::Cut(cut), None))
             }
-            Action::Trouble { a, b, trouble } => {
-                close(&|old| *old == Trouble::Slow(a, b) || *old == Trouble::Slow(b, a));
-                let is_trouble = trouble != LinkTrouble::default();
-                is_trouble.then_some((Trouble::Slow(a, b), None))
+            Action::Degrade {
+                a,
+                b,
+                settings: fault,
+            } => {
+                close(&|old| {
+                    *old == FaultKind::Degraded(a, b) || *old == FaultKind::Degraded(b, a)
+                });
+                let is_degraded = fault != LinkOverride::default();
+                is_degraded.then_some((FaultKind::Degraded(a, b), None))
             }
-            Action::Split(group) => Some((Trouble::between(group, nodes), None)),
+            Action::Partition(group) => Some((FaultKind::partition(group, nodes), None)),
             Action::Isolate(node) => {
                 let alone = NodeSet::EMPTY.with(node);
-                Some((Trouble::between(alone, nodes), None))
+                Some((FaultKind::partition(alone, nodes), None))
             }
-            Action::Mend { from, to, both } => {
-                let mended = |it: &(Peer, Peer)| *it == (from, to) || both && *it == (to, from);
-                close(&|trouble| match trouble {
-                    Trouble::Cut(cut) => {
-                        cut.retain(|it| !mended(it));
+            Action::Heal { from, to, both } => {
+                let is_healed = |link: &(Endpoint, Endpoint)| {
+                    *link == (from, to) || both && *link == (to, from)
+                };
+                close(&|fault| match fault {
+                    FaultKind::Cut(cut) => {
+                        cut.retain(|link| !is_healed(link));
                         cut.is_empty()
                     }
                     _ => false,
@@ -262,55 +291,58 @@ pub fn bands(
                 None
             }
             Action::HealAll => {
-                let of_node = |trouble: &Trouble| {
+                let is_node_fault = |fault: &FaultKind| {
                     matches!(
-                        trouble,
-                        Trouble::Down(_) | Trouble::Paused(_) | Trouble::Lies
+                        fault,
+                        FaultKind::Down(_) | FaultKind::Paused(_) | FaultKind::Byzantine
                     )
                 };
-                close(&|trouble| !of_node(trouble));
+                close(&|fault| !is_node_fault(fault));
                 None
             }
             _ => None,
         };
-        if let Some((trouble, peer)) = opened {
-            let what = describe(&action);
+        if let Some((fault, peer)) = opened {
+            let description = describe_action(&action);
             bands.push((
-                trouble,
-                Band {
+                fault,
+                FaultInterval {
                     from: at,
                     to: None,
                     peer,
-                    what,
+                    description,
                 },
             ));
         }
     }
-    bands.into_iter().map(|(_, band)| band).collect()
+    bands.into_iter().map(|(_, interval)| interval).collect()
 }
 
 /// The fault that an open interval tracks.
 #[derive(PartialEq)]
-enum Trouble {
+enum FaultKind {
     Down(NodeId),
     Paused(NodeId),
     /// The directed links that are still cut.
-    Cut(Vec<(Peer, Peer)>),
-    Slow(Peer, Peer),
+    Cut(Vec<(Endpoint, Endpoint)>),
+    Degraded(Endpoint, Endpoint),
     /// Never ends.
-    Lies,
+    Byzantine,
 }
 
-impl Trouble {
+impl FaultKind {
     /// Returns a cut of every link between `group` and the other nodes.
-    fn between(group: NodeSet, nodes: u8) -> Trouble {
+    fn partition(group: NodeSet, nodes: u8) -> FaultKind {
         let mut cut = Vec::new();
-        for one in group.iter() {
-            for other in NodeSet::all(nodes).difference(group).iter() {
-                cut.extend([(one.into(), other.into()), (other.into(), one.into())]);
+        for inside in group.iter() {
+            for outside in NodeSet::all(nodes).difference(group).iter() {
+                cut.extend([
+                    (inside.into(), outside.into()),
+                    (outside.into(), inside.into()),
+                ]);
             }
         }
-        Trouble::Cut(cut)
+        FaultKind::Cut(cut)
     }
 }
 
@@ -320,11 +352,13 @@ mod tests {
 
     /// Returns the end of each fault interval in milliseconds, for actions one millisecond apart.
     fn ends(actions: &[Action]) -> Vec<Option<u64>> {
-        let at = |number: u64| Micros::from_millis(number);
+        let at = |index: u64| Micros::from_millis(index);
         let numbered = (0u64..).zip(actions);
-        let done = numbered.map(|(number, action)| (number, at(number), *action));
-        let bands = bands(done, 3, at(actions.len() as u64));
-        let ends = bands.iter().map(|band| band.to.map(|to| to.0 / 1_000));
+        let timed = numbered.map(|(index, action)| (index, at(index), *action));
+        let bands = fault_intervals(timed, 3, at(actions.len() as u64));
+        let ends = bands
+            .iter()
+            .map(|interval| interval.to.map(|to| to.0 / 1_000));
         ends.collect()
     }
 
@@ -333,63 +367,66 @@ mod tests {
         Action::Cut { from, to, both }
     }
 
-    fn mend(from: u8, to: u8, both: bool) -> Action {
+    fn heal(from: u8, to: u8, both: bool) -> Action {
         let (from, to) = (NodeId(from).into(), NodeId(to).into());
-        Action::Mend { from, to, both }
+        Action::Heal { from, to, both }
     }
 
     #[test]
-    fn a_link_is_cut_until_both_directions_are_mended() {
-        assert_eq!(ends(&[cut(0, 1, true), mend(1, 0, true)]), [Some(1)]);
-        assert_eq!(ends(&[cut(0, 1, true), mend(1, 0, false)]), [None]);
-        let one_by_one = [cut(0, 1, true), mend(1, 0, false), mend(0, 1, false)];
+    fn cut_lasts_until_both_directions_heal() {
+        assert_eq!(ends(&[cut(0, 1, true), heal(1, 0, true)]), [Some(1)]);
+        assert_eq!(ends(&[cut(0, 1, true), heal(1, 0, false)]), [None]);
+        let one_by_one = [cut(0, 1, true), heal(1, 0, false), heal(0, 1, false)];
         assert_eq!(ends(&one_by_one), [Some(2)]);
-        assert_eq!(ends(&[cut(0, 1, true), mend(0, 2, true)]), [None]);
+        assert_eq!(ends(&[cut(0, 1, true), heal(0, 2, true)]), [None]);
         assert_eq!(ends(&[cut(0, 1, true), Action::HealAll]), [Some(1)]);
-        let apart = [Action::Isolate(NodeId(0)), mend(0, 1, true)];
-        assert_eq!(ends(&apart), [None]);
-        assert_eq!(ends(&[apart[0], apart[1], mend(2, 0, true)]), [Some(2)]);
+        let isolated = [Action::Isolate(NodeId(0)), heal(0, 1, true)];
+        assert_eq!(ends(&isolated), [None]);
+        assert_eq!(
+            ends(&[isolated[0], isolated[1], heal(2, 0, true)]),
+            [Some(2)]
+        );
     }
 
     #[test]
-    fn each_direction_that_is_cut_counts_singly() {
+    fn one_way_cuts_have_separate_intervals() {
         let each = [cut(0, 1, false), cut(1, 0, false)];
         assert_eq!(ends(&each), [None, None]);
-        let then = |action| ends(&[each[0], each[1], action]);
-        assert_eq!(then(mend(0, 1, false)), [Some(2), None]);
-        assert_eq!(then(mend(1, 0, false)), [None, Some(2)]);
-        assert_eq!(then(mend(1, 0, true)), [Some(2), Some(2)]);
-        assert_eq!(ends(&[cut(0, 1, false), mend(1, 0, false)]), [None]);
+        let ends_after = |action| ends(&[each[0], each[1], action]);
+        assert_eq!(ends_after(heal(0, 1, false)), [Some(2), None]);
+        assert_eq!(ends_after(heal(1, 0, false)), [None, Some(2)]);
+        assert_eq!(ends_after(heal(1, 0, true)), [Some(2), Some(2)]);
+        assert_eq!(ends(&[cut(0, 1, false), heal(1, 0, false)]), [None]);
     }
 
     #[test]
-    fn a_leader_leads_until_it_is_killed_or_loses_its_disk() {
+    fn crash_or_disk_loss_ends_leader_term() {
         let node = NodeId(1);
-        let marked = |at, what| Marked {
+        let marker = |at, description| TraceMarker {
             step: at,
             at: Micros(at),
-            what,
+            event: description,
         };
         for end in [Action::Kill(node), Action::LoseDisk(node)] {
-            let leads = MarkedWhat::Noted(node, Note::Leads { term: 1 });
-            let marks = [marked(1, leads), marked(2, MarkedWhat::Acted(end))];
-            let reigns = reigns(marks.iter());
+            let leads = MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term: 1 });
+            let markers = [marker(1, leads), marker(2, MarkerEvent::Action(end))];
+            let reigns = leader_terms(markers.iter());
             assert_eq!(reigns.len(), 1);
             assert_eq!((reigns[0].from, reigns[0].to), (Micros(1), Some(Micros(2))));
         }
     }
 
     #[test]
-    fn a_slow_link_is_slow_until_it_is_set_anew() {
-        let set = |slow_percent| Action::Trouble {
+    fn degradation_lasts_until_link_is_reconfigured() {
+        let set = |slow_percent| Action::Degrade {
             a: NodeId(0).into(),
             b: NodeId(1).into(),
-            trouble: LinkTrouble {
+            settings: LinkOverride {
                 slow_percent,
                 loss_permille: None,
             },
         };
-        assert_eq!(ends(&[set(Some(300)), mend(0, 1, true)]), [None]);
+        assert_eq!(ends(&[set(Some(300)), heal(0, 1, true)]), [None]);
         let slower = [set(Some(300)), set(Some(900)), set(None)];
         assert_eq!(ends(&slower), [Some(1), Some(2)]);
         assert_eq!(ends(&[set(Some(300)), Action::HealAll]), [Some(1)]);

@@ -8,8 +8,8 @@ use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
-use quorate_run::probe::{Repair, advice_on};
-use quorate_run::view_model::{PromiseState, Standing};
+use quorate_run::probe::{Repair, diagnose};
+use quorate_run::view_model::{PropertyState, PropertyStatus};
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::parse::scenario_file;
@@ -17,287 +17,298 @@ use quorate_sim::scenario::{Scenario, catalog};
 
 /// Returns the protocol's first preset, without scheduled actions or background load. An empty
 /// `mode` keeps the default.
-fn led(protocol: &'static str, mode: &str) -> Scenario {
-    let mut scenario = catalog::plain_offers(protocol)
+fn idle_scenario(protocol: &'static str, mode: &str) -> Scenario {
+    let mut scenario = catalog::default_presets(protocol)
         .into_iter()
         .map(|(_, _, scenario)| scenario)
         .next()
         .expect("every protocol has a preset");
     let params = &mut scenario.params;
     if !mode.is_empty() {
-        params.insert("mode".into(), ParamValue::Word(mode.into()));
+        params.insert("mode".into(), ParamValue::Text(mode.into()));
     }
     scenario.plan = Vec::new();
-    scenario.clients.busy_every = None;
+    scenario.clients.request_interval = None;
     scenario
 }
 
 /// Returns the state of the liveness property that every request is answered.
-fn answered(player: &Run) -> PromiseState {
-    let mut promises = player.promises().into_iter();
-    let found = promises.find(|state| state.promise.id == PropertyId::Answered);
+fn liveness(run: &Run) -> PropertyState {
+    let mut properties = run.properties().into_iter();
+    let found = properties.find(|state| state.property.id == PropertyId::Answered);
     found.expect("every protocol has this property")
 }
 
-fn ask(player: &mut Run, value: u32) {
+fn submit_write(run: &mut Run, value: u32) {
     let command = Command::Write { key: Key(0), value };
     let (client, node) = (ClientId(0), None);
-    player
-        .act(Action::Request {
-            client,
-            node,
-            command,
-        })
-        .expect("requests are always valid");
+    run.act(Action::Request {
+        client,
+        node,
+        command,
+    })
+    .expect("requests are always valid");
 }
 
-fn wait(player: &mut Run, seconds: u64) {
-    let until = player
-        .moment()
+fn wait(run: &mut Run, seconds: u64) {
+    let until = run
+        .position()
         .at
-        .plus(Micros::from_millis(seconds * 1_000));
-    player.advance_to(until);
+        .saturating_add(Micros::from_millis(seconds * 1_000));
+    run.advance_to(until);
 }
 
 /// Runs until a leader is elected and has served a write, and returns that leader.
-fn leader(player: &mut Run) -> NodeId {
-    wait(player, 10);
-    ask(player, 1);
-    wait(player, 10);
-    assert_eq!(answered(player).standing, Standing::Holds);
-    player
-        .stage()
-        .scene
+fn elect_leader(run: &mut Run) -> NodeId {
+    wait(run, 10);
+    submit_write(run, 1);
+    wait(run, 10);
+    assert_eq!(liveness(run).status, PropertyStatus::Holds);
+    run.cluster_view()
+        .summary
         .coordinator
         .expect("a leader was elected")
 }
 
-fn others(player: &Run, leader: NodeId) -> Vec<NodeId> {
-    let nodes = player.stage().nodes.into_iter().map(|node| node.id);
+fn followers(run: &Run, leader: NodeId) -> Vec<NodeId> {
+    let nodes = run.cluster_view().nodes.into_iter().map(|node| node.id);
     nodes.filter(|node| *node != leader).collect()
 }
 
-fn cut(player: &mut Run, from: NodeId, to: NodeId) {
+fn cut(run: &mut Run, from: NodeId, to: NodeId) {
     let (from, to) = (from.into(), to.into());
-    player
-        .act(Action::Cut {
-            from,
-            to,
-            both: false,
-        })
-        .expect("the link is not cut yet");
+    run.act(Action::Cut {
+        from,
+        to,
+        both: false,
+    })
+    .expect("the link is not cut yet");
 }
 
 fn protocols() -> Vec<(&'static str, Scenario)> {
     vec![
-        ("vote", led("vote", "coordinator")),
-        ("paxos", led("paxos", "multi")),
-        ("raft", led("raft", "")),
+        ("vote", idle_scenario("vote", "coordinator")),
+        ("paxos", idle_scenario("paxos", "multi")),
+        ("raft", idle_scenario("raft", "")),
     ]
 }
 
 #[test]
-fn a_leader_that_all_hear_and_that_hears_nobody_is_waited_for() {
+fn send_only_leader_blocks_progress() {
     for (name, scenario) in protocols() {
-        let mut player = open(&scenario).expect("the scenario is valid");
-        let leader = leader(&mut player);
-        for other in others(&player, leader) {
-            cut(&mut player, other, leader);
+        let mut run = open(&scenario).expect("the scenario is valid");
+        let leader = elect_leader(&mut run);
+        for follower in followers(&run, leader) {
+            cut(&mut run, follower, leader);
         }
-        ask(&mut player, 2);
+        submit_write(&mut run, 2);
         for second in 0..90 {
-            wait(&mut player, 1);
-            let state = answered(&player);
-            assert_eq!(state.standing, Standing::Waits, "{name}, {second} s");
-            assert_eq!(state.why.key, key!("promise.one_way"), "{name}, {second} s");
+            wait(&mut run, 1);
+            let state = liveness(&run);
+            assert_eq!(state.status, PropertyStatus::Blocked, "{name}, {second} s");
+            assert_eq!(
+                state.reason.key,
+                key!("promise.one_way"),
+                "{name}, {second} s"
+            );
         }
-        let advice = advice_on(&player);
-        let held_up = advice.held_up.expect("the diagnosis names a blocking node");
-        assert_eq!((held_up.by, held_up.heard_by.len()), (leader, 4), "{name}");
-        let helps = [
-            Repair::MendAll,
-            Repair::Mend(leader.into()),
+        let diagnosis = diagnose(&run);
+        let blocker = diagnosis
+            .blocker
+            .expect("the diagnosis names a blocking node");
+        assert_eq!(
+            (blocker.node, blocker.heard_by.len()),
+            (leader, 4),
+            "{name}"
+        );
+        let expected_repairs = [
+            Repair::HealAll,
+            Repair::Heal(leader.into()),
             Repair::Kill(leader),
         ];
-        assert_eq!(advice.repairs, helps, "{name}");
-        player.act(Action::HealAll).expect("some links are cut");
-        assert_eq!(answered(&player).standing, Standing::Pending, "{name}");
-        wait(&mut player, 20);
-        assert_eq!(answered(&player).standing, Standing::Holds, "{name}");
+        assert_eq!(diagnosis.repairs, expected_repairs, "{name}");
+        run.act(Action::HealAll).expect("some links are cut");
+        assert_eq!(liveness(&run).status, PropertyStatus::Pending, "{name}");
+        wait(&mut run, 20);
+        assert_eq!(liveness(&run).status, PropertyStatus::Holds, "{name}");
     }
 }
 
 #[test]
-fn a_leader_that_one_node_cannot_hear_is_replaced() {
+fn send_only_leader_is_replaced_if_one_follower_misses_heartbeats() {
     for (name, scenario) in protocols() {
-        let mut player = open(&scenario).expect("the scenario is valid");
-        let leader = leader(&mut player);
-        let others = others(&player, leader);
-        for other in &others {
-            cut(&mut player, *other, leader);
+        let mut run = open(&scenario).expect("the scenario is valid");
+        let leader = elect_leader(&mut run);
+        let others = followers(&run, leader);
+        for follower in &others {
+            cut(&mut run, *follower, leader);
         }
-        cut(&mut player, leader, others[0]);
-        ask(&mut player, 2);
-        wait(&mut player, 1);
-        assert_ne!(answered(&player).standing, Standing::Waits, "{name}");
-        wait(&mut player, 25);
-        assert_eq!(answered(&player).standing, Standing::Holds, "{name}");
+        cut(&mut run, leader, others[0]);
+        submit_write(&mut run, 2);
+        wait(&mut run, 1);
+        assert_ne!(liveness(&run).status, PropertyStatus::Blocked, "{name}");
+        wait(&mut run, 25);
+        assert_eq!(liveness(&run).status, PropertyStatus::Holds, "{name}");
     }
 }
 
 /// With PreVote, followers that still receive heartbeats reject the one candidate that does not.
 #[test]
-fn loyal_voters_wait_with_those_who_hear_the_leader() {
-    let mut scenario = led("raft", "");
+fn pre_vote_keeps_send_only_leader_in_place() {
+    let mut scenario = idle_scenario("raft", "");
     let on = ParamValue::switch(true);
     scenario.params.insert("pre_vote".into(), on);
-    let mut player = open(&scenario).expect("the scenario is valid");
-    let leader = leader(&mut player);
-    let others = others(&player, leader);
-    for other in &others {
-        cut(&mut player, *other, leader);
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let leader = elect_leader(&mut run);
+    let others = followers(&run, leader);
+    for follower in &others {
+        cut(&mut run, *follower, leader);
     }
-    cut(&mut player, leader, others[0]);
-    ask(&mut player, 2);
-    wait(&mut player, 60);
-    assert_eq!(answered(&player).why.key, key!("promise.one_way"));
+    cut(&mut run, leader, others[0]);
+    submit_write(&mut run, 2);
+    wait(&mut run, 60);
+    assert_eq!(liveness(&run).reason.key, key!("promise.one_way"));
 }
 
 /// With CheckQuorum, a leader that receives no replies from a majority steps down.
 #[test]
-fn a_leader_that_checks_its_quorum_is_not_waited_for() {
-    let mut scenario = led("raft", "");
+fn check_quorum_deposes_send_only_leader() {
+    let mut scenario = idle_scenario("raft", "");
     for name in ["pre_vote", "check_quorum"] {
         let on = ParamValue::switch(true);
         scenario.params.insert(name.into(), on);
     }
-    let mut player = open(&scenario).expect("the scenario is valid");
-    let leader = leader(&mut player);
-    for other in others(&player, leader) {
-        cut(&mut player, other, leader);
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let leader = elect_leader(&mut run);
+    for follower in followers(&run, leader) {
+        cut(&mut run, follower, leader);
     }
-    ask(&mut player, 2);
-    wait(&mut player, 1);
-    assert_eq!(answered(&player).standing, Standing::Pending);
-    wait(&mut player, 25);
-    assert_eq!(answered(&player).standing, Standing::Holds);
+    submit_write(&mut run, 2);
+    wait(&mut run, 1);
+    assert_eq!(liveness(&run).status, PropertyStatus::Pending);
+    wait(&mut run, 25);
+    assert_eq!(liveness(&run).status, PropertyStatus::Holds);
 }
 
 /// Elects a leader, cuts the given `(from, to)` links and sends a write. In `cuts`, index 0 is
 /// swapped with the leader's.
 fn with_cuts(scenario: &Scenario, cuts: &[(u8, u8)]) -> (Run, NodeId) {
-    let mut player = open(scenario).expect("the scenario is valid");
-    let leader = leader(&mut player);
-    let at = |place: u8| match NodeId(place) {
+    let mut run = open(scenario).expect("the scenario is valid");
+    let leader = elect_leader(&mut run);
+    let node_at = |index: u8| match NodeId(index) {
         NodeId(0) => leader,
         node if node == leader => NodeId(0),
         node => node,
     };
     for (from, to) in cuts {
-        cut(&mut player, at(*from), at(*to));
+        cut(&mut run, node_at(*from), node_at(*to));
     }
-    ask(&mut player, 2);
-    (player, leader)
+    submit_write(&mut run, 2);
+    (run, leader)
 }
 
 /// The only node that could form a quorum is still connected to the leader in both directions.
 #[test]
-fn a_hub_that_hears_the_leader_waits_for_it_too() {
+fn hub_connected_to_leader_does_not_take_over() {
     for (name, scenario) in protocols() {
         let hub = [(1, 0), (2, 0), (3, 0), (2, 1), (3, 1), (3, 2)];
-        let (mut player, _) = with_cuts(&scenario, &hub);
+        let (mut run, _) = with_cuts(&scenario, &hub);
         for second in 0..60 {
-            wait(&mut player, 1);
-            let state = answered(&player);
-            assert_eq!(state.why.key, key!("promise.one_way"), "{name}, {second} s");
+            wait(&mut run, 1);
+            let state = liveness(&run);
+            assert_eq!(
+                state.reason.key,
+                key!("promise.one_way"),
+                "{name}, {second} s"
+            );
         }
     }
 }
 
 /// A candidate that cannot win still deposes the leader, which lets another node take over.
 #[test]
-fn an_outsider_that_stands_in_vain_ends_the_waiting() {
+fn disruptive_candidate_restores_progress() {
     for (name, scenario) in protocols() {
         let outsider = [(2, 0), (3, 0), (0, 1), (1, 2), (1, 3)];
-        let (mut player, _) = with_cuts(&scenario, &outsider);
+        let (mut run, _) = with_cuts(&scenario, &outsider);
         for _ in 0..25 {
-            assert_ne!(answered(&player).standing, Standing::Waits, "{name}");
-            wait(&mut player, 1);
+            assert_ne!(liveness(&run).status, PropertyStatus::Blocked, "{name}");
+            wait(&mut run, 1);
         }
-        assert_eq!(answered(&player).standing, Standing::Holds, "{name}");
+        assert_eq!(liveness(&run).status, PropertyStatus::Holds, "{name}");
     }
 }
 
 #[test]
-fn before_the_first_election_nobody_is_waited_for() {
-    let scenario = led("raft", "");
-    let mut player = open(&scenario).expect("the scenario is valid");
-    for other in 1..5 {
-        cut(&mut player, NodeId(other), NodeId(0));
+fn cuts_before_first_election_do_not_block() {
+    let scenario = idle_scenario("raft", "");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    for follower in 1..5 {
+        cut(&mut run, NodeId(follower), NodeId(0));
     }
-    ask(&mut player, 2);
-    while player.stage().scene.verdict.head.key != key!("verdict.committed") {
-        assert_ne!(answered(&player).standing, Standing::Waits);
-        wait(&mut player, 1);
-        assert!(player.moment().at < Micros::from_millis(60_000));
+    submit_write(&mut run, 2);
+    while run.cluster_view().summary.status.headline.key != key!("verdict.committed") {
+        assert_ne!(liveness(&run).status, PropertyStatus::Blocked);
+        wait(&mut run, 1);
+        assert!(run.position().at < Micros::from_millis(60_000));
     }
 }
 
 /// With PreVote, symmetric cuts can block progress as well.
 #[test]
-fn trial_votes_can_be_held_up_by_a_minority() {
-    let mut scenario = led("raft", "");
+fn minority_leader_can_block_pre_vote() {
+    let mut scenario = idle_scenario("raft", "");
     scenario
         .params
         .insert("pre_vote".into(), ParamValue::switch(true));
-    let mut player = open(&scenario).expect("the scenario is valid");
-    let leader = leader(&mut player);
-    let others = others(&player, leader);
-    player.act(Action::Kill(others[0])).expect("the node is up");
-    for other in [others[1], others[2]] {
-        cut(&mut player, leader, other);
-        cut(&mut player, other, leader);
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let leader = elect_leader(&mut run);
+    let others = followers(&run, leader);
+    run.act(Action::Kill(others[0])).expect("the node is up");
+    for follower in [others[1], others[2]] {
+        cut(&mut run, leader, follower);
+        cut(&mut run, follower, leader);
     }
-    ask(&mut player, 2);
-    wait(&mut player, 60);
-    assert_eq!(answered(&player).why.key, key!("promise.one_way"));
-    let advice = advice_on(&player);
-    assert_eq!(advice.held_up.map(|held_up| held_up.by), Some(leader));
-    assert!(advice.repairs.contains(&Repair::Kill(leader)));
+    submit_write(&mut run, 2);
+    wait(&mut run, 60);
+    assert_eq!(liveness(&run).reason.key, key!("promise.one_way"));
+    let diagnosis = diagnose(&run);
+    assert_eq!(diagnosis.blocker.map(|blocker| blocker.node), Some(leader));
+    assert!(diagnosis.repairs.contains(&Repair::Kill(leader)));
 }
 
 #[test]
-fn a_client_that_is_cut_off_cannot_be_answered() {
-    let mut player = open(&led("raft", "")).expect("the scenario is valid");
-    leader(&mut player);
+fn isolated_client_is_diagnosed() {
+    let mut run = open(&idle_scenario("raft", "")).expect("the scenario is valid");
+    elect_leader(&mut run);
     for node in (0..5).map(NodeId) {
         let (from, to) = (ClientId(0).into(), node.into());
         let both = true;
-        let cut = player.act(Action::Cut { from, to, both });
+        let cut = run.act(Action::Cut { from, to, both });
         cut.expect("the link is not cut yet");
     }
-    ask(&mut player, 2);
-    wait(&mut player, 60);
-    assert_eq!(answered(&player).why.key, key!("promise.links_cut"));
-    let advice = advice_on(&player);
-    let mended = Repair::Mend(ClientId(0).into());
+    submit_write(&mut run, 2);
+    wait(&mut run, 60);
+    assert_eq!(liveness(&run).reason.key, key!("promise.links_cut"));
+    let diagnosis = diagnose(&run);
+    let heal_client = Repair::Heal(ClientId(0).into());
     assert!(
-        !advice.blocked && advice.stranded,
+        !diagnosis.blocked && diagnosis.stranded,
         "other clients are still served"
     );
-    assert!(advice.repairs.contains(&mended));
+    assert!(diagnosis.repairs.contains(&heal_client));
 }
 
 /// All nodes are connected only to a hub that votes but never campaigns. They campaign in turn, so
 /// no single node is the cause.
 #[test]
-fn where_several_stand_in_vain_none_is_blamed() {
+fn dueling_candidates_have_no_single_blocker() {
     let file = include_bytes!("../../../../tests/fixtures/scenarios/raft-hub-never-stands.json")
         .as_slice();
     let scenario = scenario_file(file).expect("the file is valid").scenario();
-    let mut player = open(&scenario).expect("the scenario is valid");
-    wait(&mut player, 60);
-    let advice = advice_on(&player);
-    assert!(advice.blocked && advice.held_up.is_none());
-    assert_eq!(answered(&player).why.key, key!("promise.links_cut"));
+    let mut run = open(&scenario).expect("the scenario is valid");
+    wait(&mut run, 60);
+    let diagnosis = diagnose(&run);
+    assert!(diagnosis.blocked && diagnosis.blocker.is_none());
+    assert_eq!(liveness(&run).reason.key, key!("promise.links_cut"));
 }

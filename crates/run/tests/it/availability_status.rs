@@ -5,32 +5,35 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::ParamValue;
-use quorate_protocols::view_model::phases::Progress;
-use quorate_protocols::view_model::{Scene, VerdictKind};
-use quorate_run::probe::advice_on;
+use quorate_protocols::view_model::phases::PhaseChartState;
+use quorate_protocols::view_model::{ClusterSummary, StatusKind};
+use quorate_run::probe::diagnose;
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, catalog};
 
-fn vote(mode: &str, needed: &str) -> Scenario {
+fn vote(mode: &str, threshold: &str) -> Scenario {
     let mut scenario = catalog::vote(mode, 5);
-    let rule = ParamValue::Word(needed.to_owned());
+    let rule = ParamValue::Text(threshold.to_owned());
     scenario.params.insert("threshold".to_owned(), rule);
     scenario
 }
 
-fn opened(scenario: &Scenario, millis: u64) -> Run {
-    let mut player = open(scenario).expect("the scenario is valid");
-    player.advance_to(Micros::from_millis(millis));
-    player
+fn run_until(scenario: &Scenario, millis: u64) -> Run {
+    let mut run = open(scenario).expect("the scenario is valid");
+    run.advance_to(Micros::from_millis(millis));
+    run
 }
 
-fn wait(player: &mut Run, millis: u64) {
-    let until = player.moment().at.plus(Micros::from_millis(millis));
-    player.advance_to(until);
+fn wait(run: &mut Run, millis: u64) {
+    let until = run
+        .position()
+        .at
+        .saturating_add(Micros::from_millis(millis));
+    run.advance_to(until);
 }
 
-fn ask(player: &mut Run) {
+fn submit_write(run: &mut Run) {
     let request = Action::Request {
         client: ClientId(0),
         node: None,
@@ -39,56 +42,62 @@ fn ask(player: &mut Run) {
             value: 9,
         },
     };
-    player.act(request).expect("requests are always valid");
+    run.act(request).expect("requests are always valid");
 }
 
-fn kill(player: &mut Run, node: u8) {
-    player
-        .act(Action::Kill(NodeId(node)))
-        .expect("the node is up");
+fn kill(run: &mut Run, node: u8) {
+    run.act(Action::Kill(NodeId(node))).expect("the node is up");
 }
 
 #[test]
-fn a_confirmation_of_what_nobody_proposes_any_more_decides_nothing() {
-    let mut confirmed = 0;
-    for late in 0..40 {
-        let mut player = opened(&vote("leaderless", "majority"), 1_000);
-        ask(&mut player);
-        wait(&mut player, 2 * late);
-        kill(&mut player, 0);
+fn ack_for_abandoned_proposal_is_not_shown_as_decided() {
+    let mut undecided_samples = 0;
+    for crash_delay in 0..40 {
+        let mut run = run_until(&vote("leaderless", "majority"), 1_000);
+        submit_write(&mut run);
+        wait(&mut run, 2 * crash_delay);
+        kill(&mut run, 0);
         for _ in 0..40 {
-            wait(&mut player, 3);
-            let Scene {
-                progress, verdict, ..
-            } = player.stage().scene;
-            if verdict.kind != VerdictKind::Committed {
-                assert!(!progress.is_lit(2), "{late}: nothing is decided");
-                confirmed += 1;
+            wait(&mut run, 3);
+            let ClusterSummary {
+                progress, status, ..
+            } = run.cluster_view().summary;
+            if status.kind != StatusKind::Committed {
+                assert!(!progress.is_active(2), "{crash_delay}: nothing is decided");
+                undecided_samples += 1;
             }
         }
     }
-    assert!(confirmed > 100);
+    assert!(undecided_samples > 100);
 }
 
 #[test]
-fn the_chart_is_not_at_its_end_while_somebody_waits() {
+fn phase_chart_is_unfinished_while_request_is_pending() {
     for mode in ["coordinator", "peer", "leaderless"] {
-        let mut player = opened(&vote(mode, "majority"), 1_000);
-        ask(&mut player);
-        wait(&mut player, 2_000);
-        assert_eq!(player.stage().scene.progress, Progress::END, "{mode}");
-        kill(&mut player, 0);
-        wait(&mut player, 3_000);
-        ask(&mut player);
+        let mut run = run_until(&vote(mode, "majority"), 1_000);
+        submit_write(&mut run);
+        wait(&mut run, 2_000);
+        assert_eq!(
+            run.cluster_view().summary.progress,
+            PhaseChartState::END,
+            "{mode}"
+        );
+        kill(&mut run, 0);
+        wait(&mut run, 3_000);
+        submit_write(&mut run);
         let mut waited = 0;
         loop {
-            wait(&mut player, 5);
-            let history = player.history(9);
-            let asked = history.last().expect("the request is in the history");
-            if asked.answered.is_some() {
+            wait(&mut run, 5);
+            let history = run.history(9);
+            let request = history.last().expect("the request is in the history");
+            if request.answered.is_some() {
                 break;
             }
-            assert_ne!(player.stage().scene.progress, Progress::END, "{mode}");
+            assert_ne!(
+                run.cluster_view().summary.progress,
+                PhaseChartState::END,
+                "{mode}"
+            );
             waited += 1;
         }
         assert!(waited > 5, "{mode}");
@@ -96,21 +105,27 @@ fn the_chart_is_not_at_its_end_while_somebody_waits() {
 }
 
 #[test]
-fn a_request_that_gets_nowhere_is_told_of() {
-    let mut player = opened(&vote("coordinator", "majority"), 1_000);
-    ask(&mut player);
-    wait(&mut player, 1);
-    assert_eq!(player.stage().scene.verdict.head.key, key!("verdict.asked"));
-    wait(&mut player, 1_000);
-    assert_eq!(player.stage().scene.verdict.kind, VerdictKind::Committed);
-    kill(&mut player, 0);
-    wait(&mut player, 4_000);
-    ask(&mut player);
+fn stalled_request_is_reported() {
+    let mut run = run_until(&vote("coordinator", "majority"), 1_000);
+    submit_write(&mut run);
+    wait(&mut run, 1);
+    assert_eq!(
+        run.cluster_view().summary.status.headline.key,
+        key!("verdict.asked")
+    );
+    wait(&mut run, 1_000);
+    assert_eq!(
+        run.cluster_view().summary.status.kind,
+        StatusKind::Committed
+    );
+    kill(&mut run, 0);
+    wait(&mut run, 4_000);
+    submit_write(&mut run);
     let mut waited = false;
     for _ in 0..300 {
-        wait(&mut player, 5);
-        let Scene { verdict, .. } = player.stage().scene;
-        waited |= verdict.head.key == key!("verdict.waiting");
+        wait(&mut run, 5);
+        let ClusterSummary { status, .. } = run.cluster_view().summary;
+        waited |= status.headline.key == key!("verdict.waiting");
     }
     assert!(
         waited,
@@ -120,91 +135,90 @@ fn a_request_that_gets_nowhere_is_told_of() {
 
 /// A request is reported as in progress even though it involves no vote.
 #[test]
-fn a_request_that_a_node_works_on_is_told_of() {
-    let mut player = at_rest("lock", "", 3);
-    ask(&mut player);
-    let mut said = Vec::new();
+fn request_in_progress_is_reported() {
+    let mut run = idle_cluster("lock", "", 3);
+    submit_write(&mut run);
+    let mut status_keys = Vec::new();
     for _ in 0..100 {
-        wait(&mut player, 10);
-        said.push(player.stage().scene.verdict.body.key);
+        wait(&mut run, 10);
+        status_keys.push(run.cluster_view().summary.status.body.key);
     }
-    said.dedup();
+    status_keys.dedup();
     let expected = [
         key!("verdict.asked.body"),
         key!("verdict.waiting.for"),
         key!("present.committed"),
     ];
-    assert_eq!(said, expected);
+    assert_eq!(status_keys, expected);
 }
 
 #[test]
-fn the_dial_of_what_is_kept_never_goes_back() {
+fn replica_count_is_monotonic_with_delayed_messages() {
     for mode in ["coordinator", "leaderless"] {
-        let mut player = opened(&vote(mode, "majority"), 1_000);
-        ask(&mut player);
-        let mut dots = Vec::new();
-        let mut late = false;
-        let mut most = 0;
+        let mut run = run_until(&vote(mode, "majority"), 1_000);
+        submit_write(&mut run);
+        let mut in_flight = Vec::new();
+        let mut delayed = false;
+        let mut previous = 0;
         for _ in 0..1_000 {
-            wait(&mut player, 1);
-            player.dots(&mut dots);
-            let to_the_third = dots.iter().find_map(|dot| {
-                let key = player.message(dot.message)?.key;
+            wait(&mut run, 1);
+            run.in_flight_messages(&mut in_flight);
+            let to_third_node = in_flight.iter().find_map(|message| {
+                let key = run.message(message.message)?.key;
                 (key.to == NodeId(2).into() && key.from == NodeId(0).into()).then_some(key)
             });
-            if let Some(message) = to_the_third.filter(|_| !late) {
+            if let Some(message) = to_third_node.filter(|_| !delayed) {
                 let by = Micros::from_millis(400);
-                player
-                    .act(Action::Delay { message, by })
+                run.act(Action::Delay { message, by })
                     .expect("the message is in flight");
-                late = true;
+                delayed = true;
             }
-            let scene = player.stage().scene;
-            let tally = scene
+            let summary = run.cluster_view().summary;
+            let tally = summary
                 .tally
                 .filter(|tally| tally.title.key == key!("tally.kept"));
-            let have = tally.map_or(most, |tally| tally.yes.len());
-            assert!(have >= most, "{mode}: from {most} to {have}");
-            most = have;
+            let count = tally.map_or(previous, |tally| tally.yes.len());
+            assert!(count >= previous, "{mode}: from {previous} to {count}");
+            previous = count;
         }
-        assert!(late && most == 5, "{mode}: {most}");
+        assert!(delayed && previous == 5, "{mode}: {previous}");
     }
 }
 
 #[test]
-fn nothing_can_be_committed_where_all_is_lost() {
+fn total_message_loss_is_diagnosed_as_blocked() {
     for mode in ["coordinator", "peer", "leaderless"] {
         let mut scenario = vote(mode, "majority");
         scenario.network.loss_permille = 1_000;
-        let player = opened(&scenario, 10);
-        assert!(advice_on(&player).blocked, "{mode}");
+        let run = run_until(&scenario, 10);
+        assert!(diagnose(&run).blocked, "{mode}");
     }
 }
 
 /// Returns an idle cluster that has served one write.
-fn at_rest(protocol: &str, mode: &str, nodes: u8) -> Run {
+fn idle_cluster(protocol: &str, mode: &str, nodes: u8) -> Run {
     let mut scenario = Scenario {
         plan: Vec::new(),
-        ..catalog::plain(protocol)
+        ..catalog::default_for_protocol(protocol)
     };
     let nodes = ParamValue::Number(nodes.into());
     scenario.params.insert("nodes".to_owned(), nodes);
     if !mode.is_empty() {
-        let mode = ParamValue::Word(mode.to_owned());
+        let mode = ParamValue::Text(mode.to_owned());
         scenario.params.insert("mode".to_owned(), mode);
     }
-    let mut player = opened(&scenario, 5_000);
-    ask(&mut player);
-    wait(&mut player, 5_000);
-    player
+    let mut run = run_until(&scenario, 5_000);
+    submit_write(&mut run);
+    wait(&mut run, 5_000);
+    run
 }
 
 /// Applies the actions, sends a write, and returns the diagnosis in English two seconds later.
-fn advice_after(player: &mut Run, deeds: &[Action]) -> String {
-    player.act_together(deeds).expect("the actions are valid");
-    ask(player);
-    wait(player, 2_000);
-    render(&advice_on(player).say(), Lang::En)
+fn diagnosis_after(run: &mut Run, actions: &[Action]) -> String {
+    run.act_as_group(actions).expect("the actions are valid");
+    submit_write(run);
+    wait(run, 2_000);
+    render(&diagnose(run).to_message(), Lang::En)
 }
 
 fn nodes(labels: std::ops::RangeInclusive<u8>) -> impl Iterator<Item = NodeId> {
@@ -212,21 +226,21 @@ fn nodes(labels: std::ops::RangeInclusive<u8>) -> impl Iterator<Item = NodeId> {
 }
 
 #[test]
-fn a_replaced_primary_that_goes_on_is_not_counted_upon() {
+fn deposed_primary_does_not_count_as_available() {
     // The deposed primary still responds, but must not count toward fault tolerance.
-    let scenario = catalog::named("redis-sentinel").expect("the scenario exists");
-    let said = advice_on(&opened(&scenario, 2_600)).say();
+    let scenario = catalog::by_id("redis-sentinel").expect("the scenario exists");
+    let text = diagnose(&run_until(&scenario, 2_600)).to_message();
     assert_eq!(
-        render(&said, Lang::En),
+        render(&text, Lang::En),
         "Any 2 nodes can fail, and writes still succeed."
     );
 }
 
 #[test]
-fn every_protocol_gets_the_same_advice_for_the_same_faults() {
+fn majority_protocols_get_the_same_diagnosis() {
     let kill = |labels| nodes(labels).map(Action::Kill).collect::<Vec<_>>();
     let pause = |labels| nodes(labels).map(Action::Pause).collect::<Vec<_>>();
-    let split = |labels| vec![Action::Split(nodes(labels).collect())];
+    let split = |labels| vec![Action::Partition(nodes(labels).collect())];
     let table = [
         (5, vec![], "Any 2 nodes can fail, and writes still succeed."),
         (
@@ -278,10 +292,10 @@ fn every_protocol_gets_the_same_advice_for_the_same_faults() {
         ("raft", ""),
     ];
     for (protocol, mode) in protocols {
-        for (size, deeds, expected) in &table {
-            let mut player = at_rest(protocol, mode, *size);
-            let said = advice_after(&mut player, deeds);
-            assert_eq!(said, *expected, "{protocol} {mode}");
+        for (size, actions, expected) in &table {
+            let mut run = idle_cluster(protocol, mode, *size);
+            let text = diagnosis_after(&mut run, actions);
+            assert_eq!(text, *expected, "{protocol} {mode}");
         }
     }
 }
@@ -289,36 +303,39 @@ fn every_protocol_gets_the_same_advice_for_the_same_faults() {
 /// With a commit quorum of one but majority elections, a minority can make progress only while it
 /// has the current leader.
 #[test]
-fn whoever_leads_counts_for_more_where_an_election_takes_more_votes() {
-    let mut player = opened(&vote("coordinator", "one"), 1_000);
-    let advice = advice_on(&player);
-    assert_eq!((advice.blocked, advice.spare), (false, 2));
-    let others = nodes(2..=4).map(Action::Kill).collect::<Vec<_>>();
-    let said = advice_after(&mut player, &others);
+fn leader_is_critical_when_election_quorum_is_larger() {
+    let mut run = run_until(&vote("coordinator", "one"), 1_000);
+    let diagnosis = diagnose(&run);
+    assert_eq!(
+        (diagnosis.blocked, diagnosis.tolerated_failures),
+        (false, 2)
+    );
+    let kill_followers = nodes(2..=4).map(Action::Kill).collect::<Vec<_>>();
+    let text = diagnosis_after(&mut run, &kill_followers);
     let expected = "If node 1 fails, writes stop.";
-    assert_eq!(said, expected);
+    assert_eq!(text, expected);
 }
 
 /// Returns an idle cluster with the given parameters.
-fn copying(protocol: &str, settings: &[(&str, &str)]) -> Run {
+fn idle_cluster_with(protocol: &str, params: &[(&str, &str)]) -> Run {
     let mut scenario = Scenario {
         plan: Vec::new(),
-        ..catalog::plain(protocol)
+        ..catalog::default_for_protocol(protocol)
     };
-    let settings = settings.iter();
-    let settings = settings.map(|(name, value)| ((*name).to_owned(), ParamValue::typed(value)));
-    scenario.params.extend(settings);
-    opened(&scenario, 5_000)
+    let params = params.iter();
+    let params = params.map(|(name, value)| ((*name).to_owned(), ParamValue::from_input(value)));
+    scenario.params.extend(params);
+    run_until(&scenario, 5_000)
 }
 
 /// Right after a restart the primary assumes that its replicas are up and accepts one write, but no
 /// more.
 #[test]
-fn a_primary_that_refuses_writes_without_its_replicas_is_not_enough() {
-    let mut player = copying("primary", &[("voters", "nobody"), ("min", "1")]);
-    let all: Vec<Action> = nodes(1..=3).map(Action::Kill).collect();
+fn repair_includes_replicas_that_primary_requires() {
+    let mut run = idle_cluster_with("primary", &[("voters", "nobody"), ("min", "1")]);
+    let kill_all: Vec<Action> = nodes(1..=3).map(Action::Kill).collect();
     assert_eq!(
-        advice_after(&mut player, &all),
+        diagnosis_after(&mut run, &kill_all),
         "For now, “x = 9” cannot be answered. To fix that, restart nodes 1 and 2."
     );
 }
@@ -326,20 +343,18 @@ fn a_primary_that_refuses_writes_without_its_replicas_is_not_enough() {
 /// Restarted followers rejoin the ISR without any user action, which must invalidate the cached
 /// diagnosis.
 #[test]
-fn what_has_changed_by_itself_is_looked_at_again() {
-    let mut player = copying("insync", &[]);
+fn diagnosis_is_refreshed_when_followers_rejoin() {
+    let mut run = idle_cluster_with("insync", &[]);
     let followers = || nodes(2..=3);
     let kill: Vec<Action> = followers().map(Action::Kill).collect();
-    advice_after(&mut player, &kill);
-    wait(&mut player, 5_000);
+    diagnosis_after(&mut run, &kill);
+    wait(&mut run, 5_000);
     let restart: Vec<Action> = followers().map(Action::Restart).collect();
-    player
-        .act_together(&restart)
-        .expect("the followers are down");
-    let said = |player: &Run| render(&advice_on(player).say(), Lang::En);
-    let before = player.occasion();
-    assert_eq!(said(&player), "If node 1 fails, writes stop.");
-    wait(&mut player, 2_000);
-    assert_eq!(said(&player), "Any single node is enough for writes.");
-    assert_ne!(player.occasion(), before);
+    run.act_as_group(&restart).expect("the followers are down");
+    let diagnosis = |run: &Run| render(&diagnose(run).to_message(), Lang::En);
+    let before = run.probe_cache_key();
+    assert_eq!(diagnosis(&run), "If node 1 fails, writes stop.");
+    wait(&mut run, 2_000);
+    assert_eq!(diagnosis(&run), "Any single node is enough for writes.");
+    assert_ne!(run.probe_cache_key(), before);
 }

@@ -4,43 +4,43 @@ use proptest::prelude::*;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::view_model::Condition;
+use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::{BranchId, NodeDetail};
-use quorate_run::{EVENTS_AT_ONCE, Run, open_tree};
-use quorate_sim::action::{Action, Intervention};
-use quorate_sim::scenario::tree::{BRANCHES_MAX, Made, Parting, Tree};
+use quorate_run::{MAX_REPLAY_EVENTS, Run, restore_run};
+use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::scenario::tree::{BranchTree, ForkCause, ForkPoint, MAX_BRANCHES};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::{millis, open_scenario, tier};
 
 /// Encodes the run as a permalink and opens that link.
-fn reopened(player: &Run) -> Run {
-    let tree = player.tree();
-    let again = permalink::decode_tree(&permalink::encode_tree(&tree)).expect("the link decodes");
-    assert_eq!(again, tree, "the tree round-trips");
-    let grown = open_tree(&again, EVENTS_AT_ONCE).expect("the tree is valid");
-    assert!(!grown.cut_short);
-    grown.run
+fn reopen_via_link(run: &Run) -> Run {
+    let tree = run.to_tree();
+    let decoded = permalink::decode_tree(&permalink::encode_tree(&tree)).expect("the link decodes");
+    assert_eq!(decoded, tree, "the tree round-trips");
+    let opened = restore_run(&decoded, MAX_REPLAY_EVENTS).expect("the tree is valid");
+    assert!(!opened.truncated);
+    opened.run
 }
 
 /// Describes each branch by its name, fork point, end and final hash.
-fn lanes(player: &mut Run) -> Vec<String> {
-    let (here, at) = (player.lane(), player.moment());
-    let lanes = player.lanes().into_iter().map(|lane| {
-        player.switch_lane(lane.id);
-        player.go_to_time(lane.end.at);
-        let name = lane.name.map(|name| render(&name, Lang::En));
-        let hash = player.hash();
-        format!("{name:?} {:?} {:?} {hash:x}", lane.parent, lane.end)
+fn describe_branches(run: &mut Run) -> Vec<String> {
+    let (current_branch, position) = (run.current_branch_id(), run.position());
+    let descriptions = run.branch_summaries().into_iter().map(|branch| {
+        run.switch_branch(branch.id);
+        run.seek_to_time(branch.end.at);
+        let name = branch.name.map(|name| render(&name, Lang::En));
+        let hash = run.hash();
+        format!("{name:?} {:?} {:?} {hash:x}", branch.parent, branch.end)
     });
-    let lanes = lanes.collect();
-    player.switch_lane(here);
-    player.go_to_time(at.at);
-    lanes
+    let descriptions = descriptions.collect();
+    run.switch_branch(current_branch);
+    run.seek_to_time(position.at);
+    descriptions
 }
 
 fn is_up(node: &NodeDetail) -> bool {
-    node.condition == Condition::Up
+    node.status == NodeStatus::Up
 }
 
 fn kill(node: u8) -> Action {
@@ -49,34 +49,34 @@ fn kill(node: u8) -> Action {
 
 /// Returns a run with four branches: the root, two forked by acting in the past, and one forked by
 /// undo.
-fn branched() -> Run {
-    let mut player = open_scenario(&catalog::opening());
-    player.advance_to(millis(2_000));
-    player.go_to_time(millis(100));
-    player.act(kill(0)).expect("node 1 is up");
-    player.advance_to(millis(3_000));
-    player.act(kill(4)).expect("node 5 is up");
-    player.advance_to(millis(3_500));
-    player.go_to_time(millis(70));
-    player.act(kill(1)).expect("node 2 is up");
-    player.advance_to(millis(1_000));
-    player.switch_lane(BranchId(1));
-    player.advance_to(millis(4_000));
-    assert!(player.undo().is_ok());
-    player.advance_to(millis(3_200));
-    player
+fn branched_run() -> Run {
+    let mut run = open_scenario(&catalog::default_scenario());
+    run.advance_to(millis(2_000));
+    run.seek_to_time(millis(100));
+    run.act(kill(0)).expect("node 1 is up");
+    run.advance_to(millis(3_000));
+    run.act(kill(4)).expect("node 5 is up");
+    run.advance_to(millis(3_500));
+    run.seek_to_time(millis(70));
+    run.act(kill(1)).expect("node 2 is up");
+    run.advance_to(millis(1_000));
+    run.switch_branch(BranchId(1));
+    run.advance_to(millis(4_000));
+    assert!(run.undo().is_ok());
+    run.advance_to(millis(3_200));
+    run
 }
 
 #[test]
-fn a_link_brings_all_branches_back() {
-    let mut player = branched();
-    let before = lanes(&mut player);
+fn link_restores_all_branches() {
+    let mut run = branched_run();
+    let before = describe_branches(&mut run);
     assert_eq!(before.len(), 4, "{before:#?}");
-    let mut again = reopened(&player);
-    assert_eq!(lanes(&mut again), before);
-    assert_eq!(again.lane(), player.lane());
-    assert_eq!(again.tree(), player.tree());
-    let link = permalink::encode_tree(&player.tree());
+    let mut reopened = reopen_via_link(&run);
+    assert_eq!(describe_branches(&mut reopened), before);
+    assert_eq!(reopened.current_branch_id(), run.current_branch_id());
+    assert_eq!(reopened.to_tree(), run.to_tree());
+    let link = permalink::encode_tree(&run.to_tree());
     assert!(
         link.len() < 230,
         "the link is too long: {} characters",
@@ -85,55 +85,53 @@ fn a_link_brings_all_branches_back() {
 }
 
 #[test]
-fn what_was_done_by_hand_can_still_be_taken_back() {
-    let mut player = branched();
-    player.switch_lane(BranchId(1));
-    let mut again = reopened(&player);
-    for player in [&mut player, &mut again] {
-        assert!(player.undo().is_ok(), "undoes the crash of node 5");
-        assert!(player.undo().is_ok(), "undoes the crash of node 1");
-        assert!(player.undo().is_err(), "nothing is left to undo");
-        assert!(player.stage().nodes.iter().all(is_up));
+fn manual_actions_can_be_undone_after_reopening() {
+    let mut run = branched_run();
+    run.switch_branch(BranchId(1));
+    let mut reopened = reopen_via_link(&run);
+    for run in [&mut run, &mut reopened] {
+        assert!(run.undo().is_ok(), "undoes the crash of node 5");
+        assert!(run.undo().is_ok(), "undoes the crash of node 1");
+        assert!(run.undo().is_err(), "nothing is left to undo");
+        assert!(run.cluster_view().nodes.iter().all(is_up));
     }
-    assert_eq!(again.moment(), player.moment());
-    assert_eq!(again.hash(), player.hash());
+    assert_eq!(reopened.position(), run.position());
+    assert_eq!(reopened.hash(), run.hash());
 }
 
 /// Creating a branch by undo and acting on that branch are separate undo steps.
 #[test]
-fn undo_after_undo_takes_the_newer_deed_back() {
-    let mut player = open_scenario(&catalog::opening());
-    player.advance_to(millis(300));
-    player.act(kill(2)).expect("node 3 is up");
-    player.advance_to(millis(900));
-    assert!(player.undo().is_ok());
-    let without = player.hash();
-    player.act(kill(3)).expect("node 4 is up");
-    player.advance_to(millis(900));
-    assert!(player.undo().is_ok());
-    assert_eq!(player.hash(), without, "both crashes are undone");
-    player.advance_to(millis(2_000));
-    assert!(player.stage().nodes.iter().all(is_up));
+fn undo_on_undo_branch_reverts_latest_action() {
+    let mut run = open_scenario(&catalog::default_scenario());
+    run.advance_to(millis(300));
+    run.act(kill(2)).expect("node 3 is up");
+    run.advance_to(millis(900));
+    assert!(run.undo().is_ok());
+    let hash_without_crashes = run.hash();
+    run.act(kill(3)).expect("node 4 is up");
+    run.advance_to(millis(900));
+    assert!(run.undo().is_ok());
+    assert_eq!(run.hash(), hash_without_crashes, "both crashes are undone");
+    run.advance_to(millis(2_000));
+    assert!(run.cluster_view().nodes.iter().all(is_up));
 }
 
 #[test]
-fn a_name_that_a_person_gave_is_kept() {
-    let mut player = branched();
-    player
-        .call_lane(BranchId(2), "  第二次 <b>try</b> ")
+fn link_preserves_branch_names() {
+    let mut run = branched_run();
+    run.rename_branch(BranchId(2), "  第二次 <b>try</b> ")
         .expect("the name is valid");
-    assert!(player.call_lane(BranchId(1), "two\nlines").is_err());
-    assert!(player.call_lane(BranchId(1), &"x".repeat(61)).is_err());
-    let again = reopened(&player);
-    let name = again.lanes()[2]
+    assert!(run.rename_branch(BranchId(1), "two\nlines").is_err());
+    assert!(run.rename_branch(BranchId(1), &"x".repeat(61)).is_err());
+    let reopened = reopen_via_link(&run);
+    let name = reopened.branch_summaries()[2]
         .name
         .clone()
         .expect("the branch has a name");
     assert_eq!(render(&name, Lang::Zh), "第二次 <b>try</b>");
-    player
-        .call_lane(BranchId(2), " ")
+    run.rename_branch(BranchId(2), " ")
         .expect("a blank name restores the default");
-    let name = player.lanes()[2]
+    let name = run.branch_summaries()[2]
         .name
         .clone()
         .expect("the branch has a default name");
@@ -142,269 +140,272 @@ fn a_name_that_a_person_gave_is_kept() {
 
 /// The counterexample search adds its results to a run by grafting.
 #[test]
-fn a_grafted_branch_comes_back() {
-    let mut player = branched();
-    let plan = [(900, kill(2)), (1_300, kill(3))].map(|(at, action)| Intervention {
+fn link_restores_grafted_branch() {
+    let mut run = branched_run();
+    let plan = [(900, kill(2)), (1_300, kill(3))].map(|(at, action)| TimedAction {
         at: millis(at),
         action,
     });
-    player
-        .graft((millis(800), millis(2_500)), &plan, "找到的 one".to_owned())
+    run.graft((millis(800), millis(2_500)), &plan, "找到的 one".to_owned())
         .expect("the branch limit is not reached");
-    player.advance_to(millis(2_500));
-    let before = lanes(&mut player);
-    let mut again = reopened(&player);
-    assert_eq!(lanes(&mut again), before);
+    run.advance_to(millis(2_500));
+    let before = describe_branches(&mut run);
+    let mut reopened = reopen_via_link(&run);
+    assert_eq!(describe_branches(&mut reopened), before);
     assert!(before[4].contains("找到的 one"), "{before:#?}");
 }
 
 #[test]
-fn older_links_are_trees_of_one_branch() {
-    for entry in catalog::ENTRIES {
+fn scenario_link_decodes_as_single_branch_tree() {
+    for entry in catalog::EMBEDDED_SCENARIOS {
         let scenario = entry.scenario();
         let tree = permalink::decode_tree(&permalink::encode(&scenario)).expect("the link decodes");
-        assert_eq!(tree, Tree::of(scenario), "{}", entry.id);
+        assert_eq!(tree, BranchTree::from_scenario(scenario), "{}", entry.id);
     }
 }
 
 /// Events beyond the replay budget are simulated later, as time advances.
 #[test]
-fn a_long_run_is_opened_in_part_and_loses_nothing() {
-    let mut player = branched();
-    let before = lanes(&mut player);
-    let tree = player.tree();
-    let grown = open_tree(&tree, 40).expect("the tree is valid");
-    assert!(grown.cut_short);
-    let mut again = grown.run;
-    assert!(again.end().step < 50, "{:?}", again.end());
-    for (lane, planned) in again.lanes().iter().zip(&tree.branches) {
-        again.switch_lane(lane.id);
-        again.advance_to(planned.end.at);
+fn partially_replayed_tree_can_be_completed() {
+    let mut run = branched_run();
+    let before = describe_branches(&mut run);
+    let tree = run.to_tree();
+    let opened = restore_run(&tree, 40).expect("the tree is valid");
+    assert!(opened.truncated);
+    let mut reopened = opened.run;
+    assert!(reopened.end().step < 50, "{:?}", reopened.end());
+    for (branch, saved) in reopened.branch_summaries().iter().zip(&tree.branches) {
+        reopened.switch_branch(branch.id);
+        reopened.advance_to(saved.end.at);
     }
-    again.switch_lane(player.lane());
-    assert_eq!(lanes(&mut again), before);
+    reopened.switch_branch(run.current_branch_id());
+    assert_eq!(describe_branches(&mut reopened), before);
 }
 
 /// A link with the maximum number of branches, each a day of a busy cluster, opens within the event
 /// budget.
 #[test]
-fn a_link_cannot_keep_the_page_busy() {
-    let mut scenario = catalog::plain("raft");
-    scenario.clients.busy_every = Some(millis(1));
-    let mut player = open_scenario(&scenario);
-    let ask = Action::Request {
+fn opening_a_link_replays_bounded_events() {
+    let mut scenario = catalog::default_for_protocol("raft");
+    scenario.clients.request_interval = Some(millis(1));
+    let mut run = open_scenario(&scenario);
+    let request = Action::Request {
         client: ClientId(0),
         node: None,
         command: Command::Read { key: Key(0) },
     };
-    for at in 1..BRANCHES_MAX as u64 {
-        player.advance_to(millis(100));
-        player.go_to_time(millis(at));
-        player.act(ask).expect("requests are always valid");
+    for at in 1..MAX_BRANCHES as u64 {
+        run.advance_to(millis(100));
+        run.seek_to_time(millis(at));
+        run.act(request).expect("requests are always valid");
     }
-    let mut tree = player.tree();
-    assert_eq!(tree.branches.len(), BRANCHES_MAX);
+    let mut tree = run.to_tree();
+    assert_eq!(tree.branches.len(), MAX_BRANCHES);
     for branch in &mut tree.branches {
         branch.end.at = millis(24 * 3_600_000);
         branch.end.step = 1_000_000_000;
     }
     let tree = permalink::decode_tree(&permalink::encode_tree(&tree))
         .expect("the link is within the limits");
-    let grown = open_tree(&tree, EVENTS_AT_ONCE).expect("the tree is valid");
-    assert!(grown.cut_short);
-    let begun = 5 * BRANCHES_MAX as u64;
-    let steps = grown
+    let opened = restore_run(&tree, MAX_REPLAY_EVENTS).expect("the tree is valid");
+    assert!(opened.truncated);
+    let startup_events = 5 * MAX_BRANCHES as u64;
+    let steps = opened
         .run
-        .lanes()
+        .branch_summaries()
         .iter()
-        .map(|lane| lane.end.step)
+        .map(|branch| branch.end.step)
         .sum::<u64>();
-    assert!(steps <= EVENTS_AT_ONCE + begun, "{steps}");
+    assert!(steps <= MAX_REPLAY_EVENTS + startup_events, "{steps}");
 }
 
 /// Acting on a partially replayed branch forks it and preserves its remaining actions.
 #[test]
-fn acting_before_what_was_done_makes_a_branch() {
-    let mut player = branched();
-    for (lane, events) in [(BranchId(0), 1), (BranchId(1), 6)] {
-        player.switch_lane(lane);
-        player.go_to_time(millis(2_000));
-        let few = open_tree(&player.tree(), events).expect("the tree is valid");
-        let mut again = few.run;
-        again.act(kill(3)).expect("node 4 is up");
-        assert_eq!(again.lane(), BranchId(4), "the action forks {lane:?}");
-        again.switch_lane(lane);
-        again.advance_to(millis(2_000));
-        assert_eq!(again.hash(), player.hash());
+fn acting_before_unreplayed_actions_forks() {
+    let mut run = branched_run();
+    for (branch, events) in [(BranchId(0), 1), (BranchId(1), 6)] {
+        run.switch_branch(branch);
+        run.seek_to_time(millis(2_000));
+        let partial = restore_run(&run.to_tree(), events).expect("the tree is valid");
+        let mut reopened = partial.run;
+        reopened.act(kill(3)).expect("node 4 is up");
+        assert_eq!(
+            reopened.current_branch_id(),
+            BranchId(4),
+            "the action forks {branch:?}"
+        );
+        reopened.switch_branch(branch);
+        reopened.advance_to(millis(2_000));
+        assert_eq!(reopened.hash(), run.hash());
     }
 }
 
 #[test]
-fn what_is_wrong_with_a_tree_is_named() {
-    type Change = fn(&mut Tree);
-    let changes: [(&str, Change); 11] = [
+fn invalid_tree_errors_name_the_field() {
+    type Mutation = fn(&mut BranchTree);
+    let mutations: [(&str, Mutation); 11] = [
         ("/branches", |tree| tree.branches.clear()),
         ("/branches", |tree| {
             let last = tree.branches[1].clone();
-            tree.branches.resize(BRANCHES_MAX + 1, last);
+            tree.branches.resize(MAX_BRANCHES + 1, last);
         }),
-        ("/shown", |tree| tree.shown = 9),
-        ("/branches/parent", |tree| tree.branches[1].parting = None),
-        ("/branches/parent", |tree| parting(tree).parent = 1),
+        ("/shown", |tree| tree.active = 9),
+        ("/branches/parent", |tree| tree.branches[1].fork = None),
+        ("/branches/parent", |tree| fork_point(tree).parent = 1),
         ("/branches/moment", |tree| {
-            parting(tree).moment.at.0 = u64::MAX;
+            fork_point(tree).position.at.0 = u64::MAX;
         }),
         ("/branches/moment", |tree| {
-            parting(tree).moment.step = u64::MAX;
+            fork_point(tree).position.step = u64::MAX;
         }),
-        ("/branches/shared", |tree| parting(tree).shared = 77),
+        ("/branches/shared", |tree| fork_point(tree).shared_len = 77),
         ("/branches/made", |tree| {
-            parting(tree).moment.at = millis(5_000);
+            fork_point(tree).position.at = millis(5_000);
         }),
         ("/branches/end", |tree| tree.branches[1].end.step = 1),
         ("/branches/name", |tree| {
-            tree.branches[1].words = Some("\u{7}".to_owned());
+            tree.branches[1].name = Some("\u{7}".to_owned());
         }),
     ];
-    fn parting(tree: &mut Tree) -> &mut Parting {
-        let parting = tree.branches[1].parting.as_mut();
+    fn fork_point(tree: &mut BranchTree) -> &mut ForkPoint {
+        let parting = tree.branches[1].fork.as_mut();
         parting.expect("the second branch has a fork point")
     }
-    let sound = branched().tree();
+    let valid = branched_run().to_tree();
     assert_eq!(
-        sound.branches[3].parting.map(|it| it.made),
-        Some(Made::Without)
+        valid.branches[3].fork.map(|fork| fork.cause),
+        Some(ForkCause::Omitted)
     );
-    for (name, change) in changes {
-        let mut tree = sound.clone();
-        change(&mut tree);
-        let why = open_tree(&tree, 1_000).map(|_| ()).expect_err(name);
+    for (name, mutate) in mutations {
+        let mut tree = valid.clone();
+        mutate(&mut tree);
+        let error = restore_run(&tree, 1_000).map(|_| ()).expect_err(name);
         assert!(
-            render(&why, Lang::En).starts_with(&format!("{name}:")),
-            "{why:?}"
+            render(&error, Lang::En).starts_with(&format!("{name}:")),
+            "{error:?}"
         );
     }
 }
 
 /// A navigation step that precedes an action.
 #[derive(Clone, Debug)]
-enum Go {
-    On(u64),
-    Event,
-    Back(u64),
+enum Navigation {
+    Advance(u64),
+    NextEvent,
+    Seek(u64),
     Undo,
-    Lane(u32),
+    SwitchBranch(u32),
 }
 
-fn anywhere() -> impl Strategy<Value = Go> {
+fn any_navigation() -> impl Strategy<Value = Navigation> {
     prop_oneof![
-        (0u64..900).prop_map(Go::On),
-        Just(Go::Event),
-        (0u64..1_200).prop_map(Go::Back),
-        Just(Go::Undo),
-        (0u32..8).prop_map(Go::Lane),
+        (0u64..900).prop_map(Navigation::Advance),
+        Just(Navigation::NextEvent),
+        (0u64..1_200).prop_map(Navigation::Seek),
+        Just(Navigation::Undo),
+        (0u32..8).prop_map(Navigation::SwitchBranch),
     ]
 }
 
-fn story() -> impl Strategy<Value = Scenario> {
-    let catalogue = (0..catalog::ENTRIES.len()).prop_map(|i| catalog::ENTRIES[i].scenario());
+fn any_scenario() -> impl Strategy<Value = Scenario> {
+    let bundled = (0..catalog::EMBEDDED_SCENARIOS.len())
+        .prop_map(|i| catalog::EMBEDDED_SCENARIOS[i].scenario());
     let busy = prop_oneof![Just("vote"), Just("register"), Just("paxos"), Just("raft")];
     let busy = busy.prop_map(|protocol| {
-        let mut scenario = catalog::plain(protocol);
+        let mut scenario = catalog::default_for_protocol(protocol);
         scenario.clients.count = 2;
-        scenario.clients.busy_every = Some(millis(40));
+        scenario.clients.request_interval = Some(millis(40));
         scenario.network.loss_permille = 30;
         scenario
     });
-    prop_oneof![catalogue, busy]
+    prop_oneof![bundled, busy]
 }
 
 proptest! {
     #![proptest_config(tier::proptest_config(100, 1_000))]
 
     #[test]
-    fn any_tree_is_the_same_out_of_its_link(
-        scenario in story(),
-        moves in proptest::collection::vec((anywhere(), any_action()), 1..14),
+    fn any_tree_round_trips_through_link(
+        scenario in any_scenario(),
+        moves in proptest::collection::vec((any_navigation(), any_action()), 1..14),
     ) {
-        let mut player = open_scenario(&scenario);
-        for (go, action) in moves {
-            match go {
-                Go::On(ms) => player.advance_to(player.moment().at.plus(millis(ms))),
-                Go::Event => player.step_on(),
-                Go::Back(ms) => player.go_to_time(millis(ms)),
-                Go::Undo => {
-                    let _ = player.undo();
+        let mut run = open_scenario(&scenario);
+        for (navigation, action) in moves {
+            match navigation {
+                Navigation::Advance(ms) => run.advance_to(run.position().at.saturating_add(millis(ms))),
+                Navigation::NextEvent => run.step_forward(),
+                Navigation::Seek(ms) => run.seek_to_time(millis(ms)),
+                Navigation::Undo => {
+                    let _ = run.undo();
                 }
-                Go::Lane(lane) => player.switch_lane(BranchId(lane)),
+                Navigation::SwitchBranch(branch) => run.switch_branch(BranchId(branch)),
             }
-            let _ = player.act_together(&[action, Action::Pause(NodeId(0)), Action::HealAll]);
+            let _ = run.act_as_group(&[action, Action::Pause(NodeId(0)), Action::HealAll]);
         }
-        let mut again = reopened(&player);
-        prop_assert_eq!(again.tree(), player.tree());
-        prop_assert_eq!(lanes(&mut again), lanes(&mut player));
+        let mut reopened = reopen_via_link(&run);
+        prop_assert_eq!(reopened.to_tree(), run.to_tree());
+        prop_assert_eq!(describe_branches(&mut reopened), describe_branches(&mut run));
     }
 }
 
 #[test]
-fn a_branch_is_deleted_and_brought_back_as_it_was() {
-    let mut player = branched();
-    let before = lanes(&mut player);
+fn deleted_branch_is_restored_unchanged() {
+    let mut run = branched_run();
+    let before = describe_branches(&mut run);
     assert!(before.len() >= 4);
     // The root and branches with children cannot be deleted.
-    assert!(player.remove_lane(BranchId(0)).is_err());
-    let is_left = |player: &Run, lane| {
-        let lanes = player.lanes().into_iter();
-        lanes
-            .filter_map(|lane| lane.parent)
-            .any(|(parent, _)| parent == lane)
+    assert!(run.delete_branch(BranchId(0)).is_err());
+    let has_children = |run: &Run, branch| {
+        let branches = run.branch_summaries().into_iter();
+        branches
+            .filter_map(|branch| branch.parent)
+            .any(|(parent, _)| parent == branch)
     };
-    for lane in (1..before.len() as u32).map(BranchId) {
-        let left = is_left(&player, lane);
-        player.switch_lane(lane);
-        assert_eq!(player.remove_lane(lane).is_err(), left, "{lane:?}");
-        if left {
+    for branch in (1..before.len() as u32).map(BranchId) {
+        let is_parent = has_children(&run, branch);
+        run.switch_branch(branch);
+        assert_eq!(run.delete_branch(branch).is_err(), is_parent, "{branch:?}");
+        if is_parent {
             continue;
         }
-        let fewer = lanes(&mut player);
-        assert_eq!(fewer.len(), before.len() - 1);
-        assert_ne!(player.lanes().len(), before.len());
+        let remaining = describe_branches(&mut run);
+        assert_eq!(remaining.len(), before.len() - 1);
+        assert_ne!(run.branch_summaries().len(), before.len());
         // The remaining branches are unchanged, and the link omits the deleted one.
-        let again = &mut reopened(&player);
-        assert_eq!(lanes(again), fewer);
-        assert!(player.bring_back_lane());
-        assert!(
-            !player.bring_back_lane(),
-            "a branch can be restored only once"
-        );
-        assert_eq!(lanes(&mut player), before, "{lane:?}");
+        let reopened = &mut reopen_via_link(&run);
+        assert_eq!(describe_branches(reopened), remaining);
+        assert!(run.restore_branch());
+        assert!(!run.restore_branch(), "a branch can be restored only once");
+        assert_eq!(describe_branches(&mut run), before, "{branch:?}");
     }
     // A branch created after a deletion does not prevent restoring the deleted one.
     let leaf = (1..before.len() as u32).map(BranchId);
-    let leaf = leaf.rev().find(|lane| !is_left(&player, *lane));
-    player
-        .remove_lane(leaf.expect("some branch is a leaf"))
+    let leaf = leaf.rev().find(|branch| !has_children(&run, *branch));
+    run.delete_branch(leaf.expect("some branch is a leaf"))
         .expect("a leaf can be deleted");
-    player.go_to_time(millis(40));
-    player.act(kill(4)).expect("the node is up");
-    assert_eq!(player.lanes().len(), before.len());
-    assert!(player.bring_back_lane());
-    assert_eq!(player.lanes().len(), before.len() + 1);
-    assert!(player.tree().check().is_ok());
+    run.seek_to_time(millis(40));
+    run.act(kill(4)).expect("the node is up");
+    assert_eq!(run.branch_summaries().len(), before.len());
+    assert!(run.restore_branch());
+    assert_eq!(run.branch_summaries().len(), before.len() + 1);
+    assert!(run.to_tree().validate().is_ok());
 }
 
 #[test]
-fn clients_are_where_they_were() {
-    let mut player = open_scenario(&Scenario {
+fn link_preserves_request_target() {
+    let mut run = open_scenario(&Scenario {
         plan: Vec::new(),
-        ..catalog::plain("register")
+        ..catalog::default_for_protocol("register")
     });
-    player.advance_to(millis(100));
-    let ask = Action::Request {
+    run.advance_to(millis(100));
+    let request = Action::Request {
         client: ClientId(0),
         node: Some(NodeId(2)),
         command: Command::Read { key: Key(0) },
     };
-    player.act(ask).expect("requests are always valid");
-    assert_eq!(reopened(&player).stage().asked(), player.stage().asked());
+    run.act(request).expect("requests are always valid");
+    assert_eq!(
+        reopen_via_link(&run).cluster_view().default_nodes(),
+        run.cluster_view().default_nodes()
+    );
 }

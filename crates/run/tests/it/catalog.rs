@@ -2,92 +2,106 @@
 //! disabled rules are safe once the rules are enabled.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{Micros, NodeId, Peer};
+use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_protocols::PropertyId;
-use quorate_protocols::view_model::VerdictKind;
-use quorate_run::expect::unmet;
-use quorate_run::view_model::{MarkKind, Standing};
+use quorate_protocols::view_model::StatusKind;
+use quorate_run::expect::check_expectations;
+use quorate_run::view_model::{MarkerKind, PropertyStatus};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::ENTRIES;
+use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
 use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::list_repo_dir;
 
 /// A time by which every bundled scenario has finished.
 const END: Micros = Micros::from_millis(12_000);
 
-fn played(scenario: &Scenario) -> Run {
-    let mut player = open(scenario).expect("the scenario is valid");
-    player.advance_to(END);
-    player
+fn run_to_end(scenario: &Scenario) -> Run {
+    let mut run = open(scenario).expect("the scenario is valid");
+    run.advance_to(END);
+    run
 }
 
 /// Returns the properties that are currently violated.
-fn broken(player: &Run) -> Vec<PropertyId> {
-    let promises = player.promises().into_iter();
-    promises
-        .filter(|p| p.standing == Standing::Broken)
-        .map(|p| p.promise.id)
+fn violated_properties(run: &Run) -> Vec<PropertyId> {
+    let properties = run.properties().into_iter();
+    properties
+        .filter(|state| state.status == PropertyStatus::Violated)
+        .map(|state| state.property.id)
         .collect()
 }
 
 #[test]
-fn every_file_is_its_own_test() {
-    let mut breaking = 0;
-    for entry in ENTRIES {
+fn bundled_scenarios_meet_their_expectations() {
+    let mut violations = 0;
+    for entry in EMBEDDED_SCENARIOS {
         let file = entry.file();
         let scenario = file.scenario();
-        let mut player = open(&scenario).expect("the scenario is valid");
+        let mut run = open(&scenario).expect("the scenario is valid");
         let expect = file.expect.expect("the file has expectations");
-        let unmet = unmet(&mut player, &expect);
+        let unmet = check_expectations(&mut run, &expect);
         assert!(unmet.is_empty(), "{}: {unmet:?}", entry.id);
-        let broke = broken(&player);
-        breaking += broke.len();
-        if scenario.broken_rules.is_empty() {
+        let violated = violated_properties(&run);
+        violations += violated.len();
+        if scenario.disabled_rules.is_empty() {
             continue;
         }
-        let spec = player.spec();
-        let broken_rule = |id: &str| scenario.broken_rules.iter().any(|broken| broken == id);
-        let rules = spec.rules.iter().filter(|rule| broken_rule(rule.id));
-        let may_break: Vec<_> = rules.flat_map(|rule| rule.breaks.iter().copied()).collect();
+        let spec = run.spec();
+        let is_disabled = |id: &str| {
+            scenario
+                .disabled_rules
+                .iter()
+                .any(|disabled| disabled == id)
+        };
+        let rules = spec.rules.iter().filter(|rule| is_disabled(rule.id));
+        let may_violate: Vec<_> = rules
+            .flat_map(|rule| rule.violates.iter().copied())
+            .collect();
         assert!(
-            !broke.is_empty(),
+            !violated.is_empty(),
             "{}: disabling the rule violates nothing",
             entry.id
         );
         assert!(
-            broke.iter().all(|promise| may_break.contains(promise)),
-            "{}: {broke:?}",
+            violated
+                .iter()
+                .all(|property| may_violate.contains(property)),
+            "{}: {violated:?}",
             entry.id
         );
     }
-    assert!(breaking >= 4, "too few scenarios violate a property");
+    assert!(violations >= 4, "too few scenarios violate a property");
 }
 
 #[test]
-fn known_faults_stay_repaired() {
+fn regression_scenarios_meet_their_expectations() {
     for path in list_repo_dir("tests/fixtures/scenarios") {
         let bytes = std::fs::read(&path).expect("the file is readable");
         let file = parse::scenario_file(&bytes).expect("the file parses");
-        let mut player = open(&file.scenario()).expect("the scenario is valid");
+        let mut run = open(&file.scenario()).expect("the scenario is valid");
         let expect = file.expect.expect("the file has expectations");
-        let unmet = unmet(&mut player, &expect);
+        let unmet = check_expectations(&mut run, &expect);
         assert!(unmet.is_empty(), "{}: {unmet:?}", path.display());
     }
 }
 
 /// Shows that the disabled rule is the cause of each violation.
 #[test]
-fn with_the_rules_kept_the_same_stories_break_nothing() {
-    let all = ENTRIES.iter().map(|entry| (entry.id, entry.scenario()));
-    for (id, scenario) in all.into_iter().filter(|(_, s)| !s.broken_rules.is_empty()) {
+fn enabling_all_rules_removes_violations() {
+    let scenarios = EMBEDDED_SCENARIOS
+        .iter()
+        .map(|entry| (entry.id, entry.scenario()));
+    for (id, scenario) in scenarios
+        .into_iter()
+        .filter(|(_, s)| !s.disabled_rules.is_empty())
+    {
         let scenario = Scenario {
-            broken_rules: Vec::new(),
+            disabled_rules: Vec::new(),
             ..scenario
         };
-        let player = played(&scenario);
-        assert_eq!(broken(&player), [], "{id}");
-        let answered = player.history(9).iter().any(|op| op.answered.is_some());
-        let blocked = player.stage().scene.verdict.kind == VerdictKind::Blocked;
+        let run = run_to_end(&scenario);
+        assert_eq!(violated_properties(&run), [], "{id}");
+        let answered = run.history(9).iter().any(|op| op.answered.is_some());
+        let blocked = run.cluster_view().summary.status.kind == StatusKind::Blocked;
         assert!(
             answered || blocked,
             "{id}: neither answered nor reported as blocked"
@@ -96,31 +110,33 @@ fn with_the_rules_kept_the_same_stories_break_nothing() {
 }
 
 #[test]
-fn an_even_split_is_left_and_both_rivals_get_their_slot() {
-    let entry = ENTRIES
+fn tied_vote_is_retried_until_both_writes_commit() {
+    let entry = EMBEDDED_SCENARIOS
         .iter()
         .find(|entry| entry.id == "even-split")
         .expect("the scenario exists");
-    let mut player = played(&entry.scenario());
-    let marks = player.timeline(Micros::ZERO, END).marks;
-    let gave_up = marks.iter().filter(|mark| mark.kind == MarkKind::GaveUp);
+    let mut run = run_to_end(&entry.scenario());
+    let markers = run.timeline(Micros::ZERO, END).markers;
+    let gave_up = markers
+        .iter()
+        .filter(|marker| marker.kind == MarkerKind::GaveUp);
     let first = gave_up
         .clone()
         .next()
         .expect("a proposer abandons the slot")
-        .moment;
-    for rival in [0, 2] {
-        let who = Some(Peer::Node(NodeId(rival)));
-        let by_it = gave_up.clone().any(|mark| mark.peer == who);
-        assert!(by_it, "both proposers abandon the slot after a 2-2 tie");
+        .position;
+    for proposer in [0, 2] {
+        let endpoint = Some(Endpoint::Node(NodeId(proposer)));
+        let abandoned = gave_up.clone().any(|marker| marker.peer == endpoint);
+        assert!(abandoned, "both proposers abandon the slot after a 2-2 tie");
     }
-    assert!(player.history(9).iter().all(|op| op.answered.is_some()));
-    player.go_to_step(first.step);
-    let stage = player.stage();
-    let captions = stage.nodes.iter().map(|node| node.face.caption.as_ref());
+    assert!(run.history(9).iter().all(|op| op.answered.is_some()));
+    run.seek_to_step(first.step);
+    let view = run.cluster_view();
+    let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());
     let shown: Vec<_> = captions
         .flatten()
-        .map(|say| render(say, Lang::En))
+        .map(|message| render(message, Lang::En))
         .collect();
     for value in [4, 7] {
         let voted = format!("voted x = {value}");
@@ -131,12 +147,14 @@ fn an_even_split_is_left_and_both_rivals_get_their_slot() {
 
 /// The caption shows the losing version next to the winning one.
 #[test]
-fn a_node_shows_versions_that_do_not_know_of_each_other() {
-    let entry = ENTRIES.iter().find(|entry| entry.id == "register-sloppy");
-    let player = played(&entry.expect("the scenario exists").scenario());
-    let stage = player.stage();
-    let captions = stage.nodes.iter().map(|node| node.face.caption.as_ref());
-    let shown = captions.map(|caption| caption.map(|say| render(say, Lang::En)));
+fn caption_shows_concurrent_versions() {
+    let entry = EMBEDDED_SCENARIOS
+        .iter()
+        .find(|entry| entry.id == "register-sloppy");
+    let run = run_to_end(&entry.expect("the scenario exists").scenario());
+    let view = run.cluster_view();
+    let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());
+    let shown = captions.map(|caption| caption.map(|message| render(message, Lang::En)));
     let expected = [
         Some("x = 7 (v1.4) ∥ 4"),
         Some("x = 7 (v1.4) ∥ 4"),
@@ -153,23 +171,26 @@ fn a_node_shows_versions_that_do_not_know_of_each_other() {
 /// A scenario marked as a known failure violates a property or stalls a request. No other scenario
 /// violates a guaranteed property.
 #[test]
-fn known_failures_fail() {
-    for entry in ENTRIES {
+fn known_failure_flag_matches_behavior() {
+    for entry in EMBEDDED_SCENARIOS {
         let file = entry.file();
-        let mut player = open(&file.scenario()).expect("the scenario is valid");
+        let mut run = open(&file.scenario()).expect("the scenario is valid");
         let until = file.expect.expect("the file has expectations").until;
-        player.advance_to(until);
-        let long = Micros::from_millis(1_000);
-        let waits = player.history(100).iter().any(|op| match op.answered {
-            Some((at, _)) => at > op.asked.plus(long),
+        run.advance_to(until);
+        let stall_threshold = Micros::from_millis(1_000);
+        let stalls = run.history(100).iter().any(|op| match op.answered {
+            Some((at, _)) => at > op.invoked_at.saturating_add(stall_threshold),
             None => true,
         });
         // Includes violations of properties that the protocol does not guarantee.
-        let seen = player.promises().iter().any(|it| it.broken_at.is_some());
+        let has_violation = run
+            .properties()
+            .iter()
+            .any(|state| state.violated_at.is_some());
         if file.known_failure {
-            assert!(seen || waits, "{} does not fail", entry.id);
+            assert!(has_violation || stalls, "{} does not fail", entry.id);
         } else {
-            assert_eq!(broken(&player), [], "{} fails", entry.id);
+            assert_eq!(violated_properties(&run), [], "{} fails", entry.id);
         }
     }
 }

@@ -10,24 +10,24 @@ use quorate_test_support::golden_links;
 
 #[test]
 fn golden_links_open_unchanged() {
-    golden_links::hold_all();
+    golden_links::assert_all();
 }
 
 #[test]
 fn every_format_version_covers_every_protocol() {
-    for (form, table) in (1u8..).zip(golden_links::FORMS) {
+    for (version, table) in (1u8..).zip(golden_links::LINKS_BY_FORMAT) {
         let mut protocols: Vec<String> = Vec::new();
         for line in table.lines() {
             let link = line.split(' ').nth(1).expect("each line has a link");
             let bytes = URL_SAFE_NO_PAD.decode(link).expect("the link is base64");
-            assert_eq!(bytes[0], form, "{line}");
+            assert_eq!(bytes[0], version, "{line}");
             let tree = permalink::decode_tree(link).expect("the link decodes");
             protocols.push(tree.setup.protocol);
         }
         for (protocol, ..) in quorate_run::PROTOCOLS {
             assert!(
                 protocols.iter().any(|known| known == protocol),
-                "format version {form} has no {protocol}"
+                "format version {version} has no {protocol}"
             );
         }
     }

@@ -4,93 +4,95 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_protocols::params::{ParamKind, ParamValue};
-use quorate_run::{PROTOCOLS, open, spec_of};
-use quorate_sim::action::{Action, Intervention};
-use quorate_sim::rng::{Draw, For};
+use quorate_run::{PROTOCOLS, open, protocol_info};
+use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::{par_map, repo_path};
 
 /// Generates a few random faults and repairs per second, for the first five seconds.
-fn faults(seed: u64, nodes: u8) -> Vec<Intervention> {
-    let mut draw = Draw::new(seed, For::Command, 12, 0);
+fn random_faults(seed: u64, nodes: u8) -> Vec<TimedAction> {
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, 12, 0);
     let mut at = 300;
-    let mut plan = Vec::new();
+    let mut schedule = Vec::new();
     while at < 5_000 {
-        let node = NodeId(draw.between(0, u64::from(nodes) - 1) as u8);
-        let other = NodeId((node.0 + 1) % nodes);
-        let action = match draw.between(0, 9) {
+        let node = NodeId(rng.between(0, u64::from(nodes) - 1) as u8);
+        let neighbor = NodeId((node.0 + 1) % nodes);
+        let action = match rng.between(0, 9) {
             0 | 1 => Action::Kill(node),
             2..=4 => Action::Restart(node),
             5 => Action::Pause(node),
             6 => Action::Resume(node),
-            7 if nodes > 2 => Action::Split(NodeSet::EMPTY.with(node).with(other)),
+            7 if nodes > 2 => Action::Partition(NodeSet::EMPTY.with(node).with(neighbor)),
             8 => Action::Skew {
                 node,
                 permille: 300,
             },
             _ => Action::HealAll,
         };
-        plan.push(Intervention {
+        schedule.push(TimedAction {
             at: Micros::from_millis(at),
             action,
         });
-        at += draw.between(50, 500);
+        at += rng.between(50, 500);
     }
-    plan
+    schedule
 }
 
 /// Returns each protocol's default scenario, and variants that change one choice or switch or
 /// disable one rule.
 fn variants() -> Vec<(String, Scenario)> {
-    let mut all = Vec::new();
+    let mut variants = Vec::new();
     for (protocol, ..) in PROTOCOLS {
-        let mut plain = catalog::plain(protocol);
+        let mut base = catalog::default_for_protocol(protocol);
         // The hashes were recorded with version 1, which has different client timeouts.
-        plain.version = 1;
-        plain.plan.truncate(1);
-        plain.clients.count = 3;
-        plain.clients.busy_every = Some(Micros::from_millis(70));
-        (plain.clients.read_percent, plain.clients.keys) = (30, 2);
-        plain.network.loss_permille = 10;
-        let spec = spec_of(&plain).expect("the scenario is valid");
-        all.push((protocol.to_string(), plain.clone()));
+        base.version = 1;
+        base.plan.truncate(1);
+        base.clients.count = 3;
+        base.clients.request_interval = Some(Micros::from_millis(70));
+        (base.clients.read_percent, base.clients.keys) = (30, 2);
+        base.network.loss_permille = 10;
+        let spec = protocol_info(&base).expect("the scenario is valid");
+        variants.push((protocol.to_string(), base.clone()));
         for param in &spec.params {
-            let words: Vec<&str> = match &param.kind {
-                ParamKind::Choice(words) => words.iter().skip(1).map(|(word, _)| *word).collect(),
+            let choices: Vec<&str> = match &param.kind {
+                ParamKind::Choice(choices) => {
+                    choices.iter().skip(1).map(|(choice, _)| *choice).collect()
+                }
                 ParamKind::Switch => vec!["yes", "no"],
                 ParamKind::Number { .. } | ParamKind::Program => Vec::new(),
             };
-            for word in words {
-                let mut other = plain.clone();
-                let value = ParamValue::Word(word.to_owned());
-                other.params.insert(param.id.to_owned(), value);
-                all.push((format!("{protocol}-{}-{word}", param.id), other));
+            for choice in choices {
+                let mut variant = base.clone();
+                let value = ParamValue::Text(choice.to_owned());
+                variant.params.insert(param.id.to_owned(), value);
+                variants.push((format!("{protocol}-{}-{choice}", param.id), variant));
             }
         }
         for rule in &spec.rules {
-            let mut other = plain.clone();
-            other.broken_rules.push(rule.id.to_owned());
-            all.push((format!("{protocol}-broken-{}", rule.id), other));
+            let mut variant = base.clone();
+            variant.disabled_rules.push(rule.id.to_owned());
+            variants.push((format!("{protocol}-broken-{}", rule.id), variant));
         }
     }
-    all.retain(|(_, scenario)| open(scenario).is_ok());
-    all
+    variants.retain(|(_, scenario)| open(scenario).is_ok());
+    variants
 }
 
 /// Combines the trace hashes of six seeds.
 fn digest(scenario: &Scenario) -> u64 {
-    (1..=6).fold(0, |sum: u64, seed| {
+    (1..=6).fold(0, |digest: u64, seed| {
         let mut scenario = scenario.clone();
         scenario.seed = seed;
         let nodes = open(&scenario)
             .expect("the scenario is valid")
-            .stage()
+            .cluster_view()
             .nodes
             .len();
-        scenario.plan.extend(faults(seed, nodes as u8));
-        let mut player = open(&scenario).expect("the scenario is valid");
-        player.advance_to(Micros::from_millis(6_000));
-        sum.rotate_left(9) ^ player.hash()
+        scenario.plan.extend(random_faults(seed, nodes as u8));
+        let mut run = open(&scenario).expect("the scenario is valid");
+        run.advance_to(Micros::from_millis(6_000));
+        digest.rotate_left(9) ^ run.hash()
     })
 }
 

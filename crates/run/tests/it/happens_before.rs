@@ -2,109 +2,116 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::ids::{Micros, Peer};
-use quorate_run::view_model::spacetime::{Relation, Sort, Spacetime};
+use quorate_core::ids::{Endpoint, Micros};
+use quorate_run::view_model::spacetime::{CausalRelation, DiagramEventKind, Spacetime};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::ENTRIES;
+use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
 
-type Clock = BTreeMap<Peer, u64>;
+type VectorClock = BTreeMap<Endpoint, u64>;
 
-fn all_of(player: &Run) -> Spacetime {
-    player.spacetime(Micros::ZERO, player.end().at)
+fn full_diagram(run: &Run) -> Spacetime {
+    run.spacetime(Micros::ZERO, run.end().at)
 }
 
 /// Computes the endpoint and vector clock of each event, keyed by event number.
-fn clocks(picture: &Spacetime) -> BTreeMap<u64, (Peer, Clock)> {
-    let sent_in: BTreeMap<_, _> = picture
-        .ways
+fn clocks(diagram: &Spacetime) -> BTreeMap<u64, (Endpoint, VectorClock)> {
+    let sent_in: BTreeMap<_, _> = diagram
+        .edges
         .iter()
-        .map(|way| (way.arrow.message, (way.arrow.from, way.sent_in)))
+        .map(|edge| (edge.arrow.message, (edge.arrow.from, edge.send_step)))
         .collect();
-    let mut now: BTreeMap<Peer, Clock> = BTreeMap::new();
-    let mut clocks: BTreeMap<u64, (Peer, Clock)> = BTreeMap::new();
-    for spot in &picture.spots {
-        let mut clock = now.get(&spot.peer).cloned().unwrap_or_default();
-        if let Sort::Taken(no) = spot.sort {
-            let (from, sent) = sent_in[&no];
+    let mut current: BTreeMap<Endpoint, VectorClock> = BTreeMap::new();
+    let mut clocks: BTreeMap<u64, (Endpoint, VectorClock)> = BTreeMap::new();
+    for event in &diagram.events {
+        let mut clock = current.get(&event.peer).cloned().unwrap_or_default();
+        if let DiagramEventKind::Received(message_id) = event.kind {
+            let (from, sent) = sent_in[&message_id];
             // The message carries the clock of the sender's last event up to the send.
-            let mut known = clocks.range(..=sent).rev();
-            if let Some((_, (_, then))) = known.find(|(_, (peer, _))| *peer == from) {
-                for (peer, count) in then {
-                    let mine = clock.entry(*peer).or_default();
-                    *mine = (*mine).max(*count);
+            let mut earlier_events = clocks.range(..=sent).rev();
+            if let Some((_, (_, sender_clock))) =
+                earlier_events.find(|(_, (endpoint, _))| *endpoint == from)
+            {
+                for (endpoint, count) in sender_clock {
+                    let local = clock.entry(*endpoint).or_default();
+                    *local = (*local).max(*count);
                 }
             }
         }
-        *clock.entry(spot.peer).or_default() += 1;
-        now.insert(spot.peer, clock.clone());
-        clocks.insert(spot.step, (spot.peer, clock));
+        *clock.entry(event.peer).or_default() += 1;
+        current.insert(event.peer, clock.clone());
+        clocks.insert(event.step, (event.peer, clock));
     }
     clocks
 }
 
 #[test]
-fn before_and_after_are_as_vector_clocks_say() {
-    let mut seen = [0usize; 4];
-    for entry in ENTRIES {
-        let mut player = open(&entry.scenario()).expect("the scenario is valid");
-        player.advance_to(Micros::from_millis(1_200));
-        let picture = all_of(&player);
-        let clocks = clocks(&picture);
-        let knows = |of: &Clock, peer: &Peer, count: u64| of.get(peer).is_some_and(|n| *n >= count);
-        let every = clocks.len() / 12 + 1;
-        for (step, (peer, clock)) in clocks.iter().step_by(every) {
-            let causes = player.causes(*step).expect("the event is in the diagram");
-            let (mut led, mut followed) = (0, 0);
-            for (other, (line, theirs)) in &clocks {
-                let wanted = if other == step {
-                    Relation::Chosen
-                } else if knows(clock, line, theirs[line]) {
-                    led += 1;
-                    Relation::Before
-                } else if knows(theirs, peer, clock[peer]) {
-                    followed += 1;
-                    Relation::After
+fn happens_before_matches_vector_clocks() {
+    let mut relation_counts = [0usize; 4];
+    for entry in EMBEDDED_SCENARIOS {
+        let mut run = open(&entry.scenario()).expect("the scenario is valid");
+        run.advance_to(Micros::from_millis(1_200));
+        let diagram = full_diagram(&run);
+        let clocks = clocks(&diagram);
+        let includes = |clock: &VectorClock, endpoint: &Endpoint, count: u64| {
+            clock.get(endpoint).is_some_and(|n| *n >= count)
+        };
+        let stride = clocks.len() / 12 + 1;
+        for (step, (endpoint, clock)) in clocks.iter().step_by(stride) {
+            let causes = run.causal_cone(*step).expect("the event is in the diagram");
+            let (mut predecessors, mut successors) = (0, 0);
+            for (other_step, (other_endpoint, other_clock)) in &clocks {
+                let expected = if other_step == step {
+                    CausalRelation::Selected
+                } else if includes(clock, other_endpoint, other_clock[other_endpoint]) {
+                    predecessors += 1;
+                    CausalRelation::Before
+                } else if includes(other_clock, endpoint, clock[endpoint]) {
+                    successors += 1;
+                    CausalRelation::After
                 } else {
-                    Relation::Apart
+                    CausalRelation::Concurrent
                 };
                 assert_eq!(
-                    causes.of(*line, *other),
-                    wanted,
-                    "{}: event {other} of {line:?} to {step} of {peer:?}",
+                    causes.relation(*other_endpoint, *other_step),
+                    expected,
+                    "{}: event {other_step} of {other_endpoint:?} to {step} of {endpoint:?}",
                     entry.id
                 );
-                seen[wanted as usize] += 1;
+                relation_counts[expected as usize] += 1;
             }
             assert_eq!(
-                (causes.led, causes.followed),
-                (led, followed),
+                (causes.past_count, causes.future_count),
+                (predecessors, successors),
                 "{}",
                 entry.id
             );
         }
     }
-    assert!(seen.iter().all(|count| *count > 100), "{seen:?}");
+    assert!(
+        relation_counts.iter().all(|count| *count > 100),
+        "{relation_counts:?}"
+    );
 }
 
 #[test]
-fn every_message_that_was_taken_in_ends_in_its_event() {
-    let mut player = open(&ENTRIES[0].scenario()).expect("the scenario is valid");
-    player.advance_to(Micros::from_millis(900));
-    let picture = all_of(&player);
-    let spot = |step: u64| picture.spots.iter().find(|spot| spot.step == step);
-    let mut taken = 0;
-    for way in &picture.ways {
-        assert!(way.arrow.lost || way.arrow.end >= way.arrow.sent);
-        if let Some(step) = way.taken_in {
-            let spot = spot(step).expect("the receive event is in the diagram");
-            assert_eq!((spot.peer, spot.at), (way.arrow.to, way.arrow.end));
-            assert_eq!(spot.sort, Sort::Taken(way.arrow.message));
-            taken += 1;
+fn delivered_messages_end_at_their_receive_event() {
+    let mut run = open(&EMBEDDED_SCENARIOS[0].scenario()).expect("the scenario is valid");
+    run.advance_to(Micros::from_millis(900));
+    let diagram = full_diagram(&run);
+    let event = |step: u64| diagram.events.iter().find(|event| event.step == step);
+    let mut received = 0;
+    for edge in &diagram.edges {
+        assert!(edge.arrow.lost || edge.arrow.end >= edge.arrow.sent_at);
+        if let Some(step) = edge.receive_step {
+            let event = event(step).expect("the receive event is in the diagram");
+            assert_eq!((event.peer, event.at), (edge.arrow.to, edge.arrow.end));
+            assert_eq!(event.kind, DiagramEventKind::Received(edge.arrow.message));
+            received += 1;
         }
     }
-    assert!(taken > 10, "{taken}");
-    let part = player.spacetime(Micros::from_millis(200), Micros::from_millis(300));
-    assert!(!part.spots.is_empty() && part.spots.len() < picture.spots.len());
-    let inside = Micros::from_millis(200)..=Micros::from_millis(300);
-    assert!(part.spots.iter().all(|spot| inside.contains(&spot.at)));
+    assert!(received > 10, "{received}");
+    let slice = run.spacetime(Micros::from_millis(200), Micros::from_millis(300));
+    assert!(!slice.events.is_empty() && slice.events.len() < diagram.events.len());
+    let window = Micros::from_millis(200)..=Micros::from_millis(300);
+    assert!(slice.events.iter().all(|event| window.contains(&event.at)));
 }

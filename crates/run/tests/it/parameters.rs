@@ -6,17 +6,17 @@ use std::fmt::Write as _;
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_protocols::PropertyKind;
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
-use quorate_protocols::view_model::{Promise, Rule, Spec};
-use quorate_run::{PROTOCOLS, spec_of};
+use quorate_protocols::view_model::{PropertyInfo, ProtocolInfo, SafetyRule};
+use quorate_run::{PROTOCOLS, protocol_info};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::repo_path;
 
 #[test]
 fn parameter_reference_is_up_to_date() {
-    expect_test::expect_file![repo_path("docs/parameters.md")].assert_eq(&document());
+    expect_test::expect_file![repo_path("docs/parameters.md")].assert_eq(&render_document());
 }
 
-const HEAD: &str = "\
+const INTRODUCTION: &str = "\
 # Parameters
 
 What `params` and `broken_rules` of a [scenario](scenario-format.md) can name, and at the end the guarantees for
@@ -27,31 +27,31 @@ say `\"yes\"` or `\"no\"` for that. Where a range or a default has a number of n
 **With** names the settings without which a parameter does nothing.
 ";
 
-fn document() -> String {
-    let mut out = HEAD.to_owned();
+fn render_document() -> String {
+    let mut out = INTRODUCTION.to_owned();
     for (protocol, name, _) in PROTOCOLS {
         let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
         out.push_str("| parameter | values | default | what it is |\n|---|---|---|---|\n");
         let specs = variants(protocol);
         for param in &specs[0].1.params {
-            let _ = writeln!(out, "| `{}` | {}", param.id, row(param, &specs));
+            let _ = writeln!(out, "| `{}` | {}", param.id, render_row(param, &specs));
         }
         out.push_str("\n| rule | what happens when it is broken | can break |\n|---|---|---|\n");
         for rule in rules(&specs) {
-            let breaks = rule.breaks.iter().map(|id| format!("`{id}`"));
-            let breaks = breaks.collect::<Vec<_>>().join(", ");
+            let violates = rule.violates.iter().map(|id| format!("`{id}`"));
+            let violates = violates.collect::<Vec<_>>().join(", ");
             let _ = writeln!(
                 out,
-                "| `{}` | {} | {breaks} |",
+                "| `{}` | {} | {violates} |",
                 rule.id,
-                about(rule.name, rule.hint)
+                describe(rule.name, rule.hint)
             );
         }
     }
-    out + &guarantees()
+    out + &render_properties()
 }
 
-const GUARANTEES: &str = "
+const PROPERTIES_INTRODUCTION: &str = "
 ## Guarantees
 
 What `promises` of a file can name. One that holds always is `holds` or `broken`. One that must come true once is
@@ -64,39 +64,39 @@ it is `not_made`. A program of your own gives `agreement` if it uses `decide`, a
 ";
 
 /// Renders the table of properties and the protocols that guarantee them.
-fn guarantees() -> String {
-    let mut all: Vec<(Promise, Vec<String>)> = Vec::new();
+fn render_properties() -> String {
+    let mut rows: Vec<(PropertyInfo, Vec<String>)> = Vec::new();
     for (protocol, ..) in PROTOCOLS {
         let specs = variants(protocol);
-        let promises = || specs.iter().flat_map(|(_, spec)| &spec.promises);
-        for promise in promises().filter(|promise| promise.guaranteed) {
-            let at = all.iter().position(|(known, _)| known.id == promise.id);
-            let at = at.unwrap_or_else(|| {
-                all.push((*promise, Vec::new()));
-                all.len() - 1
+        let properties = || specs.iter().flat_map(|(_, spec)| &spec.properties);
+        for property in properties().filter(|property| property.guaranteed) {
+            let index = rows.iter().position(|(known, _)| known.id == property.id);
+            let index = index.unwrap_or_else(|| {
+                rows.push((*property, Vec::new()));
+                rows.len() - 1
             });
-            let made = |spec: &Spec| spec.promises.contains(promise);
-            let name = match specs.iter().all(|(_, spec)| made(spec)) {
+            let has_property = |spec: &ProtocolInfo| spec.properties.contains(property);
+            let name = match specs.iter().all(|(_, spec)| has_property(spec)) {
                 true => format!("`{protocol}`"),
                 false => format!("(`{protocol}`)"),
             };
-            if !all[at].1.contains(&name) {
-                all[at].1.push(name);
+            if !rows[index].1.contains(&name) {
+                rows[index].1.push(name);
             }
         }
     }
-    let mut out = GUARANTEES.to_owned();
-    for (promise, protocols) in all {
-        let when = match promise.id.kind() {
+    let mut out = PROPERTIES_INTRODUCTION.to_owned();
+    for (property, protocols) in rows {
+        let when = match property.id.kind() {
             PropertyKind::Always => "always",
             PropertyKind::Eventually => "in the end",
             PropertyKind::Sometimes => "once",
         };
-        let what = about(promise.name, promise.hint);
+        let description = describe(property.name, property.hint);
         let _ = writeln!(
             out,
-            "| `{}` | {when} | {what} | {} |",
-            promise.id,
+            "| `{}` | {when} | {description} | {} |",
+            property.id,
             protocols.join(", ")
         );
     }
@@ -105,124 +105,126 @@ fn guarantees() -> String {
 
 /// Returns the protocol's default specification, followed by one for each change of a single
 /// parameter, labeled with that change.
-fn variants(protocol: &str) -> Vec<(String, Spec)> {
-    let with = |set: &[(&str, ParamValue)]| {
-        let set = set
+fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
+    let spec_with = |params: &[(&str, ParamValue)]| {
+        let params = params
             .iter()
             .map(|(id, value)| ((*id).to_owned(), value.clone()));
         let scenario = Scenario {
-            params: Params::from_iter(set),
-            ..catalog::plain(protocol)
+            params: Params::from_iter(params),
+            ..catalog::default_for_protocol(protocol)
         };
-        spec_of(&scenario).ok()
+        protocol_info(&scenario).ok()
     };
-    let plain = with(&[]).expect("the default parameters are valid");
-    let mut all = vec![(String::new(), plain.clone())];
-    for param in &plain.params {
-        let words: Vec<&str> = match &param.kind {
-            ParamKind::Choice(words) => words.iter().map(|(word, _)| *word).collect(),
+    let default_spec = spec_with(&[]).expect("the default parameters are valid");
+    let mut variants = vec![(String::new(), default_spec.clone())];
+    for param in &default_spec.params {
+        let choices: Vec<&str> = match &param.kind {
+            ParamKind::Choice(choices) => choices.iter().map(|(choice, _)| *choice).collect(),
             ParamKind::Switch => vec![YES, "no"],
             ParamKind::Number { max, .. } if param.id != "nodes" => {
                 // Use the maximum, to reveal parameters that a small value hides.
-                let spec = with(&[(param.id, ParamValue::Number(*max))]);
-                all.extend(spec.map(|spec| (format!("`{}: {max}`", param.id), spec)));
+                let spec = spec_with(&[(param.id, ParamValue::Number(*max))]);
+                variants.extend(spec.map(|spec| (format!("`{}: {max}`", param.id), spec)));
                 continue;
             }
             ParamKind::Number { .. } | ParamKind::Program => continue,
         };
-        for word in words {
-            let value = ParamValue::Word(word.to_owned());
-            let shown = match (&param.kind, word) {
+        for choice in choices {
+            let value = ParamValue::Text(choice.to_owned());
+            let shown = match (&param.kind, choice) {
                 (ParamKind::Switch, YES) => "true",
                 (ParamKind::Switch, _) => "false",
-                _ => word,
+                _ => choice,
             };
-            if let Some(spec) = with(&[(param.id, value)]) {
-                all.push((format!("`{}: {shown}`", param.id), spec));
+            if let Some(spec) = spec_with(&[(param.id, value)]) {
+                variants.push((format!("`{}: {shown}`", param.id), spec));
             }
         }
     }
-    let nodes = plain.params.iter().find(|param| param.id == "nodes");
-    let more = nodes.map(|nodes| ParamValue::Number(number(&nodes.value) + 2));
-    let more = more.and_then(|more| with(&[("nodes", more)]));
-    all.extend(more.map(|spec| (NODES.to_owned(), spec)));
-    all
+    let nodes = default_spec.params.iter().find(|param| param.id == "nodes");
+    let larger = nodes.map(|nodes| ParamValue::Number(number(&nodes.value) + 2));
+    let larger = larger.and_then(|larger| spec_with(&[("nodes", larger)]));
+    variants.extend(larger.map(|spec| (LARGER_CLUSTER.to_owned(), spec)));
+    variants
 }
 
 /// The label of the variant that has two more nodes.
-const NODES: &str = "nodes";
+const LARGER_CLUSTER: &str = "nodes";
 
 fn number(value: &ParamValue) -> u32 {
     match value {
         ParamValue::Number(number) => *number,
-        ParamValue::Word(_) => 0,
+        ParamValue::Text(_) => 0,
     }
 }
 
 /// Renders the cells of a parameter's table row that follow its name.
-fn row(param: &ParamSpec, specs: &[(String, Spec)]) -> String {
-    let find = |spec: &Spec| {
+fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
+    let find = |spec: &ProtocolInfo| {
         spec.params
             .iter()
-            .find(|other| other.id == param.id)
+            .find(|variant_param| variant_param.id == param.id)
             .cloned()
     };
-    let plain = &specs[0].1;
-    let nodes = plain.params.iter().find(|param| param.id == "nodes");
+    let default_spec = &specs[0].1;
+    let nodes = default_spec.params.iter().find(|param| param.id == "nodes");
     let nodes = nodes.map_or(0, |nodes| number(&nodes.value));
-    let other = specs.iter().find(|(set, _)| set == NODES);
-    let other = other
+    let variant_param = specs.iter().find(|(label, _)| label == LARGER_CLUSTER);
+    let variant_param = variant_param
         .and_then(|(_, spec)| find(spec))
         .filter(|_| param.id != "nodes");
-    let follows = |same: bool| match same {
+    let size_note = |same: bool| match same {
         true => String::new(),
         false => format!(" ({nodes} nodes)"),
     };
     let values = match &param.kind {
         ParamKind::Number { min, max } => {
             let unit = if param.id.ends_with("_ms") { " ms" } else { "" };
-            let same = other.as_ref().is_none_or(|other| other.kind == param.kind);
-            format!("{min} to {max}{unit}{}", follows(same))
+            let same = variant_param
+                .as_ref()
+                .is_none_or(|variant_param| variant_param.kind == param.kind);
+            format!("{min} to {max}{unit}{}", size_note(same))
         }
         ParamKind::Switch => "switch".to_owned(),
         ParamKind::Program => "text of up to 20,000 characters, or a list of lines".to_owned(),
-        ParamKind::Choice(words) => {
-            let words = words
+        ParamKind::Choice(choices) => {
+            let choices = choices
                 .iter()
-                .map(|(word, label)| format!("`{word}`: {}", en(*label)));
-            words.collect::<Vec<_>>().join("<br>")
+                .map(|(choice, label)| format!("`{choice}`: {}", en(*label)));
+            choices.collect::<Vec<_>>().join("<br>")
         }
     };
     let default = match (&param.kind, &param.value) {
         (ParamKind::Switch, value) => (*value == ParamValue::switch(true)).to_string(),
         (ParamKind::Program, _) => "a write to a majority".to_owned(),
-        (_, ParamValue::Word(word)) => format!("`{word}`"),
+        (_, ParamValue::Text(choice)) => format!("`{choice}`"),
         (_, ParamValue::Number(number)) => {
-            let same = other
+            let same = variant_param
                 .as_ref()
-                .is_none_or(|other| other.value == param.value);
-            format!("{number}{}", follows(same))
+                .is_none_or(|variant_param| variant_param.value == param.value);
+            format!("{number}{}", size_note(same))
         }
     };
-    let mut what = about(param.name, param.hint);
+    let mut description = describe(param.name, param.hint);
     if param.hidden {
-        let shown = specs
+        let visible_in = specs
             .iter()
             .filter(|(_, spec)| find(spec).is_some_and(|param| !param.hidden));
-        let shown: Vec<&str> = shown
-            .map(|(set, _)| set.as_str())
-            .filter(|set| *set != NODES)
+        let visible_in: Vec<&str> = visible_in
+            .map(|(label, _)| label.as_str())
+            .filter(|label| *label != LARGER_CLUSTER)
             .collect();
-        if !shown.is_empty() {
-            let _ = write!(what, " **With** {}.", shown.join(" or "));
+        if !visible_in.is_empty() {
+            let _ = write!(description, " **With** {}.", visible_in.join(" or "));
         }
     }
-    format!("{values} | {default} | {what} |")
+    format!("{values} | {default} | {description} |")
 }
 
 /// Returns the rules that can be disabled in at least one variant.
-fn rules(specs: &[(String, Spec)]) -> Vec<Rule> {
-    let mut rules: Vec<Rule> = Vec::new();
+fn rules(specs: &[(String, ProtocolInfo)]) -> Vec<SafetyRule> {
+    let mut rules: Vec<SafetyRule> = Vec::new();
     for rule in specs.iter().flat_map(|(_, spec)| &spec.rules) {
         if !rules.iter().any(|known| known.id == rule.id) {
             rules.push(*rule);
@@ -231,7 +233,7 @@ fn rules(specs: &[(String, Spec)]) -> Vec<Rule> {
     rules
 }
 
-fn about(name: TextKey, hint: TextKey) -> String {
+fn describe(name: TextKey, hint: TextKey) -> String {
     let text = format!("{}. {}", en(name).trim_end_matches(['.', '?']), en(hint));
     text.replace('|', "\\|")
         .replace('\n', " ")

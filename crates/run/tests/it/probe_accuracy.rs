@@ -10,21 +10,21 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocols::Protocol;
 use quorate_protocols::params::ParamValue;
-use quorate_protocols::view_model::Condition;
-use quorate_run::probe::{Advice, Repair, advice_on};
-use quorate_run::{Run, open, protocol_of};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_run::probe::{Diagnosis, Repair, diagnose};
+use quorate_run::{Run, build_protocol, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, catalog};
-use quorate_test_support::any_scenario::any_scenario;
+use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::tier;
 
 /// Long enough for an election, a client retry and a vote.
-const PATIENCE: Micros = Micros::from_millis(30_000);
+const RESPONSE_TIMEOUT: Micros = Micros::from_millis(30_000);
 
 /// The SplitMix64 random number generator.
-struct Dice(u64);
+struct SplitMix64(u64);
 
-impl Dice {
+impl SplitMix64 {
     fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -33,29 +33,32 @@ impl Dice {
     }
 
     fn pick(&mut self, nodes: NodeSet) -> NodeId {
-        let which = self.below(nodes.len().into()) as usize;
+        let index = self.below(nodes.len().into()) as usize;
         nodes
             .iter()
-            .nth(which)
+            .nth(index)
             .expect("the index is below the length")
     }
 
     fn pick_some(&mut self, mut nodes: NodeSet, count: u8) -> NodeSet {
         let picked = (0..count).map(|_| {
-            let one = self.pick(nodes);
-            nodes.remove(one);
-            one
+            let node = self.pick(nodes);
+            nodes.remove(node);
+            node
         });
         picked.collect()
     }
 }
 
-fn wait(player: &mut Run, millis: u64) {
-    let until = player.moment().at.plus(Micros::from_millis(millis));
-    player.advance_to(until);
+fn wait(run: &mut Run, millis: u64) {
+    let until = run
+        .position()
+        .at
+        .saturating_add(Micros::from_millis(millis));
+    run.advance_to(until);
 }
 
-fn ask(player: &mut Run, client: u8, node: Option<NodeId>) {
+fn submit_write(run: &mut Run, client: u8, node: Option<NodeId>) {
     let request = Action::Request {
         client: ClientId(client),
         node,
@@ -64,158 +67,175 @@ fn ask(player: &mut Run, client: u8, node: Option<NodeId>) {
             value: 9,
         },
     };
-    player.act(request).expect("requests are always valid");
+    run.act(request).expect("requests are always valid");
 }
 
-fn meddle(player: &mut Run, dice: &mut Dice) {
-    let all: NodeSet = player.stage().nodes.iter().map(|node| node.id).collect();
-    let node = dice.pick(all);
-    let (from, to) = (node.into(), dice.pick(all).into());
-    let some = all.iter().filter(|_| dice.below(2) == 0).collect();
-    let action = match dice.below(12) {
+fn apply_random_action(run: &mut Run, rng: &mut SplitMix64) {
+    let nodes: NodeSet = run
+        .cluster_view()
+        .nodes
+        .iter()
+        .map(|node| node.id)
+        .collect();
+    let node = rng.pick(nodes);
+    let (from, to) = (node.into(), rng.pick(nodes).into());
+    let group = nodes.iter().filter(|_| rng.below(2) == 0).collect();
+    let action = match rng.below(12) {
         0..=1 => Action::Kill(node),
         2..=3 => Action::Restart(node),
         4 => Action::Pause(node),
         5 => Action::Resume(node),
-        6 => Action::Split(some),
+        6 => Action::Partition(group),
         7 => Action::Isolate(node),
         8 => Action::Cut {
             from,
             to,
-            both: dice.below(2) == 0,
+            both: rng.below(2) == 0,
         },
         9 => Action::HealAll,
-        _ => return ask(player, 0, Some(node)),
+        _ => return submit_write(run, 0, Some(node)),
     };
     // Actions that are invalid in the current state are skipped.
-    let _ = player.act(action);
+    let _ = run.act(action);
 }
 
 /// Returns a copy of the run that has advanced by `millis` and then applied the given actions.
-fn later(player: &Run, millis: u64, deeds: &[Action]) -> Run {
-    let mut copy = open(&player.scenario()).expect("the scenario is valid");
-    copy.advance_to(player.moment().at);
-    assert_eq!(copy.hash(), player.hash());
+fn fork_after(run: &Run, millis: u64, actions: &[Action]) -> Run {
+    let mut copy = open(&run.scenario()).expect("the scenario is valid");
+    copy.advance_to(run.position().at);
+    assert_eq!(copy.hash(), run.hash());
     wait(&mut copy, millis);
-    copy.act_together(deeds)
+    copy.act_as_group(actions)
         .expect("the actions are still valid");
     copy
 }
 
-/// Waits for the response to the client's pending request. Returns `None` on timeout, and `Unsure`
+/// Waits for the response to the client's pending request. Returns `None` on timeout, and `Indeterminate`
 /// if no request is pending.
-fn told(player: &mut Run, client: u8) -> Option<Response> {
-    let history = player.history(usize::MAX);
-    let mut its = history.iter().filter(|seen| seen.client.0 == client);
-    let Some(waiting) = its.find(|seen| seen.answered.is_none()) else {
-        return Some(Response::Unsure);
+fn await_response(run: &mut Run, client: u8) -> Option<Response> {
+    let history = run.history(usize::MAX);
+    let mut client_ops = history.iter().filter(|op| op.client.0 == client);
+    let Some(pending) = client_ops.find(|op| op.answered.is_none()) else {
+        return Some(Response::Indeterminate);
     };
-    let number = waiting.number;
-    player.advance_to(player.moment().at.plus(PATIENCE));
-    let history = player.history(usize::MAX);
-    let mut its = history.iter().filter(|seen| seen.client.0 == client);
-    let (_, response) = its.find(|seen| seen.number == number)?.answered?;
+    let number = pending.number;
+    run.advance_to(run.position().at.saturating_add(RESPONSE_TIMEOUT));
+    let history = run.history(usize::MAX);
+    let mut client_ops = history.iter().filter(|op| op.client.0 == client);
+    let (_, response) = client_ops.find(|op| op.number == number)?.answered?;
     Some(response)
 }
 
 /// Returns whether a second client's write succeeds at any of `nodes`. Each attempt uses a fresh
 /// copy of the run.
-fn serves(again: impl Fn() -> Run, nodes: NodeSet) -> bool {
+fn accepts_writes(make_run: impl Fn() -> Run, nodes: NodeSet) -> bool {
     nodes.iter().any(|node| {
-        let mut player = again();
+        let mut run = make_run();
         // Let failure detection catch up. Until then, a primary may still accept writes.
-        wait(&mut player, 4_000);
-        ask(&mut player, 1, Some(node));
-        matches!(told(&mut player, 1), Some(Response::Done { .. }))
+        wait(&mut run, 4_000);
+        submit_write(&mut run, 1, Some(node));
+        matches!(await_response(&mut run, 1), Some(Response::Done { .. }))
     })
 }
 
 /// Returns whether the pending request succeeds or, if there is none, a new one does.
-fn goes_on(again: impl Fn() -> Run, advice: &Advice) -> bool {
-    let waits = advice.request.is_some();
-    match told(&mut again(), 0).filter(|_| waits) {
+fn makes_progress(make_run: impl Fn() -> Run, diagnosis: &Diagnosis) -> bool {
+    let has_pending = diagnosis.request.is_some();
+    match await_response(&mut make_run(), 0).filter(|_| has_pending) {
         Some(Response::Done { .. }) => true,
-        None if waits => false,
-        _ => serves(&again, up(&again())),
+        None if has_pending => false,
+        _ => accepts_writes(&make_run, running_nodes(&make_run())),
     }
 }
 
-fn up(player: &Run) -> NodeSet {
-    let stage = player.stage();
-    let up = stage.nodes.iter();
-    let up = up.filter(|node| node.condition == Condition::Up);
-    up.map(|node| node.id).collect()
+fn running_nodes(run: &Run) -> NodeSet {
+    let view = run.cluster_view();
+    let nodes = view.nodes.iter();
+    let nodes = nodes.filter(|node| node.status == NodeStatus::Up);
+    nodes.map(|node| node.id).collect()
 }
 
 /// Returns the action for a repair, if a single action implements it.
-fn deed(repair: &Repair) -> Option<Action> {
+fn repair_action(repair: &Repair) -> Option<Action> {
     match *repair {
         Repair::Restart(node) => Some(Action::Restart(node)),
         Repair::Resume(node) => Some(Action::Resume(node)),
         Repair::Kill(node) => Some(Action::Kill(node)),
-        Repair::MendAll => Some(Action::HealAll),
-        Repair::Mend(_) => None,
+        Repair::HealAll => Some(Action::HealAll),
+        Repair::Heal(_) => None,
     }
 }
 
 /// Tests one claim of the diagnosis. Returns the kind of claim and whether it was correct.
-fn try_out(player: &Run, advice: &Advice, dice: &mut Dice) -> (&'static str, bool) {
-    let delay = dice.below(900);
-    let after = |deeds: &[Action]| later(player, delay, deeds);
-    let helps = |deeds: &[Action]| goes_on(|| after(deeds), advice);
-    let running = up(player);
-    let repairs: Vec<Action> = advice.repairs.iter().filter_map(deed).collect();
-    if advice.blocked && dice.below(3) == 0 {
-        ("blocked", !helps(&[]))
-    } else if let (true, Some(together)) = (advice.blocked, advice.together) {
-        let back = dice.pick_some(together.of, together.count);
-        let stage = player.stage();
-        let revive = |node: NodeId| match stage.nodes[node.index()].condition {
-            Condition::Paused => Action::Resume(node),
-            Condition::Up | Condition::Down => Action::Restart(node),
+fn verify_diagnosis(
+    run: &Run,
+    diagnosis: &Diagnosis,
+    rng: &mut SplitMix64,
+) -> (&'static str, bool) {
+    let delay = rng.below(900);
+    let after = |actions: &[Action]| fork_after(run, delay, actions);
+    let unblocks = |actions: &[Action]| makes_progress(|| after(actions), diagnosis);
+    let running = running_nodes(run);
+    let repairs: Vec<Action> = diagnosis.repairs.iter().filter_map(repair_action).collect();
+    if diagnosis.blocked && rng.below(3) == 0 {
+        ("blocked", !unblocks(&[]))
+    } else if let (true, Some(combined_repair)) = (diagnosis.blocked, diagnosis.combined_repair) {
+        let revived = rng.pick_some(combined_repair.candidates, combined_repair.count);
+        let view = run.cluster_view();
+        let revive = |node: NodeId| match view.nodes[node.index()].status {
+            NodeStatus::Paused => Action::Resume(node),
+            NodeStatus::Up | NodeStatus::Down => Action::Restart(node),
         };
-        let mended = together.mend.then_some(Action::HealAll).into_iter();
-        let deeds: Vec<Action> = mended.chain(back.iter().map(revive)).collect();
-        ("together", helps(&deeds))
-    } else if advice.blocked && !repairs.is_empty() {
-        let one = repairs[dice.below(repairs.len() as u64) as usize];
-        ("repair", helps(&[one]))
-    } else if advice.blocked {
-        ("blocked", !helps(&[]))
-    } else if !advice.accept.is_empty() && dice.below(2) == 0 {
-        let one = NodeSet::EMPTY.with(dice.pick(advice.accept));
-        ("able", serves(|| after(&[]), one))
-    } else if !advice.vital.is_empty() {
-        let one = dice.pick(advice.vital);
-        let rest = running.without(one);
-        ("vital", !serves(|| after(&[Action::Kill(one)]), rest))
+        let heal = combined_repair.heal.then_some(Action::HealAll).into_iter();
+        let actions: Vec<Action> = heal.chain(revived.iter().map(revive)).collect();
+        ("together", unblocks(&actions))
+    } else if diagnosis.blocked && !repairs.is_empty() {
+        let target = repairs[rng.below(repairs.len() as u64) as usize];
+        ("repair", unblocks(&[target]))
+    } else if diagnosis.blocked {
+        ("blocked", !unblocks(&[]))
+    } else if !diagnosis.accepting.is_empty() && rng.below(2) == 0 {
+        let target = NodeSet::EMPTY.with(rng.pick(diagnosis.accepting));
+        ("able", accepts_writes(|| after(&[]), target))
+    } else if !diagnosis.critical.is_empty() {
+        let target = rng.pick(diagnosis.critical);
+        let rest = running.without(target);
+        (
+            "vital",
+            !accepts_writes(|| after(&[Action::Kill(target)]), rest),
+        )
     } else {
-        let protocol = protocol_of(&player.scenario()).expect("the scenario is valid");
-        let mortal = running.iter().filter(|node| !protocol.never_fails(*node));
-        let lost = dice.pick_some(mortal.collect(), advice.spare);
-        let deeds: Vec<Action> = lost.iter().map(Action::Kill).collect();
-        ("spare", serves(|| after(&deeds), running.difference(lost)))
+        let protocol = build_protocol(&run.scenario()).expect("the scenario is valid");
+        let fallible = running
+            .iter()
+            .filter(|node| !protocol.is_external_service(*node));
+        let crashed = rng.pick_some(fallible.collect(), diagnosis.tolerated_failures);
+        let actions: Vec<Action> = crashed.iter().map(Action::Kill).collect();
+        (
+            "spare",
+            accepts_writes(|| after(&actions), running.difference(crashed)),
+        )
     }
 }
 
 /// A protocol ID and its parameters.
 type Setup = (&'static str, &'static [(&'static str, &'static str)]);
 
-fn scenario((protocol, settings): Setup, nodes: u8, seed: u64) -> Scenario {
+fn scenario((protocol, params): Setup, nodes: u8, seed: u64) -> Scenario {
     let mut scenario = Scenario {
         plan: Vec::new(),
         seed,
-        ..catalog::plain(protocol)
+        ..catalog::default_for_protocol(protocol)
     };
     scenario.clients.count = 2;
     if protocol != "pbft" {
         let nodes = ParamValue::Number(nodes.into());
         scenario.params.insert("nodes".to_owned(), nodes);
     }
-    for (name, value) in settings {
+    for (name, value) in params {
         let value = match *value {
             "on" => ParamValue::switch(true),
-            value => ParamValue::typed(value),
+            value => ParamValue::from_input(value),
         };
         scenario.params.insert((*name).to_owned(), value);
     }
@@ -224,27 +244,29 @@ fn scenario((protocol, settings): Setup, nodes: u8, seed: u64) -> Scenario {
 
 /// Requires 99% of the advice to be right: a node that reaches only some of its peers may win or
 /// lose an election by a millisecond. Rates this small need fixed seeds.
-fn comes_true_of(name: &str, seeds: u64, scenario: impl Fn(u64, &mut Dice) -> Scenario) {
+fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix64) -> Scenario) {
     let (mut kinds, mut wrong) = (Vec::new(), Vec::new());
     for seed in 0..seeds {
-        let mut dice = Dice(seed);
-        let scenario = scenario(seed, &mut dice);
-        let mut player = open(&scenario).expect("the scenario is valid");
+        let mut rng = SplitMix64(seed);
+        let scenario = scenario(seed, &mut rng);
+        let mut run = open(&scenario).expect("the scenario is valid");
         for _ in 0..6 {
             for _ in 0..2 {
-                meddle(&mut player, &mut dice);
+                apply_random_action(&mut run, &mut rng);
                 let gaps = [1, 7, 30, 150, 900];
-                wait(&mut player, gaps[dice.below(5) as usize]);
+                wait(&mut run, gaps[rng.below(5) as usize]);
             }
-            let advice = advice_on(&player);
-            let (kind, is_so) = try_out(&player, &advice, &mut dice);
+            let diagnosis = diagnose(&run);
+            let (kind, is_correct) = verify_diagnosis(&run, &diagnosis, &mut rng);
             kinds.push(kind);
-            if !is_so {
-                let words = render(&advice.say(), Lang::En);
-                let (at, plan) = (player.moment().at, player.scenario().plan);
-                let settings = &scenario.params;
-                let run = format!("{settings:?}\n  {plan:?}");
-                wrong.push(format!("{kind}, seed {seed}, {at:?}: {words}\n  {run}"));
+            if !is_correct {
+                let text = render(&diagnosis.to_message(), Lang::En);
+                let (at, schedule) = (run.position().at, run.scenario().plan);
+                let params = &scenario.params;
+                let description = format!("{params:?}\n  {schedule:?}");
+                wrong.push(format!(
+                    "{kind}, seed {seed}, {at:?}: {text}\n  {description}"
+                ));
             }
         }
     }
@@ -256,10 +278,10 @@ fn comes_true_of(name: &str, seeds: u64, scenario: impl Fn(u64, &mut Dice) -> Sc
     assert!(wrong.len() * 100 <= tried, "{name}: {wrong:#?}");
 }
 
-fn comes_true(setups: &[Setup]) {
+fn assert_accurate_for(setups: &[Setup]) {
     for setup in setups {
-        comes_true_of(&format!("{setup:?}"), tier::scaled(6, 40), |seed, dice| {
-            let nodes = 3 + dice.below(4) as u8;
+        assert_accurate(&format!("{setup:?}"), tier::scaled(6, 40), |seed, rng| {
+            let nodes = 3 + rng.below(4) as u8;
             scenario(*setup, nodes, seed)
         });
     }
@@ -267,21 +289,21 @@ fn comes_true(setups: &[Setup]) {
 
 /// Excludes the parameters that can prevent a leader from ever being elected.
 #[test]
-fn with_any_settings() {
+fn diagnosis_is_accurate_with_random_parameters() {
     let protocols = [
         "vote", "paxos", "raft", "insync", "primary", "zab", "pbft", "lock",
     ];
-    comes_true_of("any settings", tier::scaled(24, 160), |seed, _| {
+    assert_accurate("any settings", tier::scaled(24, 160), |seed, _| {
         let protocol = protocols[seed as usize % protocols.len()];
-        let mut scenario = any_scenario(protocol, seed, &["timers", "back_off"]);
+        let mut scenario = random_scenario(protocol, seed, &["timers", "back_off"]);
         scenario.clients.count = 2;
         scenario
     });
 }
 
 #[test]
-fn of_a_vote() {
-    comes_true(&[
+fn diagnosis_is_accurate_for_vote() {
+    assert_accurate_for(&[
         ("vote", &[("mode", "coordinator")]),
         ("vote", &[("mode", "peer")]),
         ("vote", &[("mode", "leaderless")]),
@@ -291,8 +313,8 @@ fn of_a_vote() {
 }
 
 #[test]
-fn of_others_without_a_leader() {
-    comes_true(&[
+fn diagnosis_is_accurate_for_leaderless_protocols() {
+    assert_accurate_for(&[
         ("register", &[]),
         ("register", &[("sloppy", "on")]),
         ("paxos", &[("mode", "single")]),
@@ -300,8 +322,8 @@ fn of_others_without_a_leader() {
 }
 
 #[test]
-fn of_leaders_that_may_come_and_go() {
-    comes_true(&[
+fn diagnosis_is_accurate_for_leader_based_protocols() {
+    assert_accurate_for(&[
         ("paxos", &[("mode", "multi")]),
         ("raft", &[]),
         ("raft", &[("pre_vote", "on")]),
@@ -312,8 +334,8 @@ fn of_leaders_that_may_come_and_go() {
 }
 
 #[test]
-fn of_copies() {
-    comes_true(&[
+fn diagnosis_is_accurate_for_primary_backup() {
+    assert_accurate_for(&[
         ("primary", &[("voters", "watchers"), ("min", "1")]),
         ("primary", &[("voters", "nodes")]),
         ("insync", &[("min", "2")]),

@@ -5,7 +5,7 @@ use quorate_sim::scenario::parse;
 use quorate_test_support::{list_repo_dir, read_repo_file, repo_path};
 use serde_json::{Value, json};
 
-fn check(file: &Value) -> Result<(), String> {
+fn validate(file: &Value) -> Result<(), String> {
     thread_local! {
         static SCHEMA: (Schemas, SchemaIndex) = {
             let mut schemas = Schemas::new();
@@ -20,9 +20,12 @@ fn check(file: &Value) -> Result<(), String> {
     })
 }
 
-fn files() -> impl Iterator<Item = (String, Value)> {
+fn bundled_scenarios() -> impl Iterator<Item = (String, Value)> {
     let paths = list_repo_dir("static/scenarios").into_iter();
-    let json = paths.filter(|path| path.extension().is_some_and(|end| end == "json"));
+    let json = paths.filter(|path| {
+        path.extension()
+            .is_some_and(|extension| extension == "json")
+    });
     json.map(|path| {
         let text = std::fs::read_to_string(&path).expect("the file is readable");
         let value = serde_json::from_str(&text).expect("the file is JSON");
@@ -31,22 +34,22 @@ fn files() -> impl Iterator<Item = (String, Value)> {
 }
 
 #[test]
-fn every_scenario_fits_the_schema() {
+fn bundled_scenarios_match_schema() {
     let mut count = 0;
-    for (path, file) in files() {
-        check(&file).unwrap_or_else(|why| panic!("{path}: {why}"));
+    for (path, file) in bundled_scenarios() {
+        validate(&file).unwrap_or_else(|error| panic!("{path}: {error}"));
         // The serializer's output must be valid too.
-        let read = parse::scenario_file(file.to_string().as_bytes());
-        let read = read.unwrap_or_else(|why| panic!("{path}: {why:?}"));
-        let written = serde_json::to_value(&read).expect("the scenario serializes");
-        check(&written).unwrap_or_else(|why| panic!("{path}, reserialized: {why}"));
+        let parsed = parse::scenario_file(file.to_string().as_bytes());
+        let parsed = parsed.unwrap_or_else(|error| panic!("{path}: {error:?}"));
+        let serialized = serde_json::to_value(&parsed).expect("the scenario serializes");
+        validate(&serialized).unwrap_or_else(|error| panic!("{path}, reserialized: {error}"));
         count += 1;
     }
     assert!(count >= 6, "scenario files are missing");
 }
 
 #[test]
-fn every_action_fits_the_schema() {
+fn every_action_matches_schema() {
     let node = |n: u32| json!({ "node": n });
     let message = json!({ "from": node(1), "to": { "client": "A" }, "number": 0 });
     let link = json!({ "from": node(1), "to": node(2), "both": false });
@@ -74,14 +77,14 @@ fn every_action_fits_the_schema() {
         let file = json!({
             "version": 1, "protocol": "vote", "plan": [{ "at": 5, "action": action }],
         });
-        check(&file).unwrap_or_else(|why| panic!("{action}: {why}"));
-        let read = parse::scenario_file(file.to_string().as_bytes());
-        assert!(read.is_ok(), "{action}: {read:?}");
+        validate(&file).unwrap_or_else(|error| panic!("{action}: {error}"));
+        let parsed = parse::scenario_file(file.to_string().as_bytes());
+        assert!(parsed.is_ok(), "{action}: {parsed:?}");
     }
 }
 
 #[test]
-fn the_documented_example_is_its_own_test() {
+fn documented_example_meets_its_expectations() {
     let text = read_repo_file("docs/scenario-format.md");
     let example = text
         .split("```json\n")
@@ -91,44 +94,43 @@ fn the_documented_example_is_its_own_test() {
         .split("```")
         .next()
         .expect("the code block is closed");
-    check(&serde_json::from_str(example).expect("the example is JSON"))
+    validate(&serde_json::from_str(example).expect("the example is JSON"))
         .expect("the example matches the schema");
     let file = parse::scenario_file(example.as_bytes()).expect("the example parses");
-    let mut player = quorate_run::open(&file.scenario()).expect("the scenario is valid");
+    let mut run = quorate_run::open(&file.scenario()).expect("the scenario is valid");
     let expect = file.expect.expect("the example has expectations");
     // A later snippet has further expectations for the same scenario.
-    let more = text.split("```json\n\"expect\": ").nth(1);
-    let more = more.and_then(|more| more.split("```").next());
-    let more = serde_json::from_str(more.expect("the document has an `expect` snippet"))
+    let extra = text.split("```json\n\"expect\": ").nth(1);
+    let extra = extra.and_then(|extra| extra.split("```").next());
+    let extra = serde_json::from_str(extra.expect("the document has an `expect` snippet"))
         .expect("the snippet parses");
-    for expect in [expect, more] {
-        let unmet = quorate_run::expect::unmet(&mut player, &expect);
+    for expect in [expect, extra] {
+        let unmet = quorate_run::expect::check_expectations(&mut run, &expect);
         assert!(unmet.is_empty(), "{unmet:?}");
     }
 }
 
 #[test]
-fn the_documented_question_is_one() {
+fn documented_quiz_is_valid() {
     let text = read_repo_file("docs/scenario-format.md");
     let example = text
         .split("```json\n")
         .nth(2)
         .expect("the document has a second JSON example");
-    let question = example
+    let quiz = example
         .split("```")
         .next()
         .expect("the code block is closed");
-    let file =
-        format!(r#"{{"version": 2, "protocol": "vote", "title": {{"en": "One"}}, {question}}}"#);
-    check(&serde_json::from_str(&file).expect("the example is JSON"))
+    let file = format!(r#"{{"version": 2, "protocol": "vote", "title": {{"en": "One"}}, {quiz}}}"#);
+    validate(&serde_json::from_str(&file).expect("the example is JSON"))
         .expect("the example matches the schema");
     let file = parse::scenario_file(file.as_bytes()).expect("the example parses");
     assert!(file.question.is_some());
 }
 
 #[test]
-fn words_and_layout_fit_the_schema() {
-    for more in [
+fn optional_fields_match_schema_and_round_trip() {
+    for extra in [
         json!({ "layout": "chart" }),
         json!({ "title": { "zh": "只有中文" }, "about": { "en": "In English only." } }),
         json!({ "captions": [{ "at": 0, "en": "One." }, { "at": 5, "zh": "二。" }] }),
@@ -143,12 +145,12 @@ fn words_and_layout_fit_the_schema() {
     ] {
         let mut file = json!({ "version": 1, "protocol": "vote" });
         let fields = file.as_object_mut().expect("an object");
-        fields.extend(more.as_object().expect("an object").clone());
-        check(&file).unwrap_or_else(|why| panic!("{more}: {why}"));
-        let read = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
-        let written = serde_json::to_value(&read).expect("the scenario serializes");
-        for (name, value) in more.as_object().expect("an object") {
-            assert_eq!(&written[name], value, "{name} round-trips");
+        fields.extend(extra.as_object().expect("an object").clone());
+        validate(&file).unwrap_or_else(|error| panic!("{extra}: {error}"));
+        let parsed = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
+        let serialized = serde_json::to_value(&parsed).expect("the scenario serializes");
+        for (name, value) in extra.as_object().expect("an object") {
+            assert_eq!(&serialized[name], value, "{name} round-trips");
         }
     }
 }
@@ -161,17 +163,17 @@ fn times_may_have_units() {
         "clients": { "count": 1, "patience": "1.25s" },
         "plan": [{ "at": "620ms", "action": "heal_all" }],
     });
-    check(&file).expect("the file matches the schema");
-    let read = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
+    validate(&file).expect("the file matches the schema");
+    let parsed = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
     assert_eq!(
-        (read.clients.patience.0, read.plan[0].at.0),
+        (parsed.clients.timeout.0, parsed.plan[0].at.0),
         (1_250_000, 620_000)
     );
 }
 
 #[test]
-fn what_the_program_refuses_does_not_fit() {
-    for more in [
+fn schema_and_parser_reject_invalid_files() {
+    for extra in [
         json!({ "colour": 1 }),
         json!({ "protocol": "magic" }),
         json!({ "version": 3 }),
@@ -187,10 +189,10 @@ fn what_the_program_refuses_does_not_fit() {
     ] {
         let mut file = json!({ "version": 1, "protocol": "vote" });
         let fields = file.as_object_mut().expect("an object");
-        fields.extend(more.as_object().expect("an object").clone());
-        assert!(check(&file).is_err(), "{more}");
-        let opens = parse::scenario_file(file.to_string().as_bytes())
-            .and_then(|read| quorate_run::open(&read.scenario()));
-        assert!(opens.is_err(), "{more}");
+        fields.extend(extra.as_object().expect("an object").clone());
+        assert!(validate(&file).is_err(), "{extra}");
+        let opened = parse::scenario_file(file.to_string().as_bytes())
+            .and_then(|parsed| quorate_run::open(&parsed.scenario()));
+        assert!(opened.is_err(), "{extra}");
     }
 }

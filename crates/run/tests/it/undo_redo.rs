@@ -2,10 +2,10 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
-use quorate_run::view_model::{BranchId, Moment};
+use quorate_run::view_model::{BranchId, RunPosition};
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::tree::BRANCHES_MAX;
+use quorate_sim::scenario::tree::MAX_BRANCHES;
 use quorate_sim::scenario::{catalog, permalink};
 use quorate_test_support::{millis, open_link};
 
@@ -13,21 +13,21 @@ fn kill(node: u8) -> Action {
     Action::Kill(NodeId(node))
 }
 
-fn opening() -> Run {
-    open(&catalog::opening()).expect("the scenario is valid")
+fn default_run() -> Run {
+    open(&catalog::default_scenario()).expect("the scenario is valid")
 }
 
 /// Returns the cursor position and the hash of the trace up to it.
-fn place(player: &Run) -> (Moment, u64) {
-    (player.moment(), player.hash())
+fn checkpoint(run: &Run) -> (RunPosition, u64) {
+    (run.position(), run.hash())
 }
 
 /// Asserts that the run's tree is valid and round-trips through a permalink.
-fn is_sound(player: &Run) {
-    let tree = player.tree();
-    tree.check().expect("the tree is valid");
-    let again = permalink::decode_tree(&permalink::encode_tree(&tree));
-    assert_eq!(again, Ok(tree));
+fn assert_valid_tree(run: &Run) {
+    let tree = run.to_tree();
+    tree.validate().expect("the tree is valid");
+    let decoded = permalink::decode_tree(&permalink::encode_tree(&tree));
+    assert_eq!(decoded, Ok(tree));
 }
 
 fn cut(to: u8) -> Action {
@@ -38,307 +38,298 @@ fn cut(to: u8) -> Action {
     }
 }
 
-fn faults(player: &Run) -> usize {
-    player.stage().faults.len()
+fn fault_count(run: &Run) -> usize {
+    run.cluster_view().faults.len()
 }
 
 #[test]
-fn what_was_done_together_is_taken_back_together_out_of_a_link() {
-    let mut player = opening();
-    player.advance_to(millis(200));
-    player.act(kill(4)).expect("node 5 is up");
-    player.advance_to(millis(300));
-    let before = place(&player);
-    player
-        .act_together(&[cut(1), cut(2), cut(3)])
+fn link_preserves_action_groups() {
+    let mut run = default_run();
+    run.advance_to(millis(200));
+    run.act(kill(4)).expect("node 5 is up");
+    run.advance_to(millis(300));
+    let before = checkpoint(&run);
+    run.act_as_group(&[cut(1), cut(2), cut(3)])
         .expect("the links are not cut yet");
-    player
-        .act_together(&[kill(1), kill(2)])
-        .expect("both are up");
-    player.advance_to(millis(900));
-    let text = permalink::encode_run(&player.tree());
-    let mut again = open_link(&text);
-    assert_eq!(again.tree(), player.tree());
-    again.undo().expect("two nodes were killed");
-    assert_eq!(faults(&again), 6);
-    again.undo().expect("three links were cut");
-    assert_eq!(faults(&again), 0);
-    assert_eq!(place(&again), before);
-    again.undo().expect("node 5 was killed");
-    assert!(again.undo().is_err());
+    run.act_as_group(&[kill(1), kill(2)]).expect("both are up");
+    run.advance_to(millis(900));
+    let link = permalink::encode_run(&run.to_tree());
+    let mut reopened = open_link(&link);
+    assert_eq!(reopened.to_tree(), run.to_tree());
+    reopened.undo().expect("two nodes were killed");
+    assert_eq!(fault_count(&reopened), 6);
+    reopened.undo().expect("three links were cut");
+    assert_eq!(fault_count(&reopened), 0);
+    assert_eq!(checkpoint(&reopened), before);
+    reopened.undo().expect("node 5 was killed");
+    assert!(reopened.undo().is_err());
     // Grouping costs two bytes per group and one per branch.
-    let mut single = player.tree();
-    for deed in &mut single.branches[0].plan {
-        deed.with_last = false;
+    let mut ungrouped = run.to_tree();
+    for action in &mut ungrouped.branches[0].plan {
+        action.grouped_with_previous = false;
     }
-    assert!(text.len() <= permalink::encode_run(&single).len() + 9);
+    assert!(link.len() <= permalink::encode_run(&ungrouped).len() + 9);
 }
 
 #[test]
-fn a_branch_that_parts_between_things_done_together_keeps_the_first_of_them() {
-    let mut player = opening();
-    player.advance_to(millis(300));
-    player
-        .act_together(&[cut(1), cut(2), cut(3)])
+fn fork_inside_group_inherits_its_prefix() {
+    let mut run = default_run();
+    run.advance_to(millis(300));
+    run.act_as_group(&[cut(1), cut(2), cut(3)])
         .expect("the links are not cut yet");
-    player.advance_to(millis(900));
-    player.go_to_time(millis(300));
-    player.step_back();
-    assert_eq!(faults(&player), 4);
-    player.act(kill(4)).expect("node 5 is up");
-    player.advance_to(millis(900));
-    is_sound(&player);
-    let mut again = open_link(&permalink::encode_run(&player.tree()));
-    assert_eq!(again.lanes().len(), 2);
-    again.undo().expect("node 5 was killed");
-    assert_eq!(again.lane(), BranchId(0));
-    again.switch_lane(BranchId(1));
-    again.go_to_time(millis(900));
+    run.advance_to(millis(900));
+    run.seek_to_time(millis(300));
+    run.step_back();
+    assert_eq!(fault_count(&run), 4);
+    run.act(kill(4)).expect("node 5 is up");
+    run.advance_to(millis(900));
+    assert_valid_tree(&run);
+    let mut reopened = open_link(&permalink::encode_run(&run.to_tree()));
+    assert_eq!(reopened.branch_summaries().len(), 2);
+    reopened.undo().expect("node 5 was killed");
+    assert_eq!(reopened.current_branch_id(), BranchId(0));
+    reopened.switch_branch(BranchId(1));
+    reopened.seek_to_time(millis(900));
     // The action that forked the branch and the inherited part of the group are separate undo
     // steps.
-    again.undo().expect("node 5 was killed");
-    assert_eq!(faults(&again), 4);
-    again.undo().expect("the links were cut as a group");
-    assert_eq!(faults(&again), 0);
+    reopened.undo().expect("node 5 was killed");
+    assert_eq!(fault_count(&reopened), 4);
+    reopened.undo().expect("the links were cut as a group");
+    assert_eq!(fault_count(&reopened), 0);
 }
 
 #[test]
-fn what_changes_nothing_is_refused_and_leaves_no_trace() {
-    let mut player = opening();
-    player.advance_to(millis(900));
-    let refuses = |player: &mut Run, action, key| {
-        let (before, plan) = (place(player), player.scenario().plan);
-        let why = player.act(action).expect_err("the action is a no-op");
-        assert_eq!(why.key, key);
-        assert_eq!(place(player), before);
-        assert_eq!(player.scenario().plan, plan);
-        assert_eq!(player.lanes().len(), 1, "no branch was created");
+fn no_op_actions_are_rejected() {
+    let mut run = default_run();
+    run.advance_to(millis(900));
+    let assert_rejected = |run: &mut Run, action, key| {
+        let (before, schedule) = (checkpoint(run), run.scenario().plan);
+        let error = run.act(action).expect_err("the action is a no-op");
+        assert_eq!(error.key, key);
+        assert_eq!(checkpoint(run), before);
+        assert_eq!(run.scenario().plan, schedule);
+        assert_eq!(run.branch_summaries().len(), 1, "no branch was created");
     };
-    refuses(&mut player, Action::HealAll, key!("refused.healthy"));
-    player.go_to_time(millis(300));
-    refuses(&mut player, Action::HealAll, key!("refused.healthy"));
-    player.go_to_time(millis(900));
-    player
-        .act(Action::Isolate(NodeId(2)))
+    assert_rejected(&mut run, Action::HealAll, key!("refused.healthy"));
+    run.seek_to_time(millis(300));
+    assert_rejected(&mut run, Action::HealAll, key!("refused.healthy"));
+    run.seek_to_time(millis(900));
+    run.act(Action::Isolate(NodeId(2)))
         .expect("the node is connected");
-    refuses(
-        &mut player,
-        Action::Isolate(NodeId(2)),
-        key!("refused.apart"),
-    );
+    assert_rejected(&mut run, Action::Isolate(NodeId(2)), key!("refused.apart"));
     let group = NodeSet::EMPTY.with(NodeId(2));
-    refuses(&mut player, Action::Split(group), key!("refused.apart"));
+    assert_rejected(&mut run, Action::Partition(group), key!("refused.apart"));
     // Once one direction of a link is healed, isolating the node has an effect again.
     let (from, to) = (NodeId(2).into(), NodeId(0).into());
-    let mend = |both| Action::Mend { from, to, both };
-    player.act(mend(false)).expect("the link is cut");
-    player
-        .act(Action::Isolate(NodeId(2)))
+    let heal = |both| Action::Heal { from, to, both };
+    run.act(heal(false)).expect("the link is cut");
+    run.act(Action::Isolate(NodeId(2)))
         .expect("one direction is still connected");
-    player.act(Action::HealAll).expect("links are cut");
-    player.undo().expect("all links were healed");
-    assert_eq!(faults(&player), 8);
+    run.act(Action::HealAll).expect("links are cut");
+    run.undo().expect("all links were healed");
+    assert_eq!(fault_count(&run), 8);
 }
 
 #[test]
-fn what_undo_leaves_behind_makes_room_for_more() {
-    let mut player = opening();
-    player.advance_to(millis(300));
-    for turn in 0..40 {
-        let before = place(&player);
-        player.act(kill(turn % 5)).expect("the node is up");
-        player.advance_to(millis(320));
-        let after = place(&player);
+fn undone_branches_are_evicted_at_branch_limit() {
+    let mut run = default_run();
+    run.advance_to(millis(300));
+    for round in 0..40 {
+        let before = checkpoint(&run);
+        run.act(kill(round % 5)).expect("the node is up");
+        run.advance_to(millis(320));
+        let after = checkpoint(&run);
         for _ in 0..2 {
-            assert_eq!(player.undo(), Ok(()), "turn {turn}");
-            assert_eq!(place(&player), before);
-            assert!(player.redo(), "turn {turn}");
-            assert_eq!(place(&player), after);
+            assert_eq!(run.undo(), Ok(()), "turn {round}");
+            assert_eq!(checkpoint(&run), before);
+            assert!(run.redo(), "turn {round}");
+            assert_eq!(checkpoint(&run), after);
         }
-        assert_eq!(player.undo(), Ok(()), "turn {turn}");
-        is_sound(&player);
+        assert_eq!(run.undo(), Ok(()), "turn {round}");
+        assert_valid_tree(&run);
     }
-    assert!(player.lanes().len() <= BRANCHES_MAX);
+    assert!(run.branch_summaries().len() <= MAX_BRANCHES);
 }
 
 #[test]
-fn what_was_done_before_stays_when_room_is_made() {
-    let mut player = opening();
-    player.advance_to(millis(200));
-    player.act(kill(4)).expect("node 5 is up");
-    player.advance_to(millis(300));
-    for turn in 0..40 {
-        player.act(kill(turn % 4)).expect("the node is up");
-        player.advance_to(player.moment().at.plus(millis(10)));
-        player.undo().expect("there is an action to undo");
-        if turn % 3 == 0 {
+fn eviction_preserves_earlier_actions() {
+    let mut run = default_run();
+    run.advance_to(millis(200));
+    run.act(kill(4)).expect("node 5 is up");
+    run.advance_to(millis(300));
+    for round in 0..40 {
+        run.act(kill(round % 4)).expect("the node is up");
+        run.advance_to(run.position().at.saturating_add(millis(10)));
+        run.undo().expect("there is an action to undo");
+        if round % 3 == 0 {
             // Fork from the branch that undo created.
-            let at = player.moment().at;
-            player.advance_to(at.plus(millis(30)));
-            player.act(kill((turn + 1) % 4)).expect("the node is up");
-            player.undo().expect("there is an action to undo");
+            let at = run.position().at;
+            run.advance_to(at.saturating_add(millis(30)));
+            run.act(kill((round + 1) % 4)).expect("the node is up");
+            run.undo().expect("there is an action to undo");
         }
-        is_sound(&player);
+        assert_valid_tree(&run);
     }
-    player.undo().expect("node 5 was killed");
-    assert_eq!(player.moment().at, millis(200));
-    assert!(player.undo().is_err());
-    assert!(player.redo(), "redoes the crash of node 5");
+    run.undo().expect("node 5 was killed");
+    assert_eq!(run.position().at, millis(200));
+    assert!(run.undo().is_err());
+    assert!(run.redo(), "redoes the crash of node 5");
 }
 
 #[test]
-fn what_has_a_name_or_was_gone_back_to_stays() {
-    let mut player = opening();
-    player.advance_to(millis(300));
-    player.act(kill(0)).expect("node 1 is up");
-    player.undo().expect("node 1 was killed");
-    player.act(kill(1)).expect("node 2 is up");
-    player.undo().expect("node 2 was killed");
-    player.act(kill(2)).expect("node 3 is up");
-    player.undo().expect("node 3 was killed");
-    player
-        .call_lane(BranchId(1), "mine")
+fn named_or_revisited_branches_are_not_evicted() {
+    let mut run = default_run();
+    run.advance_to(millis(300));
+    run.act(kill(0)).expect("node 1 is up");
+    run.undo().expect("node 1 was killed");
+    run.act(kill(1)).expect("node 2 is up");
+    run.undo().expect("node 2 was killed");
+    run.act(kill(2)).expect("node 3 is up");
+    run.undo().expect("node 3 was killed");
+    run.rename_branch(BranchId(1), "mine")
         .expect("the name is valid");
-    player.switch_lane(BranchId(2));
-    player.switch_lane(BranchId(3));
-    let plans = |player: &Run| {
-        let branches = player.tree().branches.into_iter();
+    run.switch_branch(BranchId(2));
+    run.switch_branch(BranchId(3));
+    let schedules = |run: &Run| {
+        let branches = run.to_tree().branches.into_iter();
         branches.map(|branch| branch.plan).collect::<Vec<_>>()
     };
-    let [first, second] = [1, 2].map(|place| plans(&player)[place].clone());
-    for turn in 0..40 {
-        player.act(kill(turn % 5)).expect("the node is up");
-        player.undo().expect("the node was killed");
+    let [first, second] = [1, 2].map(|index| schedules(&run)[index].clone());
+    for round in 0..40 {
+        run.act(kill(round % 5)).expect("the node is up");
+        run.undo().expect("the node was killed");
     }
-    assert_eq!(plans(&player)[1], first);
-    assert_eq!(plans(&player)[2], second);
+    assert_eq!(schedules(&run)[1], first);
+    assert_eq!(schedules(&run)[2], second);
 }
 
 /// Returns a run at the branch limit, in which no branch can be evicted.
-fn full() -> Run {
-    let mut player = opening();
-    player.advance_to(millis(400));
-    player.act(kill(4)).expect("node 5 is up");
-    player.advance_to(millis(500));
-    while player.lanes().len() < BRANCHES_MAX {
-        player.switch_lane(BranchId(0));
-        player.go_to_time(millis(300));
-        player.act(kill(0)).expect("node 1 is up");
+fn run_at_branch_limit() -> Run {
+    let mut run = default_run();
+    run.advance_to(millis(400));
+    run.act(kill(4)).expect("node 5 is up");
+    run.advance_to(millis(500));
+    while run.branch_summaries().len() < MAX_BRANCHES {
+        run.switch_branch(BranchId(0));
+        run.seek_to_time(millis(300));
+        run.act(kill(0)).expect("node 1 is up");
     }
-    player.switch_lane(BranchId(0));
-    player.go_to_time(millis(450));
-    player
+    run.switch_branch(BranchId(0));
+    run.seek_to_time(millis(450));
+    run
 }
 
 #[test]
-fn at_the_limit_nothing_moves_and_the_limit_is_named() {
-    let mut player = full();
-    let before = place(&player);
-    let why = player.undo().expect_err("the branch limit is reached");
-    assert_eq!(why.key, key!("refused.branches"));
-    assert_eq!(place(&player), before);
-    let why = player
-        .act(kill(1))
-        .expect_err("the branch limit is reached");
-    assert_eq!(why.key, key!("refused.branches"));
-    assert_eq!(place(&player), before);
-    assert_eq!(player.lane(), BranchId(0));
+fn branch_limit_error_does_not_move_cursor() {
+    let mut run = run_at_branch_limit();
+    let before = checkpoint(&run);
+    let error = run.undo().expect_err("the branch limit is reached");
+    assert_eq!(error.key, key!("refused.branches"));
+    assert_eq!(checkpoint(&run), before);
+    let error = run.act(kill(1)).expect_err("the branch limit is reached");
+    assert_eq!(error.key, key!("refused.branches"));
+    assert_eq!(checkpoint(&run), before);
+    assert_eq!(run.current_branch_id(), BranchId(0));
     // Undo still works if it needs no new branch.
-    player.switch_lane(BranchId(1));
-    player.undo().expect("undo switches to the parent branch");
-    assert!(player.redo());
-    assert_eq!(player.lane(), BranchId(1));
+    run.switch_branch(BranchId(1));
+    run.undo().expect("undo switches to the parent branch");
+    assert!(run.redo());
+    assert_eq!(run.current_branch_id(), BranchId(1));
 }
 
 #[test]
-fn redo_keeps_what_it_leads_to() {
-    let mut player = opening();
-    player.advance_to(millis(300));
-    let mut places = Vec::new();
-    for turn in 0..30 {
-        player.act(kill(turn % 5)).expect("the node is up");
-        player
-            .act(Action::Restart(NodeId(turn % 5)))
+fn undo_does_not_evict_redo_branches() {
+    let mut run = default_run();
+    run.advance_to(millis(300));
+    let mut checkpoints = Vec::new();
+    for round in 0..30 {
+        run.act(kill(round % 5)).expect("the node is up");
+        run.act(Action::Restart(NodeId(round % 5)))
             .expect("the node is down");
-        player.advance_to(player.moment().at.plus(millis(10)));
-        places.push(place(&player));
+        run.advance_to(run.position().at.saturating_add(millis(10)));
+        checkpoints.push(checkpoint(&run));
     }
-    let mut taken_back = 0;
-    while player.undo().is_ok() {
-        taken_back += 1;
+    let mut undone = 0;
+    while run.undo().is_ok() {
+        undone += 1;
     }
     assert_eq!(
-        taken_back,
-        BRANCHES_MAX - 1,
+        undone,
+        MAX_BRANCHES - 1,
         "undo stops before evicting a redo target"
     );
-    for _ in 0..taken_back {
-        assert!(player.redo());
+    for _ in 0..undone {
+        assert!(run.redo());
     }
-    assert_eq!(Some(&place(&player)), places.last());
+    assert_eq!(Some(&checkpoint(&run)), checkpoints.last());
 }
 
 #[test]
-fn at_the_limit_what_redo_leads_to_gives_way_to_what_is_done() {
-    let mut player = opening();
-    player.advance_to(millis(300));
-    for turn in 0..30 {
-        player.act(kill(turn % 5)).expect("the node is up");
-        let node = NodeId(turn % 5);
-        player.act(Action::Restart(node)).expect("the node is down");
-        player.advance_to(player.moment().at.plus(millis(10)));
+fn new_action_evicts_redo_branch_at_branch_limit() {
+    let mut run = default_run();
+    run.advance_to(millis(300));
+    for round in 0..30 {
+        run.act(kill(round % 5)).expect("the node is up");
+        let node = NodeId(round % 5);
+        run.act(Action::Restart(node)).expect("the node is down");
+        run.advance_to(run.position().at.saturating_add(millis(10)));
     }
-    while player.undo().is_ok() {}
-    assert_eq!(player.lanes().len(), BRANCHES_MAX);
-    let before = Micros(player.moment().at.0 - 5_000);
-    player.go_to_time(before);
-    player.act(kill(3)).expect("a redo branch can be evicted");
-    is_sound(&player);
-    assert!(!player.redo(), "a new action clears the redo stack");
+    while run.undo().is_ok() {}
+    assert_eq!(run.branch_summaries().len(), MAX_BRANCHES);
+    let before = Micros(run.position().at.0 - 5_000);
+    run.seek_to_time(before);
+    run.act(kill(3)).expect("a redo branch can be evicted");
+    assert_valid_tree(&run);
+    assert!(!run.redo(), "a new action clears the redo stack");
 }
 
 #[test]
-fn what_was_brought_back_stays() {
-    let mut player = opening();
-    player.advance_to(millis(900));
-    player.go_to_time(millis(300));
-    player.act(kill(0)).expect("node 1 is up");
-    player.advance_to(millis(700));
-    player.undo().expect("node 1 was killed");
-    player
-        .remove_lane(BranchId(1))
+fn restored_branch_is_not_evicted() {
+    let mut run = default_run();
+    run.advance_to(millis(900));
+    run.seek_to_time(millis(300));
+    run.act(kill(0)).expect("node 1 is up");
+    run.advance_to(millis(700));
+    run.undo().expect("node 1 was killed");
+    run.delete_branch(BranchId(1))
         .expect("the branch is a leaf");
-    assert!(player.bring_back_lane());
-    let plan = player.tree().branches[1].plan.clone();
-    for _ in 0..BRANCHES_MAX {
-        player.switch_lane(BranchId(0));
-        player.go_to_time(millis(310));
-        let _ = player.act(kill(1));
+    assert!(run.restore_branch());
+    let schedule = run.to_tree().branches[1].plan.clone();
+    for _ in 0..MAX_BRANCHES {
+        run.switch_branch(BranchId(0));
+        run.seek_to_time(millis(310));
+        let _ = run.act(kill(1));
     }
-    assert_eq!(player.lanes().len(), BRANCHES_MAX);
-    assert_eq!(player.tree().branches[1].plan, plan);
+    assert_eq!(run.branch_summaries().len(), MAX_BRANCHES);
+    assert_eq!(run.to_tree().branches[1].plan, schedule);
 }
 
 /// Among events with the same timestamp, the view at one must not include the effects of the next.
 #[test]
-fn a_moment_shows_the_same_whatever_was_run_beyond_it() {
-    for entry in catalog::ENTRIES.iter() {
+fn view_does_not_depend_on_later_events() {
+    for entry in catalog::EMBEDDED_SCENARIOS.iter() {
         let scenario = entry.scenario();
-        let mut far = open(&scenario).expect("the scenario is valid");
-        far.advance_to(millis(3_000));
+        let mut ahead = open(&scenario).expect("the scenario is valid");
+        ahead.advance_to(millis(3_000));
         let mut fresh = open(&scenario).expect("the scenario is valid");
-        for step in 0..far.end().step.min(300) {
-            fresh.go_to_step(step);
-            far.go_to_step(step);
-            assert_eq!(far.history(30), fresh.history(30), "{} at {step}", entry.id);
-            let answers = |player: &Run| {
-                let promises = player.promises().into_iter();
-                let of = promises.filter(|state| state.why.key == key!("promise.answers_fit"));
-                of.map(|state| state.why).collect::<Vec<_>>()
+        for step in 0..ahead.end().step.min(300) {
+            fresh.seek_to_step(step);
+            ahead.seek_to_step(step);
+            assert_eq!(
+                ahead.history(30),
+                fresh.history(30),
+                "{} at {step}",
+                entry.id
+            );
+            let consistency_reasons = |run: &Run| {
+                let properties = run.properties().into_iter();
+                let matching =
+                    properties.filter(|state| state.reason.key == key!("promise.answers_fit"));
+                matching.map(|state| state.reason).collect::<Vec<_>>()
             };
-            let (one, other) = (answers(&far), answers(&fresh));
-            assert_eq!(one, other, "{} at {step}", entry.id);
-            fresh.step_on();
+            let (actual, expected) = (consistency_reasons(&ahead), consistency_reasons(&fresh));
+            assert_eq!(actual, expected, "{} at {step}", entry.id);
+            fresh.step_forward();
         }
     }
 }

@@ -6,8 +6,8 @@ use quorate_core::key;
 use quorate_protocols::PropertyId;
 use quorate_protocols::common::quorum::majority;
 use quorate_protocols::params::ParamValue;
-use quorate_protocols::view_model::VerdictKind;
-use quorate_run::view_model::Standing;
+use quorate_protocols::view_model::StatusKind;
+use quorate_run::view_model::PropertyStatus;
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, catalog};
@@ -15,94 +15,93 @@ use quorate_sim::scenario::{Scenario, catalog};
 const MODES: [&str; 3] = ["coordinator", "peer", "leaderless"];
 
 /// A threshold, its parameters, and the number of votes that it requires among seven nodes.
-type Rule<'a> = (&'a str, &'a [(&'a str, ParamValue)], u8);
+type ThresholdCase<'a> = (&'a str, &'a [(&'a str, ParamValue)], u8);
 
-fn asked(mode: &str, nodes: u32) -> Scenario {
+fn one_write_scenario(mode: &str, nodes: u32) -> Scenario {
     Scenario {
         plan: vec![catalog::write_at(100, 7)],
         ..catalog::vote(mode, nodes)
     }
 }
 
-fn with(mut scenario: Scenario, params: &[(&str, ParamValue)]) -> Scenario {
-    let named = params
+fn with_params(mut scenario: Scenario, params: &[(&str, ParamValue)]) -> Scenario {
+    let overrides = params
         .iter()
         .map(|(id, value)| ((*id).to_owned(), value.clone()));
-    scenario.params.extend(named);
+    scenario.params.extend(overrides);
     scenario
 }
 
-fn standing(player: &Run, promise: PropertyId) -> Standing {
-    let found = player
-        .promises()
+fn property_status(run: &Run, property: PropertyId) -> PropertyStatus {
+    let found = run
+        .properties()
         .into_iter()
-        .find(|p| p.promise.id == promise);
-    found.expect("the vote protocol has this property").standing
+        .find(|state| state.property.id == property);
+    found.expect("the vote protocol has this property").status
 }
 
-/// Crashes the last `dead` nodes before the first request, and runs for 1.5 seconds.
-fn played(scenario: &Scenario, dead: u32) -> Run {
-    let mut player = open(scenario).expect("the scenario is valid");
-    let nodes = player.stage().nodes.len() as u32;
-    player.advance_to(Micros::from_millis(50));
-    for node in nodes - dead..nodes {
-        player
-            .act(Action::Kill(NodeId(node as u8)))
+/// Crashes the last `crashed` nodes before the first request, and runs for 1.5 seconds.
+fn run_with_crashes(scenario: &Scenario, crashed: u32) -> Run {
+    let mut run = open(scenario).expect("the scenario is valid");
+    let nodes = run.cluster_view().nodes.len() as u32;
+    run.advance_to(Micros::from_millis(50));
+    for node in nodes - crashed..nodes {
+        run.act(Action::Kill(NodeId(node as u8)))
             .expect("the node is up");
     }
-    player.advance_to(Micros::from_millis(1_500));
-    player
+    run.advance_to(Micros::from_millis(1_500));
+    run
 }
 
 #[test]
-fn every_size_commits_with_a_bare_majority_and_not_with_one_fewer() {
+fn every_size_commits_iff_majority_is_up() {
     let sizes = (1..=16).chain([30, 31, 64, 100, 101]);
     for nodes in sizes {
-        let spare = nodes - u32::from(majority(nodes as u8));
+        let tolerated = nodes - u32::from(majority(nodes as u8));
         for mode in MODES {
-            let scenario = asked(mode, nodes);
+            let scenario = one_write_scenario(mode, nodes);
             let name = format!("{mode}, {nodes} nodes");
-            let player = played(&scenario, spare);
+            let run = run_with_crashes(&scenario, tolerated);
             assert_eq!(
-                standing(&player, PropertyId::Commits),
-                Standing::Reached,
+                property_status(&run, PropertyId::Commits),
+                PropertyStatus::Reached,
                 "{name}"
             );
             assert_eq!(
-                standing(&player, PropertyId::Agreement),
-                Standing::Holds,
+                property_status(&run, PropertyId::Agreement),
+                PropertyStatus::Holds,
                 "{name}"
             );
             assert_eq!(
-                standing(&player, PropertyId::Survival),
-                Standing::Holds,
+                property_status(&run, PropertyId::Survival),
+                PropertyStatus::Holds,
                 "{name}"
             );
-            assert!(player.history(1)[0].answered.is_some(), "{name}");
-            if spare + 1 < nodes {
-                let player = played(&scenario, spare + 1);
+            assert!(run.history(1)[0].answered.is_some(), "{name}");
+            if tolerated + 1 < nodes {
+                let run = run_with_crashes(&scenario, tolerated + 1);
                 assert_eq!(
-                    standing(&player, PropertyId::Commits),
-                    Standing::Pending,
+                    property_status(&run, PropertyId::Commits),
+                    PropertyStatus::Pending,
                     "{name}"
                 );
                 assert_eq!(
-                    standing(&player, PropertyId::Answered),
-                    Standing::Waits,
+                    property_status(&run, PropertyId::Answered),
+                    PropertyStatus::Blocked,
                     "{name}"
                 );
-                let verdict = player.stage().scene.verdict;
-                assert_eq!(verdict.kind, VerdictKind::Blocked, "{name}");
+                let status = run.cluster_view().summary.status;
+                assert_eq!(status.kind, StatusKind::Blocked, "{name}");
             }
         }
     }
 }
 
 #[test]
-fn a_threshold_asks_for_so_many_votes() {
-    let word = |word: &str| ParamValue::Word(word.to_owned());
+fn each_threshold_requires_its_vote_count() {
+    let word = |word: &str| ParamValue::Text(word.to_owned());
     let number = ParamValue::Number;
-    let table: [Rule; 7] = [
+    let table: [ThresholdCase; 7] = [
         ("majority", &[], 4),
         ("ceil_half_plus_one", &[], 5),
         ("all", &[], 7),
@@ -111,36 +110,47 @@ fn a_threshold_asks_for_so_many_votes() {
         ("two_t_plus_one", &[("t", number(2))], 5),
         ("number", &[("votes", number(6))], 6),
     ];
-    for (rule, params, need) in table {
+    for (threshold, params, need) in table {
         for mode in MODES {
-            let scenario = with(with(asked(mode, 7), &[("threshold", word(rule))]), params);
-            let name = format!("{mode}, {rule}");
-            let dead = 7 - u32::from(need);
-            let player = played(&scenario, dead);
+            let scenario = with_params(
+                with_params(
+                    one_write_scenario(mode, 7),
+                    &[("threshold", word(threshold))],
+                ),
+                params,
+            );
+            let name = format!("{mode}, {threshold}");
+            let crashed = 7 - u32::from(need);
+            let run = run_with_crashes(&scenario, crashed);
             assert_eq!(
-                standing(&player, PropertyId::Commits),
-                Standing::Reached,
+                property_status(&run, PropertyId::Commits),
+                PropertyStatus::Reached,
                 "{name}"
             );
             // One vote below the threshold commits nothing.
             if need > 1 {
-                let player = played(&scenario, dead + 1);
+                let run = run_with_crashes(&scenario, crashed + 1);
                 assert_eq!(
-                    standing(&player, PropertyId::Commits),
-                    Standing::Pending,
+                    property_status(&run, PropertyId::Commits),
+                    PropertyStatus::Pending,
                     "{name}"
                 );
             }
             // Below a majority, a committed value can be lost with a minority of the nodes.
             let safe = need >= majority(7);
-            let survival = standing(&played(&scenario, dead), PropertyId::Survival);
-            assert_eq!(survival == Standing::Holds, safe, "{name}: {survival:?}");
+            let survival =
+                property_status(&run_with_crashes(&scenario, crashed), PropertyId::Survival);
+            assert_eq!(
+                survival == PropertyStatus::Holds,
+                safe,
+                "{name}: {survival:?}"
+            );
         }
     }
 }
 
 #[test]
-fn numbers_out_of_range_are_refused_with_the_range() {
+fn invalid_parameters_are_rejected_with_explanation() {
     let number = ParamValue::Number;
     let cases: [(&str, ParamValue, &str); 6] = [
         ("nodes", number(0), "1 to 101"),
@@ -149,17 +159,17 @@ fn numbers_out_of_range_are_refused_with_the_range() {
         ("votes", number(9), "1 to 7"),
         (
             "mode",
-            ParamValue::Word("dictator".to_owned()),
+            ParamValue::Text("dictator".to_owned()),
             "one of these",
         ),
         ("nods", number(5), "no such setting"),
     ];
-    for (id, value, words) in cases {
-        let scenario = with(asked("peer", 7), &[(id, value)]);
-        let bad = quorate_run::spec_of(&scenario).expect_err("the value is invalid");
-        assert_eq!(bad.id, id);
-        let why = render(&bad.why, Lang::En);
-        assert!(why.contains(words), "{id}: {why}");
+    for (id, value, expected) in cases {
+        let scenario = with_params(one_write_scenario("peer", 7), &[(id, value)]);
+        let error = quorate_run::protocol_info(&scenario).expect_err("the value is invalid");
+        assert_eq!(error.id, id);
+        let message = render(&error.reason, Lang::En);
+        assert!(message.contains(expected), "{id}: {message}");
         assert!(open(&scenario).is_err());
     }
 }
@@ -167,33 +177,32 @@ fn numbers_out_of_range_are_refused_with_the_range() {
 /// With a coordinator, a restarted node catches up without a new request. In the other modes it
 /// does so at the next vote.
 #[test]
-fn a_restarted_node_catches_up() {
+fn restarted_node_catches_up() {
     for mode in MODES {
-        let mut player = open(&asked(mode, 5)).expect("the scenario is valid");
-        player.act(Action::Kill(NodeId(4))).expect("the node is up");
-        player.advance_to(Micros::from_millis(2_000));
-        let holds = |player: &Run, node: usize| {
-            let stage = player.stage();
-            stage.nodes[node].face.caption.clone()
+        let mut run = open(&one_write_scenario(mode, 5)).expect("the scenario is valid");
+        run.act(Action::Kill(NodeId(4))).expect("the node is up");
+        run.advance_to(Micros::from_millis(2_000));
+        let caption = |run: &Run, node: usize| {
+            let view = run.cluster_view();
+            view.nodes[node].view.caption.clone()
         };
-        let value = holds(&player, 0).expect("the write was committed");
-        assert_ne!(holds(&player, 4).as_ref(), Some(&value), "{mode}");
-        player
-            .act(Action::Restart(NodeId(4)))
+        let value = caption(&run, 0).expect("the write was committed");
+        assert_ne!(caption(&run, 4).as_ref(), Some(&value), "{mode}");
+        run.act(Action::Restart(NodeId(4)))
             .expect("the node is down");
         if mode != "coordinator" {
-            let again = catalog::write_at(0, 9).action;
-            player.act(again).expect("requests are always valid");
+            let second_write = catalog::write_at(0, 9).action;
+            run.act(second_write).expect("requests are always valid");
         }
-        player.advance_to(Micros::from_millis(4_000));
-        let latest = holds(&player, 0).expect("the write was committed");
+        run.advance_to(Micros::from_millis(4_000));
+        let latest = caption(&run, 0).expect("the write was committed");
         assert_eq!(latest == value, mode == "coordinator");
-        assert_eq!(holds(&player, 4), Some(latest), "{mode}");
+        assert_eq!(caption(&run, 4), Some(latest), "{mode}");
         let decided = |node: usize| {
-            let face = &player.stage().nodes[node].face;
-            let says = |key| [key!("field.decided"), key!("field.log")].contains(&key);
-            let mut fields = face.fields.iter();
-            let field = fields.find(|field| says(field.name.key));
+            let report = &run.cluster_view().nodes[node].view;
+            let is_decision_field = |key| [key!("field.decided"), key!("field.log")].contains(&key);
+            let mut fields = report.fields.iter();
+            let field = fields.find(|field| is_decision_field(field.name.key));
             field
                 .expect("every node reports its decisions")
                 .value

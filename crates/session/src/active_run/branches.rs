@@ -1,21 +1,21 @@
 //! The branches dialog: renaming, deleting and restoring branches.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use quorate_run::Run;
 use quorate_run::view_model::BranchId;
 
 use super::compare::Comparison;
-use crate::LaneIntent;
+use crate::BranchIntent;
 
 /// State of the branches dialog.
 #[derive(Clone, Copy, PartialEq, Default)]
-pub struct BranchSheet {
+pub struct BranchDialogState {
     renaming: Option<BranchId>,
     deleted: bool,
 }
 
-impl BranchSheet {
+impl BranchDialogState {
     /// The branch whose name is being edited.
     pub fn renaming(self) -> Option<BranchId> {
         self.renaming
@@ -30,29 +30,29 @@ impl BranchSheet {
     /// a comparison between two of them.
     pub(crate) fn edit(
         &mut self,
-        intent: LaneIntent,
+        intent: BranchIntent,
         run: &mut Run,
         comparison: &mut Comparison,
-    ) -> Result<(), Say> {
+    ) -> Result<(), LocalizedMsg> {
         match intent {
-            LaneIntent::Naming(branch) => self.renaming = branch,
-            LaneIntent::Rename(branch, name) => {
+            BranchIntent::EditName(branch) => self.renaming = branch,
+            BranchIntent::Rename(branch, name) => {
                 self.renaming = None;
-                run.call_lane(branch, &name)?;
+                run.rename_branch(branch, &name)?;
             }
-            LaneIntent::Remove(branch) => {
-                run.remove_lane(branch)?;
+            BranchIntent::Remove(branch) => {
+                run.delete_branch(branch)?;
                 self.deleted = true;
                 comparison.close_if_branch();
             }
-            LaneIntent::BringBack => {
+            BranchIntent::Restore => {
                 self.deleted = false;
-                if !run.bring_back_lane() {
+                if !run.restore_branch() {
                     return Err(say!("branches.not_back"));
                 }
                 comparison.close_if_branch();
             }
-            LaneIntent::Close | LaneIntent::Compare(_) => {}
+            BranchIntent::Close | BranchIntent::Compare(_) => {}
         }
         Ok(())
     }

@@ -7,13 +7,13 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::params::ParamValue;
-use quorate_run::view_model::{BranchId, Moment, Stage};
-use quorate_run::{Run, parting};
+use quorate_run::view_model::{BranchId, ClusterView, RunPosition};
+use quorate_run::{Run, last_common_position};
 use quorate_sim::scenario::{Scenario, permalink};
 
-use crate::course::position::Learning;
+use crate::course::position::CoursePosition;
 use crate::{ActiveRun, Clock, Side};
 
 #[derive(Default)]
@@ -24,18 +24,18 @@ pub struct Comparison {
 }
 
 pub struct SecondRun {
-    pub stage: ActiveRun,
+    pub active: ActiveRun,
     /// Set if this is another branch of the first run.
-    pub fork: Option<Fork>,
+    pub fork: Option<ComparedBranch>,
     /// The revision of the first run that was last copied.
     synced_revision: u64,
 }
 
 /// The branch being compared, and where it diverges from the current one.
 #[derive(Clone, PartialEq)]
-pub struct Fork {
-    pub lane: BranchId,
-    pub moment: Moment,
+pub struct ComparedBranch {
+    pub branch: BranchId,
+    pub fork_point: RunPosition,
 }
 
 /// Combines the protocol setup of `setup` with everything else from `environment`.
@@ -43,7 +43,7 @@ pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
     Scenario {
         protocol: setup.protocol.clone(),
         params: setup.params.clone(),
-        broken_rules: setup.broken_rules.clone(),
+        disabled_rules: setup.disabled_rules.clone(),
         ..environment.clone()
     }
 }
@@ -54,7 +54,7 @@ pub(crate) fn default_setup(setup: Scenario, nodes: usize) -> Scenario {
     let mut larger = setup.clone();
     let nodes = ParamValue::Number(nodes as u32 + 1);
     larger.params.insert("nodes".to_owned(), nodes);
-    if quorate_run::spec_of(&larger).is_ok() {
+    if quorate_run::protocol_info(&larger).is_ok() {
         larger
     } else {
         setup
@@ -77,7 +77,7 @@ impl Comparison {
     /// Returns the scenario of the second run, unless that run is a branch of the first.
     pub(crate) fn setup(&self) -> Option<Rc<Scenario>> {
         let second = self.second().filter(|second| second.fork.is_none())?;
-        Some(second.stage.base.clone())
+        Some(second.active.base.clone())
     }
 
     /// Encodes the second run's setup for a link. Links cannot express a comparison of branches.
@@ -104,7 +104,7 @@ impl Comparison {
         setup: &Scenario,
         first: &Run,
         clock: Clock,
-    ) -> Result<(), Say> {
+    ) -> Result<(), LocalizedMsg> {
         self.open(with_setup(setup, &first.scenario()), None, first, clock)
     }
 
@@ -112,16 +112,17 @@ impl Comparison {
     /// does not exist.
     pub(crate) fn open_branch(
         &mut self,
-        lane: BranchId,
+        branch: BranchId,
         first: &Run,
         clock: Clock,
-    ) -> Result<bool, Say> {
-        let (tree, index) = (first.tree(), lane.0 as usize);
-        if lane == first.lane() || index >= tree.branches.len() {
+    ) -> Result<bool, LocalizedMsg> {
+        let (tree, index) = (first.to_tree(), branch.0 as usize);
+        if branch == first.current_branch_id() || index >= tree.branches.len() {
             return Ok(false);
         }
-        let moment = parting(&first.lanes(), lane, first.lane());
-        let fork = Some(Fork { lane, moment });
+        let fork_point =
+            last_common_position(&first.branch_summaries(), branch, first.current_branch_id());
+        let fork = Some(ComparedBranch { branch, fork_point });
         self.open(tree.scenario(index), fork, first, clock)?;
         self.side = Side::First;
         Ok(true)
@@ -130,13 +131,13 @@ impl Comparison {
     fn open(
         &mut self,
         scenario: Scenario,
-        fork: Option<Fork>,
+        fork: Option<ComparedBranch>,
         first: &Run,
         clock: Clock,
-    ) -> Result<(), Say> {
+    ) -> Result<(), LocalizedMsg> {
         let run = quorate_run::open(&scenario)?;
         self.second = Some(Box::new(SecondRun {
-            stage: ActiveRun::new(Rc::new(scenario), run, Learning::default()),
+            active: ActiveRun::new(Rc::new(scenario), run, CoursePosition::default()),
             fork,
             synced_revision: 0,
         }));
@@ -148,7 +149,7 @@ impl Comparison {
     pub(crate) fn refresh(&mut self, first: &Run, clock: Clock) -> bool {
         self.sync(first);
         let second = self.second.as_mut();
-        second.is_some_and(|second| second.stage.refresh(clock).is_some())
+        second.is_some_and(|second| second.active.refresh(clock).is_some())
     }
 
     /// Gives the second run the actions and the time of `first`.
@@ -158,27 +159,27 @@ impl Comparison {
         };
         if second.fork.is_none() && second.synced_revision != first.revision() {
             second.synced_revision = first.revision();
-            let scenario = with_setup(&second.stage.base, &first.scenario());
-            if scenario != *second.stage.base
+            let scenario = with_setup(&second.active.base, &first.scenario());
+            if scenario != *second.active.base
                 && let Ok(run) = quorate_run::open(&scenario)
             {
-                second.stage = ActiveRun::new(Rc::new(scenario), run, Learning::default());
+                second.active = ActiveRun::new(Rc::new(scenario), run, CoursePosition::default());
             }
         }
-        second.stage.run.come_to(first.moment().at);
+        second.active.run.seek_or_simulate(first.position().at);
     }
 
     /// Returns the nodes and clients whose state differs between two compared branches.
-    pub fn differences(&self, first: &Stage) -> (NodeSet, Vec<ClientId>) {
+    pub fn differences(&self, first: &ClusterView) -> (NodeSet, Vec<ClientId>) {
         let Some(second) = self.second().filter(|second| second.fork.is_some()) else {
             return (NodeSet::EMPTY, Vec::new());
         };
-        let second = &second.stage.shown.stage;
+        let second = &second.active.panels.cluster;
         let pairs = first.nodes.iter().zip(&second.nodes);
-        let nodes = pairs.filter(|(a, b)| a.condition != b.condition || a.face != b.face);
+        let nodes = pairs.filter(|(a, b)| a.status != b.status || a.view != b.view);
         let nodes = nodes.map(|(node, _)| node.id).collect();
         let pairs = first.clients.iter().zip(&second.clients);
-        let clients = pairs.filter(|(a, b)| a.waiting != b.waiting || a.seen != b.seen);
+        let clients = pairs.filter(|(a, b)| a.pending != b.pending || a.last_seen != b.last_seen);
         (nodes, clients.map(|(client, _)| client.id).collect())
     }
 }

@@ -11,30 +11,30 @@ mod shown;
 
 use std::rc::Rc;
 
-use quorate_core::ids::{Micros, NodeSet, Peer};
-use quorate_core::localized::{Say, Words};
+use quorate_core::ids::{Endpoint, Micros, NodeSet};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::op::Command;
-use quorate_protocols::params::{BadParam, ParamKind, ParamValue};
+use quorate_protocols::params::{ParamError, ParamKind, ParamValue};
 use quorate_run::Run;
-use quorate_run::probe::Advice;
-use quorate_run::view_model::Dot;
+use quorate_run::probe::Diagnosis;
+use quorate_run::view_model::InFlightMessage;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::file::{Layout, ScenarioFile};
+use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 
 use crate::course::challenge::Grader;
-use crate::course::position::Learning;
-use crate::files::Opened;
-use crate::intersection::Overlapping;
-use crate::playback::Leg;
+use crate::course::position::CoursePosition;
+use crate::files::OpenedScenario;
+use crate::intersection::IntersectionOverlay;
+use crate::playback::Segment;
 use crate::playback::narration::StopCache;
-use crate::playback::probe_driver::Adviser;
-use crate::program::Editor;
-use crate::search::Watching;
+use crate::playback::probe_driver::ProbeDriver;
+use crate::program::ProgramEditor;
+use crate::search::CounterexampleReplay;
 use crate::{Clock, Selection, Side};
 use compare::Comparison;
 use mode::{Detour, PointerMode, RunMode};
-pub use shown::Shown;
+pub use shown::PanelData;
 
 /// The sole owner of a [`Run`].
 ///
@@ -46,114 +46,116 @@ pub struct ActiveRun {
     /// The scenario the run was opened from, without the user's later actions.
     pub base: Rc<Scenario>,
     /// The user's position in the course.
-    pub learning: Learning,
+    pub position: CoursePosition,
     /// The file the run was opened from.
-    pub opened: Option<Opened>,
+    pub source_file: Option<OpenedScenario>,
     /// The real system that the run illustrates.
-    pub system: Option<&'static Words>,
+    pub system: Option<&'static LocalizedString>,
     pub mode: RunMode,
 
     pub playing: bool,
-    pub(crate) leg: Option<Leg>,
+    pub(crate) segment: Option<Segment>,
     pub(crate) stops: StopCache,
-    pub shown: Shown,
+    pub panels: PanelData,
     /// The time shown in the inspector, updated a few times per second.
-    pub slow_now: Micros,
+    pub inspector_time: Micros,
     /// Messages in flight.
-    pub dots: Vec<Dot>,
-    adviser: Adviser,
+    pub in_flight: Vec<InFlightMessage>,
+    probe_driver: ProbeDriver,
 
-    pub layout: Layout,
+    pub layout: LayoutName,
     pub selection: Selection,
     pub pointer: PointerMode,
     /// Why the last change of settings was rejected.
-    pub bad: Option<BadParam>,
+    pub param_error: Option<ParamError>,
 
-    pub editor: Editor,
+    pub editor: ProgramEditor,
     pub grader: Grader,
     pub comparison: Comparison,
     /// The quorum intersection overlay, while it is open.
-    pub overlap: Option<Overlapping>,
+    pub intersection: Option<IntersectionOverlay>,
     /// The counterexample most recently added as a branch.
-    pub(crate) counterexample: Option<Watching>,
+    pub(crate) counterexample: Option<CounterexampleReplay>,
 }
 
 impl ActiveRun {
-    pub(crate) fn new(base: Rc<Scenario>, run: Run, learning: Learning) -> ActiveRun {
-        let shown = Shown::of(&run, None);
-        let mut dots = Vec::new();
-        run.dots(&mut dots);
+    pub(crate) fn new(base: Rc<Scenario>, run: Run, position: CoursePosition) -> ActiveRun {
+        let panels = PanelData::capture(&run, None);
+        let mut in_flight = Vec::new();
+        run.in_flight_messages(&mut in_flight);
         ActiveRun {
             run,
             base,
-            learning,
-            opened: None,
+            position,
+            source_file: None,
             system: None,
             mode: RunMode::Normal,
             playing: false,
-            leg: None,
+            segment: None,
             stops: StopCache::default(),
-            slow_now: shown.moment.at,
-            shown,
-            dots,
-            adviser: Adviser::default(),
-            layout: Layout::default(),
+            inspector_time: panels.moment.at,
+            panels,
+            in_flight,
+            probe_driver: ProbeDriver::default(),
+            layout: LayoutName::default(),
             selection: Selection::Nothing,
             pointer: PointerMode::Select,
-            bad: None,
-            editor: Editor::default(),
+            param_error: None,
+            editor: ProgramEditor::default(),
             grader: Grader::default(),
             comparison: Comparison::default(),
-            overlap: None,
+            intersection: None,
             counterexample: None,
         }
     }
 
     /// Returns a copy of the current branch in which `action` can be tried without affecting this run.
     pub(crate) fn detour_for(&self, action: &Action) -> Option<ActiveRun> {
-        let moment = self.run.moment();
+        let moment = self.run.position();
         let mut run = quorate_run::open(&self.run.scenario()).ok()?;
-        run.reach(moment);
+        run.seek_or_simulate_position(moment);
         Some(ActiveRun {
             layout: self.layout,
-            opened: self.opened.clone(),
+            source_file: self.source_file.clone(),
             system: self.system,
             mode: RunMode::Detour(Detour {
-                what: quorate_run::describe(action),
-                from: moment.at,
+                description: quorate_run::describe_action(action),
+                started_at: moment.at,
             }),
-            ..ActiveRun::new(self.base.clone(), run, self.learning.clone())
+            ..ActiveRun::new(self.base.clone(), run, self.position.clone())
         })
     }
 
     /// Takes over the layout, selection and file of a run that differs only in its settings.
     pub(crate) fn inherit_view(&mut self, old: &ActiveRun) {
-        if old.layout != Layout::Logs || self.shown.stage.has_logs() {
+        if old.layout != LayoutName::Logs || self.panels.cluster.has_logs() {
             self.layout = old.layout;
         }
         self.inherit_selection(old.selection);
         if self.base == old.base {
-            self.opened = old.opened.clone();
+            self.source_file = old.source_file.clone();
         }
     }
 
     /// Keeps a selection made in another run if it names a node or client that exists in this one.
     pub(crate) fn inherit_selection(&mut self, selection: Selection) {
-        if matches!(selection, Selection::Node(_) | Selection::Client(_)) && self.has(selection) {
+        if matches!(selection, Selection::Node(_) | Selection::Client(_))
+            && self.contains(selection)
+        {
             self.selection = selection;
         }
     }
 
     /// Returns `true` if `selection` names a node, client, link or message of this run.
-    pub(crate) fn has(&self, selection: Selection) -> bool {
-        let stage = &self.shown.stage;
+    pub(crate) fn contains(&self, selection: Selection) -> bool {
+        let cluster = &self.panels.cluster;
         let has_peer = |peer| match peer {
-            Peer::Node(node) => node.index() < stage.nodes.len(),
-            Peer::Client(client) => client.index() < stage.clients.len(),
+            Endpoint::Node(node) => node.index() < cluster.nodes.len(),
+            Endpoint::Client(client) => client.index() < cluster.clients.len(),
         };
         match selection {
-            Selection::Node(node) => has_peer(Peer::Node(node)),
-            Selection::Client(client) => has_peer(Peer::Client(client)),
+            Selection::Node(node) => has_peer(Endpoint::Node(node)),
+            Selection::Client(client) => has_peer(Endpoint::Client(client)),
             Selection::Link(from, to) => has_peer(from) && has_peer(to),
             Selection::Message(number) => self.run.message(number).is_some(),
             Selection::Nothing => true,
@@ -166,73 +168,88 @@ impl ActiveRun {
     }
 
     pub(crate) fn now(&self) -> Micros {
-        self.run.moment().at
+        self.run.position().at
     }
 
     /// Returns the run that the panels describe: this one, or the one it is compared with.
     pub fn focused(&self) -> &ActiveRun {
         match (self.comparison.second(), self.comparison.side()) {
-            (Some(second), Side::Second) => &second.stage,
+            (Some(second), Side::Second) => &second.active,
             _ => self,
         }
     }
 
     pub fn file(&self) -> Option<&Rc<ScenarioFile>> {
-        self.opened.as_ref().map(|opened| &opened.file)
+        self.source_file
+            .as_ref()
+            .map(|source_file| &source_file.file)
     }
 
     /// Returns the source of the running program, if the protocol is user-defined.
     pub fn program(&self) -> Option<&str> {
-        let params = &self.shown.spec.params;
+        let params = &self.panels.spec.params;
         let program = params.iter().find(|param| param.kind == ParamKind::Program);
         match &program?.value {
-            ParamValue::Word(text) => Some(text),
+            ParamValue::Text(text) => Some(text),
             ParamValue::Number(_) => None,
         }
     }
 
     /// Returns the counterexample being replayed, if its branch is the current one.
-    pub fn counterexample(&self) -> Option<&Watching> {
-        let shown = &self.shown;
-        let lane = shown.lanes.iter().find(|lane| lane.id == shown.lane)?;
-        self.counterexample.as_ref().filter(|it| it.is_on(lane))
+    pub fn counterexample(&self) -> Option<&CounterexampleReplay> {
+        let panels = &self.panels;
+        let branch = panels
+            .branches
+            .iter()
+            .find(|branch| branch.id == panels.branch)?;
+        self.counterexample
+            .as_ref()
+            .filter(|replay| replay.is_on_branch(branch))
     }
 
     /// Returns `true` if the user has added or removed actions.
-    pub fn is_touched(&self) -> bool {
+    pub fn is_modified(&self) -> bool {
         self.run.plan().len() != self.base.plan.len()
     }
 
     /// Returns one more than the largest value any client has tried to write.
     pub fn next_value(&self) -> u32 {
-        let seen = self.shown.history.iter().map(|seen| seen.command);
+        let completed = self
+            .panels
+            .history
+            .iter()
+            .map(|completed| completed.command);
         let plan = self.run.plan().iter();
         let planned = plan.filter_map(|planned| match planned.action {
             Action::Request { command, .. } => Some(command),
             _ => None,
         });
-        let values = seen.chain(planned).filter_map(|command| match command {
-            Command::Write { value, .. } | Command::Swap { to: value, .. } => Some(value),
-            _ => None,
-        });
+        let values = completed
+            .chain(planned)
+            .filter_map(|command| match command {
+                Command::Write { value, .. } | Command::CompareAndSwap { to: value, .. } => {
+                    Some(value)
+                }
+                _ => None,
+            });
         values.max().map_or(1, |max| max.saturating_add(1))
     }
 
     /// Returns `true` while the availability probe has work left.
     pub fn is_probing(&self) -> bool {
-        self.adviser.is_busy(&self.run)
+        self.probe_driver.is_busy(&self.run)
     }
 
     /// Pauses the run and cancels any pending tool before another run replaces it.
     pub(crate) fn suspend(&mut self) {
         self.playing = false;
-        self.leg = None;
+        self.segment = None;
         self.pointer = PointerMode::Select;
     }
 
     /// Enters or leaves partition mode. A multi-node selection carries over into it.
-    pub(crate) fn set_partitioning(&mut self, on: bool) {
-        if on {
+    pub(crate) fn set_partitioning(&mut self, enabled: bool) {
+        if enabled {
             self.pointer = PointerMode::Partition;
             if !matches!(self.selection, Selection::Nodes(_)) {
                 self.selection = Selection::Nodes(NodeSet::EMPTY);
@@ -244,44 +261,44 @@ impl ActiveRun {
     }
 
     /// Undoes the last action in the run.
-    pub(crate) fn undo(&mut self) -> Result<(), Say> {
+    pub(crate) fn undo(&mut self) -> Result<(), LocalizedMsg> {
         self.run.undo()?;
         self.grader = Grader::default();
         // Undo can create a branch. Recording it now suppresses the "new branch" toast.
-        self.shown.lanes = Rc::new(self.run.lanes());
+        self.panels.branches = Rc::new(self.run.branch_summaries());
         Ok(())
     }
 
     /// Simulates up to `until` and returns to the current position.
     pub(crate) fn simulate_ahead(&mut self, until: Micros) {
-        let now = self.run.moment();
-        self.run.run_on(until);
-        self.run.go_to_time(now.at);
+        let now = self.run.position();
+        self.run.advance_bounded(until);
+        self.run.seek_to_time(now.at);
         // Several events can share a timestamp.
-        if self.run.moment() != now {
-            self.run.go_to_step(now.step);
+        if self.run.position() != now {
+            self.run.seek_to_step(now.step);
         }
     }
 
     /// Updates the panel data if it is stale, and returns the data it replaced.
-    pub(crate) fn refresh(&mut self, clock: Clock) -> Option<Shown> {
-        let advice = self.adviser.advise(&self.run, clock);
-        let (shown, now) = (&self.shown, self.now());
-        let is_stale = self.run.revision() != shown.revision
-            || advice != shown.advice
-            || now < shown.moment.at
-            || (now > shown.moment.at && shown.stage.is_moving());
-        is_stale.then(|| self.rebuild_shown(advice))
+    pub(crate) fn refresh(&mut self, clock: Clock) -> Option<PanelData> {
+        let diagnosis = self.probe_driver.poll(&self.run, clock);
+        let (panels, now) = (&self.panels, self.now());
+        let is_stale = self.run.revision() != panels.revision
+            || diagnosis != panels.diagnosis
+            || now < panels.moment.at
+            || (now > panels.moment.at && panels.cluster.is_animating());
+        is_stale.then(|| self.rebuild_panels(diagnosis))
     }
 
     /// Rebuilds the panel data, and returns the data it replaced.
-    pub(crate) fn rebuild_shown(&mut self, advice: Option<Rc<Advice>>) -> Shown {
-        let mut shown = Shown::of(&self.run, advice);
-        if self.learning.task().is_some() && self.grader.is_undecided() {
-            shown.hide_fault_tolerance();
+    pub(crate) fn rebuild_panels(&mut self, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
+        let mut panels = PanelData::capture(&self.run, diagnosis);
+        if self.position.challenge().is_some() && self.grader.is_undecided() {
+            panels.hide_fault_tolerance();
         }
-        self.slow_now = shown.moment.at;
-        self.run.dots(&mut self.dots);
-        std::mem::replace(&mut self.shown, shown)
+        self.inspector_time = panels.moment.at;
+        self.run.in_flight_messages(&mut self.in_flight);
+        std::mem::replace(&mut self.panels, panels)
     }
 }

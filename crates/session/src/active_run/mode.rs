@@ -1,9 +1,9 @@
 //! The mutually exclusive modes of a run.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 
-use crate::Arm;
+use crate::PendingTool;
 use crate::course::coding::Exercise;
 use crate::intro::Intro;
 
@@ -15,7 +15,7 @@ pub enum PointerMode {
     /// Adds nodes to one side of a network partition.
     Partition,
     /// Applies a tool to the node or link that is clicked next.
-    Armed(Arm),
+    Armed(PendingTool),
 }
 
 impl PointerMode {
@@ -23,7 +23,7 @@ impl PointerMode {
         self == PointerMode::Partition
     }
 
-    pub fn armed(self) -> Option<Arm> {
+    pub fn armed(self) -> Option<PendingTool> {
         match self {
             PointerMode::Armed(tool) => Some(tool),
             _ => None,
@@ -61,8 +61,8 @@ pub enum RunMode {
 /// The action that started a detour, and when it was applied.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Detour {
-    pub what: Say,
-    pub from: Micros,
+    pub description: LocalizedMsg,
+    pub started_at: Micros,
 }
 
 impl RunMode {

@@ -3,132 +3,132 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, TextKey, either, t};
+use quorate_core::i18n::{Lang, TextKey, t, with_fallback};
 use quorate_core::ids::Micros;
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use quorate_protocols::params::ParamValue;
 use quorate_run::PROTOCOLS;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::{Scenario, catalog};
 
-use crate::program::PROGRAM;
+use crate::program::PROGRAM_PARAM;
 
 /// A run that can be opened from the library.
 #[derive(Clone, PartialEq)]
-pub struct Offer {
+pub struct Preset {
     pub id: &'static str,
-    pub name: Words,
-    pub about: Words,
+    pub name: LocalizedString,
+    pub description: LocalizedString,
     /// The scenario demonstrates a known failure.
-    pub fails: bool,
+    pub is_known_failure: bool,
     /// The time at which the scenario's narration ends.
     pub until: Option<Micros>,
     pub scenario: Rc<Scenario>,
     /// The scenario file, if it asks for a side-by-side comparison with another run.
-    pub compares: Option<Rc<ScenarioFile>>,
+    pub comparison_file: Option<Rc<ScenarioFile>>,
 }
 
 /// The presets of one protocol.
 #[derive(Clone, PartialEq)]
-pub struct Shelf {
+pub struct PresetGroup {
     pub protocol: &'static str,
     pub name: TextKey,
     /// Fault-free runs, one for each configuration of the protocol.
-    pub plain: Vec<Offer>,
+    pub defaults: Vec<Preset>,
     /// Scripted scenarios from the catalog.
-    pub stories: Vec<Offer>,
+    pub scenarios: Vec<Preset>,
 }
 
 /// All presets, grouped by protocol. Built once per session, so equality is by address.
 #[derive(Clone)]
-pub struct Offers {
-    pub shelves: Vec<Shelf>,
+pub struct Presets {
+    pub groups: Vec<PresetGroup>,
 }
 
-impl PartialEq for Offers {
-    fn eq(&self, other: &Offers) -> bool {
+impl PartialEq for Presets {
+    fn eq(&self, other: &Presets) -> bool {
         std::ptr::eq(self, other)
     }
 }
 
-impl Offers {
-    pub fn all() -> Offers {
-        let entries = catalog::ENTRIES.iter();
+impl Presets {
+    pub fn all() -> Presets {
+        let entries = catalog::EMBEDDED_SCENARIOS.iter();
         let entries: Vec<_> = entries.map(|entry| (entry.id, entry.file())).collect();
-        let words = |key| Words {
+        let localize = |key| LocalizedString {
             en: t(Lang::En, key).to_owned(),
             zh: t(Lang::Zh, key).to_owned(),
         };
-        let shelf = |&(protocol, shelf_name, _): &(&'static str, TextKey, _)| {
-            let of_it = entries.iter().filter(|(_, file)| file.protocol == protocol);
-            let plain = catalog::plain_offers(protocol).into_iter();
-            Shelf {
+        let group = |&(protocol, protocol_name, _): &(&'static str, TextKey, _)| {
+            let protocol_entries = entries.iter().filter(|(_, file)| file.protocol == protocol);
+            let defaults = catalog::default_presets(protocol).into_iter();
+            PresetGroup {
                 protocol,
-                name: shelf_name,
-                plain: plain
-                    .map(|(id, [name, about], scenario)| Offer {
+                name: protocol_name,
+                defaults: defaults
+                    .map(|(id, [name, description], scenario)| Preset {
                         id,
                         // A protocol's only configuration is listed under the protocol's name.
-                        name: words(if id == protocol { shelf_name } else { name }),
-                        about: words(about),
-                        fails: false,
+                        name: localize(if id == protocol { protocol_name } else { name }),
+                        description: localize(description),
+                        is_known_failure: false,
                         until: None,
                         scenario: Rc::new(scenario),
-                        compares: None,
+                        comparison_file: None,
                     })
                     .collect(),
-                stories: of_it
-                    .map(|(id, file)| Offer {
+                scenarios: protocol_entries
+                    .map(|(id, file)| Preset {
                         id,
                         name: file.title.clone().unwrap_or_default(),
-                        about: file.about.clone().unwrap_or_default(),
-                        fails: file.known_failure,
+                        description: file.description.clone().unwrap_or_default(),
+                        is_known_failure: file.known_failure,
                         until: file.expect.as_ref().map(|expect| expect.until),
                         scenario: Rc::new(file.scenario()),
-                        compares: file.beside.is_some().then(|| Rc::new(file.clone())),
+                        comparison_file: file.compare_with.is_some().then(|| Rc::new(file.clone())),
                     })
                     .collect(),
             }
         };
-        Offers {
-            shelves: PROTOCOLS.iter().map(shelf).collect(),
+        Presets {
+            groups: PROTOCOLS.iter().map(group).collect(),
         }
     }
 
     /// Returns the preset with exactly this scenario.
-    pub fn of(&self, scenario: &Scenario) -> Option<&Offer> {
-        let shelves = self.shelves.iter();
-        let mut all = shelves.flat_map(|shelf| shelf.plain.iter().chain(&shelf.stories));
-        all.find(|offer| *offer.scenario == *scenario)
+    pub fn find_by_scenario(&self, scenario: &Scenario) -> Option<&Preset> {
+        let groups = self.groups.iter();
+        let mut presets = groups.flat_map(|group| group.defaults.iter().chain(&group.scenarios));
+        presets.find(|preset| *preset.scenario == *scenario)
     }
 
     /// Returns the preset whose user-defined protocol has this source code.
-    pub fn with_program(&self, program: &str) -> Option<&Offer> {
-        let mut all = self.shelves.iter().flat_map(|shelf| &shelf.stories);
-        let program = ParamValue::Word(program.to_owned());
-        all.find(|offer| offer.scenario.params.get(PROGRAM) == Some(&program))
+    pub fn find_by_program(&self, program: &str) -> Option<&Preset> {
+        let mut presets = self.groups.iter().flat_map(|group| &group.scenarios);
+        let program = ParamValue::Text(program.to_owned());
+        presets.find(|preset| preset.scenario.params.get(PROGRAM_PARAM) == Some(&program))
     }
 }
 
-impl Offer {
+impl Preset {
     /// Returns `true` if every word of the query occurs in the name or description, in any
     /// language.
-    pub fn has(&self, query: &str) -> bool {
-        let texts = [&self.name, &self.about].map(|text| format!("{} {}", text.en, text.zh));
-        found(query, &texts.concat())
+    pub fn matches(&self, query: &str) -> bool {
+        let texts = [&self.name, &self.description].map(|text| format!("{} {}", text.en, text.zh));
+        matches_query(query, &texts.concat())
     }
 }
 
 /// Returns `true` if `text` contains every word of the query, ignoring case.
-pub fn found(words: &str, text: &str) -> bool {
+pub fn matches_query(query: &str, text: &str) -> bool {
     let text = text.to_lowercase();
-    words
+    query
         .to_lowercase()
         .split_whitespace()
         .all(|word| text.contains(word))
 }
 
 /// Returns the text in `lang`, falling back to the other language if it is empty.
-pub fn said(lang: Lang, words: &Words) -> &str {
-    either(lang, &words.en, &words.zh).0
+pub fn localized_text(lang: Lang, text: &LocalizedString) -> &str {
+    with_fallback(lang, &text.en, &text.zh).0
 }

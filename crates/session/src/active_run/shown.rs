@@ -2,58 +2,61 @@
 
 use std::rc::Rc;
 
-use quorate_protocols::view_model::{Spec, VerdictKind};
+use quorate_protocols::view_model::{ProtocolInfo, StatusKind};
 use quorate_render::status_line;
 use quorate_run::Run;
-use quorate_run::probe::Advice;
-use quorate_run::view_model::{BranchId, EventLine, Lane, Moment, PromiseState, Seen, Stage};
+use quorate_run::probe::Diagnosis;
+use quorate_run::view_model::{
+    BranchId, BranchSummary, ClientOp, ClusterView, EventSummary, PropertyState, RunPosition,
+};
 
 /// Length of the client history in the properties panel.
 const MAX_HISTORY: usize = 40;
 
 /// An immutable snapshot of a run, taken once per revision. Cheap to clone into props.
 #[derive(Clone, PartialEq)]
-pub struct Shown {
+pub struct PanelData {
     pub revision: u64,
-    pub moment: Moment,
-    pub end: Moment,
-    pub last_event: Option<EventLine>,
-    pub spec: Rc<Spec>,
-    pub stage: Rc<Stage>,
-    pub promises: Rc<Vec<PromiseState>>,
+    pub moment: RunPosition,
+    pub end: RunPosition,
+    pub last_event: Option<EventSummary>,
+    pub spec: Rc<ProtocolInfo>,
+    pub cluster: Rc<ClusterView>,
+    pub properties: Rc<Vec<PropertyState>>,
     /// The result of the availability probe, once it has finished.
-    pub advice: Option<Rc<Advice>>,
-    pub history: Rc<Vec<Seen>>,
-    pub lanes: Rc<Vec<Lane>>,
-    pub lane: BranchId,
+    pub diagnosis: Option<Rc<Diagnosis>>,
+    pub history: Rc<Vec<ClientOp>>,
+    pub branches: Rc<Vec<BranchSummary>>,
+    pub branch: BranchId,
 }
 
-impl Shown {
-    pub fn of(run: &Run, advice: Option<Rc<Advice>>) -> Shown {
-        let promises = run.promises();
-        let mut stage = run.stage();
-        stage.scene = status_line::summary(&stage.scene, advice.as_deref(), &promises);
-        Shown {
+impl PanelData {
+    pub fn capture(run: &Run, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
+        let properties = run.properties();
+        let mut cluster = run.cluster_view();
+        cluster.summary =
+            status_line::merge_status(&cluster.summary, diagnosis.as_deref(), &properties);
+        PanelData {
             revision: run.revision(),
-            moment: run.moment(),
+            moment: run.position(),
             end: run.end(),
             last_event: run.last_event(),
             spec: Rc::new(run.spec()),
-            stage: Rc::new(stage),
-            promises: Rc::new(promises),
-            advice,
+            cluster: Rc::new(cluster),
+            properties: Rc::new(properties),
+            diagnosis,
             history: Rc::new(run.history(MAX_HISTORY)),
-            lanes: Rc::new(run.lanes()),
-            lane: run.lane(),
+            branches: Rc::new(run.branch_summaries()),
+            branch: run.current_branch_id(),
         }
     }
 
     /// Hides how many failures the cluster tolerates, which would give away the answer to many challenges.
     /// Advice for a blocked cluster stays.
     pub(super) fn hide_fault_tolerance(&mut self) {
-        let verdict = &mut Rc::make_mut(&mut self.stage).scene.verdict;
-        if !matches!(verdict.kind, VerdictKind::Blocked | VerdictKind::Broken) {
-            verdict.more = None;
+        let status = &mut Rc::make_mut(&mut self.cluster).summary.status;
+        if !matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
+            status.detail = None;
         }
     }
 }

@@ -3,23 +3,23 @@
 use std::rc::Rc;
 
 use quorate_course::Content;
-use quorate_course::exercise::coding::{self, ProgramTask};
+use quorate_course::exercise::coding::{self, CodingTask};
 use serde::{Deserialize, Serialize};
 
-use super::position::Learning;
+use super::position::CoursePosition;
 use crate::{ActiveRun, RunMode, Storage};
 
 /// The coding exercise in progress.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Exercise {
-    pub task: Content<ProgramTask>,
+    pub task: Content<CodingTask>,
     /// The number of hints requested.
     pub hints: usize,
     pub solved: bool,
 }
 
 impl Exercise {
-    pub(crate) fn new(task: Content<ProgramTask>) -> Exercise {
+    pub(crate) fn new(task: Content<CodingTask>) -> Exercise {
         Exercise {
             task,
             hints: 0,
@@ -43,7 +43,7 @@ impl Exercise {
     }
 
     /// Opens the exercise's run with the user's saved solution, or else with the starter code.
-    pub(crate) fn open(self, learning: Learning, storage: &dyn Storage) -> ActiveRun {
+    pub(crate) fn open(self, position: CoursePosition, storage: &dyn Storage) -> ActiveRun {
         let open = |program: &str| {
             let scenario = self.task.scenario(program);
             Some((quorate_run::open(&scenario).ok()?, scenario))
@@ -52,17 +52,17 @@ impl Exercise {
         let saved = storage.get(&self.storage_key());
         let (run, scenario) = saved
             .and_then(|program| open(&program))
-            .or_else(|| open(&self.task.begin.program))
+            .or_else(|| open(&self.task.starter.program))
             .expect("starter code is validated when a task is loaded");
-        let mut stage = ActiveRun::new(Rc::new(scenario), run, learning);
-        stage.mode = RunMode::Exercise(self);
-        stage.playing = true;
-        stage
+        let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+        active.mode = RunMode::Exercise(self);
+        active.playing = true;
+        active
     }
 
     pub(crate) fn save(&self) -> SavedExercise {
         SavedExercise {
-            number: self.task.built_in_index().unwrap_or(coding::all().len()),
+            index: self.task.built_in_index().unwrap_or(coding::all().len()),
             hints: self.hints,
             solved: self.solved,
         }
@@ -73,16 +73,17 @@ impl Exercise {
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct SavedExercise {
     /// The index of a built-in task. An index that is out of range marks a loaded task.
-    number: usize,
+    #[serde(rename = "number")]
+    index: usize,
     hints: usize,
     solved: bool,
 }
 
 impl SavedExercise {
     /// Joins the state with its task. Returns `None` if it needs a loaded task and there is none.
-    pub(crate) fn restore(self, loaded_task: Option<Content<ProgramTask>>) -> Option<Exercise> {
+    pub(crate) fn restore(self, loaded_task: Option<Content<CodingTask>>) -> Option<Exercise> {
         Some(Exercise {
-            task: coding::built_in(self.number).or(loaded_task)?,
+            task: coding::built_in(self.index).or(loaded_task)?,
             hints: self.hints,
             solved: self.solved,
         })
@@ -93,7 +94,7 @@ impl SavedExercise {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExerciseIntent {
     /// Starts or resumes the built-in exercise with this index.
-    Begin(usize),
+    Start(usize),
     /// Reveals the next hint.
     Hint,
     /// Leaves the exercise but keeps the program running.

@@ -1,42 +1,42 @@
 //! Creating lectures and their slides.
 
-use quorate_course::lecture::{self, Lecture, Moment, Shows};
+use quorate_course::lecture::{self, Lecture, Slide, SlideContent};
 
 use super::lesson::LessonState;
-use crate::active_run::presets::Offers;
+use crate::active_run::presets::Presets;
 use crate::playback::narration::Narration;
 
 /// Returns the built-in lecture, shortened to `minutes` if given.
 pub(crate) fn built_in(minutes: Option<u32>) -> Lecture {
-    let lecture = lecture::ready_made().clone();
+    let lecture = lecture::built_in().clone();
     match minutes {
-        Some(minutes) => lecture.in_minutes(minutes),
+        Some(minutes) => lecture.abridged(minutes),
         None => lecture,
     }
 }
 
 /// Makes a slide of what is on screen: the lesson step if it is unchanged, and otherwise the run.
-pub(crate) fn capture_slide(lesson: LessonState, offers: &Offers) -> Moment {
-    let stage = lesson.stage();
-    let learning = &stage.learning;
-    if let Some(beat) = lesson.active_beat() {
-        return learning.of_lecture().cloned().unwrap_or_else(|| {
-            Moment::of(match learning.place() {
-                Some(place) => Shows::Lesson(place),
-                None => Shows::Own(Box::new(beat.clone())),
+pub(crate) fn capture_slide(lesson: LessonState, presets: &Presets) -> Slide {
+    let active = lesson.active();
+    let position = &active.position;
+    if let Some(step) = lesson.active_step() {
+        return position.lecture_slide().cloned().unwrap_or_else(|| {
+            Slide::new(match position.built_in_step() {
+                Some(step_index) => SlideContent::BuiltIn(step_index),
+                None => SlideContent::Custom(Box::new(step.clone())),
             })
         });
     }
-    let title = stage.file().and_then(|file| file.title.as_ref());
-    let title = title.or_else(|| Some(&offers.of(&stage.base)?.name));
+    let title = active.file().and_then(|file| file.title.as_ref());
+    let title = title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name));
     let title = title.or_else(|| {
-        let beat = learning.lesson_beat()?;
-        (beat.run == *stage.base).then_some(&learning.lesson.title)
+        let step = position.lesson_step()?;
+        (step.run == *active.base).then_some(&position.lesson.title)
     });
     let title = title.cloned().unwrap_or_default();
-    let captions = Narration::new(lesson, offers).captions();
-    Moment {
-        layout: Some(stage.layout),
-        ..Moment::kept(stage.focused().run(), title, &captions)
+    let captions = Narration::new(lesson, presets).captions();
+    Slide {
+        layout: Some(active.layout),
+        ..Slide::from_run(active.focused().run(), title, &captions)
     }
 }

@@ -3,293 +3,300 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, t};
-use quorate_core::localized::{Say, Words};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::{key, say};
-use quorate_course::lecture::{self, CLOSING_MAX, Lecture, MOMENTS_MAX, Moment};
-use quorate_course::lesson::validate::LINE_MAX;
+use quorate_course::lecture::{self, Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
+use quorate_course::lesson::validate::MAX_LINE_LEN;
 use serde_json::Value;
 
-use crate::{Effect, Storage};
+use crate::{BrowserEffect, Storage};
 
-const KEPT: &str = "quorate-lectures";
+const STORAGE_KEY: &str = "quorate-lectures";
 
 /// A user command for the lecture editor.
 #[derive(Clone, PartialEq, Debug)]
 pub enum LectureIntent {
     /// Appends the current screen to the lecture as a slide.
-    Keep,
+    AddSlide,
     /// Opens or closes the editor.
     Open(bool),
     /// Starts presenting at the slide with this index.
     Present(usize),
     /// Saves the lecture as a file.
     Save,
-    Change(Change),
+    Edit(LectureEdit),
 }
 
 /// An operation in the lecture editor. Those that change content can be undone.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Change {
+pub enum LectureEdit {
     /// Makes the lecture with this index the current one.
-    Choose(usize),
+    SelectLecture(usize),
     New,
     Delete,
     /// Appends the slides of the built-in lecture.
-    ReadyMade,
-    Title(Lang, String),
+    AppendBuiltIn,
+    SetTitle(Lang, String),
     /// Sets the takeaways on the closing slide, one per line.
-    Closing(Lang, String),
+    SetClosing(Lang, String),
     /// Opens the slide with this index for editing.
-    Look(usize),
-    Moment(usize, Box<Moment>),
-    Up(usize),
-    Down(usize),
-    Remove(usize),
+    SelectSlide(usize),
+    ReplaceSlide(usize, Box<Slide>),
+    MoveUp(usize),
+    MoveDown(usize),
+    RemoveSlide(usize),
     Undo,
 }
 
-type All = Vec<Rc<Lecture>>;
+type LectureList = Vec<Rc<Lecture>>;
 
 /// The user's lectures. Every change is written to storage immediately.
-pub struct Lectures {
+pub struct LectureStore {
     storage: Rc<dyn Storage>,
     /// The current lecture is first.
-    all: All,
+    lectures: LectureList,
     /// Snapshots taken before each change.
-    before: Vec<All>,
+    undo_stack: Vec<LectureList>,
     /// The index of the slide being edited.
-    moment: usize,
+    selected_slide: usize,
     /// The JSON last read from or written to storage, used to detect changes by other tabs.
-    stored: Option<String>,
+    last_stored: Option<String>,
     /// Entries that this version of the app cannot parse. They are written back unchanged.
-    unread: Vec<Value>,
+    unparsed: Vec<Value>,
     /// The last write failed because storage is disabled or full.
-    only_here: bool,
+    write_failed: bool,
 }
 
-impl Lectures {
-    pub fn kept(storage: Rc<dyn Storage>) -> Lectures {
-        let mut lectures = Lectures {
+impl LectureStore {
+    pub fn load(storage: Rc<dyn Storage>) -> LectureStore {
+        let mut lectures = LectureStore {
             storage,
-            all: All::new(),
-            before: Vec::new(),
-            moment: 0,
-            stored: None,
-            unread: Vec::new(),
-            only_here: false,
+            lectures: LectureList::new(),
+            undo_stack: Vec::new(),
+            selected_slide: 0,
+            last_stored: None,
+            unparsed: Vec::new(),
+            write_failed: false,
         };
-        lectures.look_again();
+        lectures.sync_from_storage();
         lectures
     }
 
-    pub fn all(&self) -> &[Rc<Lecture>] {
-        &self.all
+    pub fn lectures(&self) -> &[Rc<Lecture>] {
+        &self.lectures
     }
 
     /// Returns the lecture being edited.
-    pub fn first(&self) -> Option<&Rc<Lecture>> {
-        self.all.first()
+    pub fn selected(&self) -> Option<&Rc<Lecture>> {
+        self.lectures.first()
     }
 
     /// Returns the index of the slide being edited.
     pub fn slide(&self) -> usize {
-        self.moment
+        self.selected_slide
     }
 
     /// Returns `true` if the last change could not be written to storage.
     pub fn is_unsaved(&self) -> bool {
-        self.only_here
+        self.write_failed
     }
 
     /// Returns the effect that saves the current lecture as a file.
-    pub(crate) fn export(&self, lang: Lang) -> Option<Effect> {
-        let lecture = self.first()?;
+    pub(crate) fn export(&self, lang: Lang) -> Option<BrowserEffect> {
+        let lecture = self.selected()?;
         let text = serde_json::to_string_pretty(&**lecture).expect("a lecture is plain data");
-        Some(Effect::Save {
+        Some(BrowserEffect::SaveFile {
             name: format!("{}.json", lecture.title.in_lang(lang)),
             text: text + "\n",
         })
     }
 
     pub fn can_undo(&self) -> bool {
-        !self.before.is_empty()
+        !self.undo_stack.is_empty()
     }
 
     /// Reloads the lectures if another tab has changed them, which clears the undo stack.
-    pub fn look_again(&mut self) {
-        let stored = self.storage.get(KEPT);
-        if stored.is_none() || stored == self.stored {
+    pub fn sync_from_storage(&mut self) {
+        let last_stored = self.storage.get(STORAGE_KEY);
+        if last_stored.is_none() || last_stored == self.last_stored {
             return;
         }
-        let here = self.first().map(|lecture| lecture.title.clone());
-        let values = stored
+        let current_title = self.selected().map(|lecture| lecture.title.clone());
+        let values = last_stored
             .as_ref()
             .and_then(|text| serde_json::from_str::<Vec<Value>>(text).ok());
-        self.all.clear();
-        self.unread.clear();
+        self.lectures.clear();
+        self.unparsed.clear();
         for value in values.unwrap_or_default() {
             match lecture::parse(value.to_string().as_bytes()) {
-                Ok(lecture) => self.all.push(Rc::new(lecture)),
-                Err(_) => self.unread.push(value),
+                Ok(lecture) => self.lectures.push(Rc::new(lecture)),
+                Err(_) => self.unparsed.push(value),
             }
         }
         // The other tab may have had a different current lecture. Keep this tab's first.
-        if let Some(at) = self
-            .all
+        if let Some(index) = self
+            .lectures
             .iter()
-            .position(|one| Some(&one.title) == here.as_ref())
+            .position(|lecture| Some(&lecture.title) == current_title.as_ref())
         {
-            self.all[..=at].rotate_right(1);
+            self.lectures[..=index].rotate_right(1);
         }
-        self.before.clear();
-        self.stored = stored;
+        self.undo_stack.clear();
+        self.last_stored = last_stored;
     }
 
     /// Appends a slide to the current lecture, unless it is full.
-    pub fn keep(&mut self, moment: Moment) -> Result<(), Say> {
-        self.look_again();
-        let before = self.all.clone();
-        let lecture = self.current();
-        if lecture.moments.len() >= MOMENTS_MAX {
-            return Err(say!("error.too_many", most = MOMENTS_MAX as u32));
+    pub fn add_slide(&mut self, slide: Slide) -> Result<(), LocalizedMsg> {
+        self.sync_from_storage();
+        let before = self.lectures.clone();
+        let lecture = self.selected_mut();
+        if lecture.slides.len() >= MAX_SLIDES {
+            return Err(say!("error.too_many", most = MAX_SLIDES as u32));
         }
-        lecture.moments.push(moment);
-        self.moment = lecture.moments.len() - 1;
-        self.done(before);
+        lecture.slides.push(slide);
+        self.selected_slide = lecture.slides.len() - 1;
+        self.commit(before);
         Ok(())
     }
 
     /// Adds a lecture from a file and makes it current. An identical lecture is not duplicated.
     pub fn add(&mut self, lecture: Lecture) {
-        self.look_again();
-        let before = self.all.clone();
-        self.all.retain(|one| **one != lecture);
-        self.all.insert(0, Rc::new(lecture));
-        self.moment = 0;
-        self.done(before);
+        self.sync_from_storage();
+        let before = self.lectures.clone();
+        self.lectures.retain(|existing| **existing != lecture);
+        self.lectures.insert(0, Rc::new(lecture));
+        self.selected_slide = 0;
+        self.commit(before);
     }
 
-    pub fn change(&mut self, change: Change) {
-        self.look_again();
-        let before = self.all.clone();
+    pub fn edit(&mut self, change: LectureEdit) {
+        self.sync_from_storage();
+        let before = self.lectures.clone();
         match change {
-            Change::Choose(at) => {
-                if at < self.all.len() {
-                    self.all[..=at].rotate_right(1);
-                    self.moment = 0;
-                    self.store();
+            LectureEdit::SelectLecture(index) => {
+                if index < self.lectures.len() {
+                    self.lectures[..=index].rotate_right(1);
+                    self.selected_slide = 0;
+                    self.save();
                 }
                 return;
             }
-            Change::New => {
-                let number = self.all.len() + 1;
-                self.all.insert(0, Rc::new(blank(number)));
+            LectureEdit::New => {
+                let number = self.lectures.len() + 1;
+                self.lectures.insert(0, Rc::new(empty_lecture(number)));
             }
-            Change::Delete => drop(self.all.drain(..1.min(before.len()))),
-            Change::ReadyMade => {
-                let (ready_made, lecture) = (lecture::ready_made(), self.current());
-                lecture.moments.extend(ready_made.moments.iter().cloned());
+            LectureEdit::Delete => drop(self.lectures.drain(..1.min(before.len()))),
+            LectureEdit::AppendBuiltIn => {
+                let (built_in, lecture) = (lecture::built_in(), self.selected_mut());
+                lecture.slides.extend(built_in.slides.iter().cloned());
                 if lecture.closing.is_empty() {
-                    lecture.closing.clone_from(&ready_made.closing);
+                    lecture.closing.clone_from(&built_in.closing);
                 }
             }
-            Change::Title(lang, title) => {
-                let lecture = self.current();
-                put(&mut lecture.title, lang, title);
+            LectureEdit::SetTitle(lang, title) => {
+                let lecture = self.selected_mut();
+                set_translation(&mut lecture.title, lang, title);
                 // A lecture without a title could not be identified in the list.
                 if lecture.title.is_empty() {
-                    lecture.title = blank(1).title;
+                    lecture.title = empty_lecture(1).title;
                 }
             }
-            Change::Closing(lang, text) => {
-                let lecture = self.current();
+            LectureEdit::SetClosing(lang, text) => {
+                let lecture = self.selected_mut();
                 let mut old = std::mem::take(&mut lecture.closing).into_iter();
                 let lines = text.lines().filter(|line| !line.trim().is_empty());
-                for line in lines.take(CLOSING_MAX) {
-                    let mut words = old.next().unwrap_or_default();
-                    put(&mut words, lang, line.chars().take(LINE_MAX).collect());
-                    lecture.closing.push(words);
+                for line in lines.take(MAX_TAKEAWAYS) {
+                    let mut localized = old.next().unwrap_or_default();
+                    set_translation(
+                        &mut localized,
+                        lang,
+                        line.chars().take(MAX_LINE_LEN).collect(),
+                    );
+                    lecture.closing.push(localized);
                 }
             }
-            Change::Look(at) => self.moment = at,
-            Change::Moment(at, moment) => {
-                if let Some(old) = self.current().moments.get_mut(at) {
-                    *old = *moment;
+            LectureEdit::SelectSlide(index) => self.selected_slide = index,
+            LectureEdit::ReplaceSlide(index, slide) => {
+                if let Some(old) = self.selected_mut().slides.get_mut(index) {
+                    *old = *slide;
                 }
             }
-            Change::Up(at) => self.swap(at, at.saturating_sub(1)),
-            Change::Down(at) => self.swap(at, at + 1),
-            Change::Remove(at) => {
-                let moments = &mut self.current().moments;
-                if at < moments.len() {
-                    moments.remove(at);
+            LectureEdit::MoveUp(index) => self.swap(index, index.saturating_sub(1)),
+            LectureEdit::MoveDown(index) => self.swap(index, index + 1),
+            LectureEdit::RemoveSlide(index) => {
+                let slides = &mut self.selected_mut().slides;
+                if index < slides.len() {
+                    slides.remove(index);
                 }
             }
-            Change::Undo => {
-                if let Some(before) = self.before.pop() {
-                    self.all = before;
-                    self.store();
+            LectureEdit::Undo => {
+                if let Some(before) = self.undo_stack.pop() {
+                    self.lectures = before;
+                    self.save();
                 }
                 return;
             }
         }
-        self.done(before);
+        self.commit(before);
     }
 
-    fn swap(&mut self, at: usize, with: usize) {
-        let moments = &mut self.current().moments;
-        if at.max(with) < moments.len() {
-            moments.swap(at, with);
-            self.moment = with;
+    fn swap(&mut self, index: usize, other_index: usize) {
+        let slides = &mut self.selected_mut().slides;
+        if index.max(other_index) < slides.len() {
+            slides.swap(index, other_index);
+            self.selected_slide = other_index;
         }
     }
 
     /// Returns the lecture being edited, creating one if there is none.
-    fn current(&mut self) -> &mut Lecture {
-        if self.all.is_empty() {
-            self.all.push(Rc::new(blank(1)));
+    fn selected_mut(&mut self) -> &mut Lecture {
+        if self.lectures.is_empty() {
+            self.lectures.push(Rc::new(empty_lecture(1)));
         }
-        Rc::make_mut(&mut self.all[0])
+        Rc::make_mut(&mut self.lectures[0])
     }
 
-    /// Records an undo step and saves, if the lectures differ from `before`.
-    fn done(&mut self, before: All) {
-        if before != self.all {
-            self.before.push(before);
-            self.store();
+    /// Records an undo step and saves, if the lectures differ from `undo_stack`.
+    fn commit(&mut self, before: LectureList) {
+        if before != self.lectures {
+            self.undo_stack.push(before);
+            self.save();
         }
     }
 
-    fn store(&mut self) {
+    fn save(&mut self) {
         // A lecture without slides is not valid, so it is not stored.
-        let lectures = self.all.iter().filter(|one| !one.moments.is_empty());
-        let values = lectures.filter_map(|one| serde_json::to_value(&**one).ok());
-        let values: Vec<Value> = values.chain(self.unread.iter().cloned()).collect();
+        let lectures = self
+            .lectures
+            .iter()
+            .filter(|lecture| !lecture.slides.is_empty());
+        let values = lectures.filter_map(|lecture| serde_json::to_value(&**lecture).ok());
+        let values: Vec<Value> = values.chain(self.unparsed.iter().cloned()).collect();
         let text = Value::from(values).to_string();
-        self.only_here = !self.storage.set(KEPT, &text);
-        if !self.only_here {
-            self.stored = Some(text);
+        self.write_failed = !self.storage.set(STORAGE_KEY, &text);
+        if !self.write_failed {
+            self.last_stored = Some(text);
         }
     }
 }
 
-fn blank(number: usize) -> Lecture {
+fn empty_lecture(number: usize) -> Lecture {
     let title = |lang| match number {
         1 => t(lang, key!("lecture.mine")).to_owned(),
         number => format!("{} {number}", t(lang, key!("lecture.mine"))),
     };
-    Lecture::new(Words {
+    Lecture::new(LocalizedString {
         en: title(Lang::En),
         zh: title(Lang::Zh),
     })
 }
 
 /// Sets the text for one language. Empty text clears all languages.
-pub fn put(words: &mut Words, lang: Lang, text: String) {
+pub fn set_translation(localized: &mut LocalizedString, lang: Lang, text: String) {
     let text = text.trim().to_owned();
     match lang {
-        _ if text.is_empty() => *words = Words::default(),
-        Lang::En => words.en = text,
-        Lang::Zh => words.zh = text,
+        _ if text.is_empty() => *localized = LocalizedString::default(),
+        Lang::En => localized.en = text,
+        Lang::Zh => localized.zh = text,
     }
 }

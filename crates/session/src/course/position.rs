@@ -2,36 +2,36 @@
 
 use std::rc::Rc;
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_course::Content;
-use quorate_course::lecture::{Lecture, Moment, Shows};
-use quorate_course::lesson::{self, Beat, Lesson, Place, Task};
+use quorate_course::lecture::{Lecture, Slide, SlideContent};
+use quorate_course::lesson::{self, Challenge, Lesson, LessonStep, StepIndex};
 use serde::{Deserialize, Serialize};
 
 /// The current lesson and lecture, and the position in them.
 ///
 /// The active run owns this value, so undoing a run switch also restores the content.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Learning {
+pub struct CoursePosition {
     pub lesson: Content<Lesson>,
     /// The index of the lesson step. One past the last step is the lesson's end screen.
-    pub beat_index: usize,
+    pub step_index: usize,
     pub answer: Option<Answer>,
     /// The run has reached the time at which the answer is visible.
-    pub seen: bool,
+    pub answer_shown: bool,
     /// The lecture being presented. Its order of slides replaces the lesson's order of steps.
-    pub lecturing: Option<LecturePosition>,
+    pub lecture_position: Option<LecturePosition>,
     /// The index of the lesson's challenge that is being attempted.
-    pub task: Option<usize>,
+    pub challenge: Option<usize>,
     /// Claims of a lesson file that its runs contradict.
-    pub(crate) unproven: Rc<[Say]>,
+    pub(crate) failed_claims: Rc<[LocalizedMsg]>,
 }
 
 /// A lecture and the index of its current slide.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LecturePosition {
     pub lecture: Rc<Lecture>,
-    pub moment: usize,
+    pub slide: usize,
 }
 
 /// The user's response to a question.
@@ -40,131 +40,132 @@ pub enum Answer {
     /// The user chose the option with this index.
     Guessed(usize),
     /// The user asked for the answer without guessing.
-    Told,
+    #[serde(rename = "Told")]
+    Revealed,
 }
 
-impl Default for Learning {
+impl Default for CoursePosition {
     /// Returns the start of the first built-in lesson.
-    fn default() -> Learning {
-        Learning::start(lesson::built_in(0).expect("there are built-in lessons"))
+    fn default() -> CoursePosition {
+        CoursePosition::start(lesson::built_in(0).expect("there are built-in lessons"))
     }
 }
 
-impl Learning {
+impl CoursePosition {
     /// Returns the start of a lesson.
-    pub fn start(lesson: Content<Lesson>) -> Learning {
-        Learning {
+    pub fn start(lesson: Content<Lesson>) -> CoursePosition {
+        CoursePosition {
             lesson,
-            beat_index: 0,
+            step_index: 0,
             answer: None,
-            seen: false,
-            lecturing: None,
-            task: None,
-            unproven: Rc::default(),
+            answer_shown: false,
+            lecture_position: None,
+            challenge: None,
+            failed_claims: Rc::default(),
         }
     }
 
     /// Returns the start of a built-in lesson step, or the start of the course if the lesson does
     /// not exist.
-    pub fn at(place: Place) -> Learning {
-        lesson::built_in(place.lesson).map_or_else(Learning::default, |lesson| {
-            Learning::start(lesson).at_beat(place.beat)
+    pub fn at(place: StepIndex) -> CoursePosition {
+        lesson::built_in(place.lesson).map_or_else(CoursePosition::default, |lesson| {
+            CoursePosition::start(lesson).at_step(place.step)
         })
     }
 
     /// Returns the start of another step of the same lesson, outside any lecture.
-    pub(crate) fn at_beat(&self, beat_index: usize) -> Learning {
-        Learning {
-            beat_index,
-            unproven: self.unproven.clone(),
-            ..Learning::start(self.lesson.clone())
+    pub(crate) fn at_step(&self, step_index: usize) -> CoursePosition {
+        CoursePosition {
+            step_index,
+            failed_claims: self.failed_claims.clone(),
+            ..CoursePosition::start(self.lesson.clone())
         }
     }
 
     /// Returns the position in the built-in course, or `None` in a loaded lesson.
-    pub fn place(&self) -> Option<Place> {
-        Some(Place {
+    pub fn built_in_step(&self) -> Option<StepIndex> {
+        Some(StepIndex {
             lesson: self.lesson.built_in_index()?,
-            beat: self.beat_index,
+            step: self.step_index,
         })
     }
 
     /// Returns the current step of the lecture or lesson, or `None` at the end of a lesson.
-    pub fn beat(&self) -> Option<&Beat> {
-        match self.lecturing {
-            Some(_) => self.of_lecture()?.beat.beat(),
-            None => self.lesson_beat(),
+    pub fn step(&self) -> Option<&LessonStep> {
+        match self.lecture_position {
+            Some(_) => self.lecture_slide()?.content.step(),
+            None => self.lesson_step(),
         }
     }
 
     /// Returns the current step of the lesson, ignoring any lecture.
-    pub(crate) fn lesson_beat(&self) -> Option<&Beat> {
-        self.lesson.beats.get(self.beat_index)
+    pub(crate) fn lesson_step(&self) -> Option<&LessonStep> {
+        self.lesson.steps.get(self.step_index)
     }
 
     pub fn lecture(&self) -> Option<&Lecture> {
-        Some(&self.lecturing.as_ref()?.lecture)
+        Some(&self.lecture_position.as_ref()?.lecture)
     }
 
     /// Returns the current slide of the lecture.
-    pub fn of_lecture(&self) -> Option<&Moment> {
-        self.lecture()?.moments.get(self.moment())
+    pub fn lecture_slide(&self) -> Option<&Slide> {
+        self.lecture()?.slides.get(self.slide_index())
     }
 
     /// Returns the challenge that is being attempted.
-    pub fn task(&self) -> Option<&Task> {
-        self.lesson.tasks().nth(self.task?)
+    pub fn challenge(&self) -> Option<&Challenge> {
+        self.lesson.challenges().nth(self.challenge?)
     }
 
     /// Returns all steps of the lecture or, outside a lecture, of the lesson.
-    pub fn moments(&self) -> Vec<&Beat> {
+    pub fn slides(&self) -> Vec<&LessonStep> {
         match self.lecture() {
             Some(lecture) => {
-                let moments = lecture.moments.iter();
-                moments.filter_map(|moment| moment.beat.beat()).collect()
+                let slides = lecture.slides.iter();
+                slides.filter_map(|slide| slide.content.step()).collect()
             }
-            None => self.lesson.beats.iter().collect(),
+            None => self.lesson.steps.iter().collect(),
         }
     }
 
-    /// Returns the current index into [`Learning::moments`].
-    pub fn moment(&self) -> usize {
-        let lecturing = self.lecturing.as_ref();
-        lecturing.map_or(self.beat_index, |position| position.moment)
+    /// Returns the current index into [`CoursePosition::slides`].
+    pub fn slide_index(&self) -> usize {
+        let lecture_position = self.lecture_position.as_ref();
+        lecture_position.map_or(self.step_index, |position| position.slide)
     }
 
-    /// Returns the start of one of [`Learning::moments`], clamped to the last.
-    pub fn at_moment(&self, moment: usize) -> Learning {
-        match &self.lecturing {
-            Some(position) => self.in_lecture(position.lecture.clone(), moment),
-            None => self.at_beat(moment.min(self.lesson.beats.len().saturating_sub(1))),
+    /// Returns the start of one of [`CoursePosition::slides`], clamped to the last.
+    pub fn at_slide(&self, slide: usize) -> CoursePosition {
+        match &self.lecture_position {
+            Some(position) => self.in_lecture(position.lecture.clone(), slide),
+            None => self.at_step(slide.min(self.lesson.steps.len().saturating_sub(1))),
         }
     }
 
     /// Returns the start of a slide of `lecture`, clamped to the last.
-    pub(crate) fn in_lecture(&self, lecture: Rc<Lecture>, moment: usize) -> Learning {
-        let moment = moment.min(lecture.moments.len().saturating_sub(1));
-        let start = match lecture.moments.get(moment).map(|moment| &moment.beat) {
-            Some(Shows::Lesson(place)) => Learning::at(*place),
+    pub(crate) fn in_lecture(&self, lecture: Rc<Lecture>, slide: usize) -> CoursePosition {
+        let slide = slide.min(lecture.slides.len().saturating_sub(1));
+        let start = match lecture.slides.get(slide).map(|slide| &slide.content) {
+            Some(SlideContent::BuiltIn(place)) => CoursePosition::at(*place),
             // A custom slide belongs to no lesson. Keep the current lesson for when the lecture
             // ends.
-            _ => self.at_beat(self.beat_index),
+            _ => self.at_step(self.step_index),
         };
-        Learning {
-            lecturing: Some(LecturePosition { lecture, moment }),
+        CoursePosition {
+            lecture_position: Some(LecturePosition { lecture, slide }),
             ..start
         }
     }
 
     /// Returns the claims of a lesson file that its runs contradict.
-    pub fn unproven(&self) -> &[Say] {
-        &self.unproven
+    pub fn failed_claims(&self) -> &[LocalizedMsg] {
+        &self.failed_claims
     }
 
     /// Returns the same position with no challenge in progress.
-    pub(crate) fn without_task(&self) -> Learning {
-        Learning {
-            task: None,
+    pub(crate) fn without_challenge(&self) -> CoursePosition {
+        CoursePosition {
+            challenge: None,
             ..self.clone()
         }
     }
@@ -172,79 +173,86 @@ impl Learning {
     /// Returns from a lecture to the lesson. Returns `true` if a custom slide was shown, whose answer is
     /// discarded.
     pub(crate) fn end_lecture(&mut self) -> bool {
-        let slide = self.of_lecture();
-        let is_custom = slide.is_some_and(|slide| matches!(slide.beat, Shows::Own(_)));
+        let slide = self.lecture_slide();
+        let is_custom = slide.is_some_and(|slide| matches!(slide.content, SlideContent::Custom(_)));
         if is_custom {
-            *self = self.at_beat(self.beat_index);
+            *self = self.at_step(self.step_index);
         }
-        self.lecturing = None;
+        self.lecture_position = None;
         is_custom
     }
 
     /// Returns the start of the current step.
-    pub fn afresh(&self) -> Learning {
-        Learning {
-            lecturing: self.lecturing.clone(),
-            ..self.at_beat(self.beat_index)
+    pub fn restarted(&self) -> CoursePosition {
+        CoursePosition {
+            lecture_position: self.lecture_position.clone(),
+            ..self.at_step(self.step_index)
         }
     }
 
     /// Returns the lecture's next slide, or else the next step, the lesson's end or the next
     /// lesson.
-    pub fn next(&self) -> Learning {
-        if self.lecturing.is_some() {
-            return self.at_moment(self.moment() + 1);
+    pub fn next(&self) -> CoursePosition {
+        if self.lecture_position.is_some() {
+            return self.at_slide(self.slide_index() + 1);
         }
-        if self.beat_index < self.lesson.beats.len() {
-            return self.at_beat(self.beat_index + 1);
+        if self.step_index < self.lesson.steps.len() {
+            return self.at_step(self.step_index + 1);
         }
         // Going by number also places a loaded lesson in the course.
         let mut lessons = lesson::all().iter();
         let next = lessons.position(|lesson| lesson.number > self.lesson.number);
-        Learning::at(Place {
+        CoursePosition::at(StepIndex {
             lesson: next.unwrap_or_default(),
-            beat: 0,
+            step: 0,
         })
     }
 
     /// Returns the position without the content.
-    pub fn save(&self) -> SavedLearning {
-        SavedLearning {
-            place: Place {
+    pub fn save(&self) -> SavedPosition {
+        SavedPosition {
+            step: StepIndex {
                 lesson: self.lesson.built_in_index().unwrap_or(lesson::all().len()),
-                beat: self.beat_index,
+                step: self.step_index,
             },
             answer: self.answer,
-            seen: self.seen,
-            lecturing: self.lecturing.as_ref().map(|position| position.moment),
-            task: self.task,
+            answer_shown: self.answer_shown,
+            lecture_position: self
+                .lecture_position
+                .as_ref()
+                .map(|position| position.slide),
+            challenge: self.challenge,
         }
     }
 }
 
-/// The serialized form of [`Learning`], for reloads and the speaker window.
+/// The serialized form of [`CoursePosition`], for reloads and the speaker window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct SavedLearning {
+pub struct SavedPosition {
     /// A lesson index that is out of range marks a loaded lesson.
-    place: Place,
+    #[serde(rename = "place")]
+    step: StepIndex,
     answer: Option<Answer>,
-    seen: bool,
+    #[serde(rename = "seen")]
+    answer_shown: bool,
     #[serde(default)]
-    lecturing: Option<usize>,
+    #[serde(rename = "lecturing")]
+    lecture_position: Option<usize>,
     #[serde(default)]
-    task: Option<usize>,
+    #[serde(rename = "task")]
+    challenge: Option<usize>,
 }
 
-impl SavedLearning {
+impl SavedPosition {
     /// Returns the step index if the position is in a loaded lesson.
-    pub(crate) fn loaded_beat_index(self) -> Option<usize> {
-        let is_loaded = lesson::built_in(self.place.lesson).is_none();
-        is_loaded.then_some(self.place.beat)
+    pub(crate) fn loaded_step_index(self) -> Option<usize> {
+        let is_loaded = lesson::built_in(self.step.lesson).is_none();
+        is_loaded.then_some(self.step.step)
     }
 
     /// Returns the same state at another step of the lesson.
-    pub(crate) fn with_beat_index(mut self, beat_index: usize) -> SavedLearning {
-        self.place.beat = beat_index;
+    pub(crate) fn with_step_index(mut self, step_index: usize) -> SavedPosition {
+        self.step.step = step_index;
         self
     }
 
@@ -253,22 +261,22 @@ impl SavedLearning {
         self,
         loaded_lesson: Option<Content<Lesson>>,
         lecture: Option<Rc<Lecture>>,
-    ) -> Option<Learning> {
-        let lesson = lesson::built_in(self.place.lesson).or(loaded_lesson)?;
-        let lecturing = match self.lecturing {
-            Some(moment) => Some(LecturePosition {
+    ) -> Option<CoursePosition> {
+        let lesson = lesson::built_in(self.step.lesson).or(loaded_lesson)?;
+        let lecture_position = match self.lecture_position {
+            Some(slide) => Some(LecturePosition {
                 lecture: lecture?,
-                moment,
+                slide,
             }),
             None => None,
         };
-        Some(Learning {
-            beat_index: self.place.beat,
+        Some(CoursePosition {
+            step_index: self.step.step,
             answer: self.answer,
-            seen: self.seen,
-            lecturing,
-            task: self.task,
-            ..Learning::start(lesson)
+            answer_shown: self.answer_shown,
+            lecture_position,
+            challenge: self.challenge,
+            ..CoursePosition::start(lesson)
         })
     }
 }

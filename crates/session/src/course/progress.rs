@@ -3,65 +3,65 @@
 
 use std::collections::BTreeSet;
 
-use quorate_course::lesson::Place;
+use quorate_course::lesson::StepIndex;
 
-use super::position::Learning;
+use super::position::CoursePosition;
 use crate::{Storage, storage};
 
 /// Storage key of the completed lessons.
-pub const LESSONS: &str = "quorate-lessons";
+pub const LESSONS_KEY: &str = "quorate-lessons";
 /// Storage key of the solved coding exercises.
-pub const TASKS: &str = "quorate-tasks";
+pub const EXERCISES_KEY: &str = "quorate-tasks";
 
 /// A persistent set of lesson or exercise ids, stored separated by spaces.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Progress {
-    kept_as: &'static str,
-    done: BTreeSet<String>,
+pub struct CompletedSet {
+    storage_key: &'static str,
+    ids: BTreeSet<String>,
 }
 
-impl Progress {
-    pub fn kept(kept_as: &'static str, storage: &dyn Storage) -> Progress {
-        let kept = storage.get(kept_as).unwrap_or_default();
-        let done = kept.split(' ').filter(|id| !id.is_empty());
-        Progress {
-            kept_as,
-            done: done.map(str::to_owned).collect(),
+impl CompletedSet {
+    pub fn load(storage_key: &'static str, storage: &dyn Storage) -> CompletedSet {
+        let stored = storage.get(storage_key).unwrap_or_default();
+        let ids = stored.split(' ').filter(|id| !id.is_empty());
+        CompletedSet {
+            storage_key,
+            ids: ids.map(str::to_owned).collect(),
         }
     }
 
-    pub fn has(&self, id: &str) -> bool {
-        self.done.contains(id)
+    pub fn contains(&self, id: &str) -> bool {
+        self.ids.contains(id)
     }
 
     pub fn count(&self) -> usize {
-        self.done.len()
+        self.ids.len()
     }
 
-    pub fn add(&mut self, id: &str, storage: &dyn Storage) {
-        if self.done.insert(id.to_owned()) {
-            let all: Vec<&str> = self.done.iter().map(String::as_str).collect();
-            storage.set(self.kept_as, &all.join(" "));
+    pub fn insert(&mut self, id: &str, storage: &dyn Storage) {
+        if self.ids.insert(id.to_owned()) {
+            let ids: Vec<&str> = self.ids.iter().map(String::as_str).collect();
+            storage.set(self.storage_key, &ids.join(" "));
         }
     }
 }
 
 /// Returns the lesson step saved by an earlier visit.
-pub(crate) fn saved_place(storage: &dyn Storage) -> Option<Place> {
-    Place::named(&storage.get(storage::PLACE)?)
+pub(crate) fn saved_step(storage: &dyn Storage) -> Option<StepIndex> {
+    StepIndex::from_name(&storage.get(storage::COURSE_POSITION_KEY)?)
 }
 
 /// Returns the saved lesson step, or the start of the course.
-pub(crate) fn resume(storage: &dyn Storage) -> Learning {
-    Learning::at(saved_place(storage).unwrap_or_default())
+pub(crate) fn resume(storage: &dyn Storage) -> CoursePosition {
+    CoursePosition::at(saved_step(storage).unwrap_or_default())
 }
 
 /// Saves a step of a built-in lesson for the next visit. Lectures and end screens are not saved.
-pub(crate) fn save_place(learning: &Learning, storage: &dyn Storage) {
-    if learning.lecturing.is_none()
-        && learning.beat().is_some()
-        && let Some(name) = learning.place().and_then(Place::name)
+pub(crate) fn save_step(position: &CoursePosition, storage: &dyn Storage) {
+    if position.lecture_position.is_none()
+        && position.step().is_some()
+        && let Some(name) = position.built_in_step().and_then(StepIndex::name)
     {
-        storage.set(storage::PLACE, &name);
+        storage.set(storage::COURSE_POSITION_KEY, &name);
     }
 }

@@ -3,55 +3,58 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::{Say, Words};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::op::{Command, Key};
 use quorate_core::say;
-use quorate_course::lesson::{Beat, Choice, Lesson};
+use quorate_course::lesson::{Lesson, LessonStep, QuizOption};
 use quorate_protocols::common::quorum::majority;
-use quorate_sim::action::{Action, Intervention};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{VERSION, catalog};
 
-const FAULT: Micros = Micros::from_millis(200);
-const ASKED: Micros = Micros::from_millis(300);
+const FAULT_TIME: Micros = Micros::from_millis(200);
+const REQUEST_TIME: Micros = Micros::from_millis(300);
 
-/// Generates a two-question quiz to follow the lesson with this number. `chance` determines the
+/// Generates a two-question quiz to follow the lesson with this number. `seed` determines the
 /// cluster sizes and faults.
-pub fn again(number: u8, chance: u32) -> Lesson {
-    let nodes = 4 + (chance % 6) as u8;
-    let down = 1 + (chance / 6) as u8 % (nodes - 1);
+pub fn generate(number: u8, seed: u32) -> Lesson {
+    let nodes = 4 + (seed % 6) as u8;
+    let down = 1 + (seed / 6) as u8 % (nodes - 1);
     // The second question has its own cluster size, and both sides of its partition are non-empty.
-    let all = 4 + (chance / 7 + 1) as u8 % 5;
-    let part = 1 + (chance / 11) as u8 % (all - 1);
-    let title = words(&say!("again.title"));
+    let partition_nodes = 4 + (seed / 7 + 1) as u8 % 5;
+    let split_off = 1 + (seed / 11) as u8 % (partition_nodes - 1);
+    let title = localize(&say!("again.title"));
     Lesson {
         version: VERSION,
         id: "again".to_owned(),
         number,
         aim: title.clone(),
         title,
-        beats: vec![kills(nodes, down), split(all, part)],
-        task: None,
-        choose: None,
-        sort: None,
+        steps: vec![
+            crash_question(nodes, down),
+            partition_question(partition_nodes, split_off),
+        ],
+        challenge: None,
+        parameter_exercise: None,
+        classify_exercise: None,
         seen_in: None,
         next: None,
-        coming: None,
+        planned: None,
     }
 }
 
-fn words(say: &Say) -> Words {
-    Words {
-        en: render(say, Lang::En),
-        zh: render(say, Lang::Zh),
+fn localize(message: &LocalizedMsg) -> LocalizedString {
+    LocalizedString {
+        en: render(message, Lang::En),
+        zh: render(message, Lang::Zh),
     }
 }
 
-fn request(client: u8, node: u8, value: u32) -> Intervention {
+fn request(client: u8, node: u8, value: u32) -> TimedAction {
     let (client, node) = (ClientId(client), Some(NodeId(node)));
     let command = Command::Write { key: Key(0), value };
-    Intervention {
-        at: ASKED,
+    TimedAction {
+        at: REQUEST_TIME,
         action: Action::Request {
             client,
             node,
@@ -62,83 +65,106 @@ fn request(client: u8, node: u8, value: u32) -> Intervention {
 
 /// Builds a leaderless-vote step with the given faults and requests. Each option is its text and
 /// whether it is correct.
-fn beat(nodes: u8, faults: Vec<Action>, asks: Vec<Intervention>, options: &[(Say, bool)]) -> Beat {
-    let faults = faults
-        .into_iter()
-        .map(|action| Intervention { at: FAULT, action });
+fn question_step(
+    nodes: u8,
+    faults: Vec<Action>,
+    requests: Vec<TimedAction>,
+    options: &[(LocalizedMsg, bool)],
+) -> LessonStep {
+    let faults = faults.into_iter().map(|action| TimedAction {
+        at: FAULT_TIME,
+        action,
+    });
     let mut run = catalog::vote("leaderless", u32::from(nodes));
-    run.clients.count = asks.len() as u8;
-    run.clients.patience = Micros::from_millis(9_000);
+    run.clients.count = requests.len() as u8;
+    run.clients.timeout = Micros::from_millis(9_000);
     run.network.delay = Delay::Fixed(Micros::from_millis(40));
-    run.plan = faults.chain(asks).collect();
-    let choice = |(text, right): &(Say, bool)| Choice {
-        text: words(text),
-        right: *right,
-        holds: None,
+    run.plan = faults.chain(requests).collect();
+    let choice = |(text, correct): &(LocalizedMsg, bool)| QuizOption {
+        text: localize(text),
+        correct: *correct,
+        asserts: None,
     };
-    let need = u32::from(majority(nodes));
-    Beat {
+    let quorum_size = u32::from(majority(nodes));
+    LessonStep {
         run,
-        ask_at: ASKED.plus(Micros::from_millis(20)),
+        ask_at: REQUEST_TIME.saturating_add(Micros::from_millis(20)),
         until: Micros::from_millis(900),
-        card: Words::default(),
-        ask: Words::default(),
+        card: LocalizedString::default(),
+        ask: LocalizedString::default(),
         options: options.iter().map(choice).collect(),
-        happened: Words::default(),
-        why: words(&say!("again.why", nodes = u32::from(nodes), need = need)),
+        happened: LocalizedString::default(),
+        explanation: localize(&say!(
+            "again.why",
+            nodes = u32::from(nodes),
+            need = quorum_size
+        )),
         notes: None,
-        numbers: None,
-        truth: Vec::new(),
+        experiment: None,
+        assertions: Vec::new(),
     }
 }
 
 /// Asks whether the cluster makes progress with `down` of its nodes crashed.
-fn kills(nodes: u8, down: u8) -> Beat {
-    let works = nodes - down >= majority(nodes);
-    let kills = (nodes - down..nodes).map(|node| Action::Kill(NodeId(node)));
-    let options = [(say!("again.yes"), works), (say!("again.no"), !works)];
-    let happened = if works {
+fn crash_question(nodes: u8, down: u8) -> LessonStep {
+    let has_quorum = nodes - down >= majority(nodes);
+    let crashes = (nodes - down..nodes).map(|node| Action::Kill(NodeId(node)));
+    let options = [
+        (say!("again.yes"), has_quorum),
+        (say!("again.no"), !has_quorum),
+    ];
+    let outcome = if has_quorum {
         say!("again.went_on")
     } else {
         say!("again.stopped")
     };
-    Beat {
-        card: words(&say!(
+    LessonStep {
+        card: localize(&say!(
             "again.kills",
             nodes = u32::from(nodes),
             down = u32::from(down)
         )),
-        ask: words(&say!("again.kills.ask")),
-        happened: words(&happened),
-        ..beat(nodes, kills.collect(), vec![request(0, 0, 7)], &options)
+        ask: localize(&say!("again.kills.ask")),
+        happened: localize(&outcome),
+        ..question_step(nodes, crashes.collect(), vec![request(0, 0, 7)], &options)
     }
 }
 
-/// Asks which side can decide when the last `part` nodes are partitioned from the rest.
-fn split(nodes: u8, part: u8) -> Beat {
-    let (rest, need) = (nodes - part, majority(nodes));
-    let last: NodeSet = (rest..nodes).map(NodeId).collect();
+/// Asks which side can decide when the last `split_off` nodes are partitioned from the rest.
+fn partition_question(nodes: u8, split_off: u8) -> LessonStep {
+    let (rest, quorum_size) = (nodes - split_off, majority(nodes));
+    let split_off_nodes: NodeSet = (rest..nodes).map(NodeId).collect();
     let side = |size: u8| say!("again.side", size = u32::from(size));
-    let mut options = vec![(side(rest), rest >= need)];
-    if part != rest {
-        options.push((side(part), part >= need));
+    let mut options = vec![(side(rest), rest >= quorum_size)];
+    if split_off != rest {
+        options.push((side(split_off), split_off >= quorum_size));
     }
-    options.push((say!("again.neither"), rest < need && part < need));
-    let happened = match rest.max(part) {
-        decides if decides >= need => say!("again.decided", size = u32::from(decides)),
+    options.push((
+        say!("again.neither"),
+        rest < quorum_size && split_off < quorum_size,
+    ));
+    let outcome = match rest.max(split_off) {
+        larger_side if larger_side >= quorum_size => {
+            say!("again.decided", size = u32::from(larger_side))
+        }
         _ => say!("again.undecided"),
     };
-    let asks = vec![request(0, 0, 7), request(1, nodes - 1, 9)];
-    Beat {
-        card: words(&say!(
+    let requests = vec![request(0, 0, 7), request(1, nodes - 1, 9)];
+    LessonStep {
+        card: localize(&say!(
             "again.split",
             nodes = u32::from(nodes),
             one = u32::from(rest),
-            other = u32::from(part)
+            other = u32::from(split_off)
         )),
-        ask: words(&say!("again.split.ask")),
-        happened: words(&happened),
-        ..beat(nodes, vec![Action::Split(last)], asks, &options)
+        ask: localize(&say!("again.split.ask")),
+        happened: localize(&outcome),
+        ..question_step(
+            nodes,
+            vec![Action::Partition(split_off_nodes)],
+            requests,
+            &options,
+        )
     }
 }
 
@@ -147,40 +173,50 @@ mod tests {
     use super::*;
 
     /// Returns, for each client, whether it has a response by the end of the step.
-    fn answered(beat: &Beat) -> Vec<bool> {
-        let mut player = quorate_run::open(&beat.run).expect("generated scenarios are valid");
-        player.advance_to(beat.until);
-        let seen = player.history(9);
-        let answered = |client| {
-            seen.iter()
+    fn clients_answered(step: &LessonStep) -> Vec<bool> {
+        let mut run = quorate_run::open(&step.run).expect("generated scenarios are valid");
+        run.advance_to(step.until);
+        let operations = run.history(9);
+        let is_answered = |client| {
+            operations
+                .iter()
                 .any(|op| op.client == ClientId(client) && op.answered.is_some())
         };
-        (0..beat.run.clients.count).map(answered).collect()
+        (0..step.run.clients.count).map(is_answered).collect()
     }
 
     #[test]
-    fn the_runs_answer_as_the_questions_say() {
-        for chance in 0..400 {
-            let lesson = again(5, chance);
-            let [kills, split] = &lesson.beats[..] else {
+    fn correct_options_match_simulated_outcomes() {
+        for seed in 0..400 {
+            let lesson = generate(5, seed);
+            let [crash, partition] = &lesson.steps[..] else {
                 panic!("expected exactly two questions");
             };
             assert_eq!(
-                answered(kills),
-                [kills.options[0].right],
+                clients_answered(crash),
+                [crash.options[0].correct],
                 "{:?}",
-                kills.card.en
+                crash.card.en
             );
-            let able = answered(split);
-            assert_eq!(able[0], split.options[0].right, "{:?}", split.card.en);
-            let neither = split
+            let has_response = clients_answered(partition);
+            assert_eq!(
+                has_response[0], partition.options[0].correct,
+                "{:?}",
+                partition.card.en
+            );
+            let neither = partition
                 .options
                 .last()
                 .expect("the question has options")
-                .right;
-            assert_eq!(able == [false, false], neither, "{:?}", split.card.en);
-            let right = split.options.iter().filter(|option| option.right);
-            assert_eq!(right.count(), 1, "{:?}", split.card.en);
+                .correct;
+            assert_eq!(
+                has_response == [false, false],
+                neither,
+                "{:?}",
+                partition.card.en
+            );
+            let correct = partition.options.iter().filter(|option| option.correct);
+            assert_eq!(correct.count(), 1, "{:?}", partition.card.en);
         }
     }
 }

@@ -4,22 +4,22 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer};
-use quorate_core::localized::{Say, Words};
-use quorate_course::lesson::Place;
-use quorate_render::interaction::hit::Target;
-use quorate_run::view_model::{BranchId, MessageNo};
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_course::lesson::StepIndex;
+use quorate_render::interaction::hit::HitTarget;
+use quorate_run::view_model::{BranchId, MessageId};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::file::Layout;
+use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
 use crate::course::coding::ExerciseIntent;
 use crate::course::lecture_store::LectureIntent;
 use crate::files::FilesIntent;
-use crate::intersection::OverlapIntent;
+use crate::intersection::IntersectionIntent;
 use crate::playback::speed::Speed;
-use crate::search::HuntIntent;
+use crate::search::SearchIntent;
 use crate::share::ShareIntent;
 
 /// The object that the inspector shows and that commands apply to.
@@ -29,20 +29,20 @@ pub enum Selection {
     Nothing,
     Node(NodeId),
     Client(ClientId),
-    Link(Peer, Peer),
-    Message(MessageNo),
+    Link(Endpoint, Endpoint),
+    Message(MessageId),
     /// The nodes selected for one side of a partition.
     Nodes(NodeSet),
 }
 
-impl From<Option<Target>> for Selection {
-    fn from(target: Option<Target>) -> Selection {
+impl From<Option<HitTarget>> for Selection {
+    fn from(target: Option<HitTarget>) -> Selection {
         match target {
             None => Selection::Nothing,
-            Some(Target::Node(node)) => Selection::Node(node),
-            Some(Target::Client(client)) => Selection::Client(client),
-            Some(Target::Link(a, b)) => Selection::Link(a, b),
-            Some(Target::Message(no)) => Selection::Message(no),
+            Some(HitTarget::Node(node)) => Selection::Node(node),
+            Some(HitTarget::Client(client)) => Selection::Client(client),
+            Some(HitTarget::Link(a, b)) => Selection::Link(a, b),
+            Some(HitTarget::Message(number)) => Selection::Message(number),
         }
     }
 }
@@ -72,7 +72,7 @@ impl Theme {
     pub const ALL: [Theme; 3] = [Theme::Auto, Theme::Light, Theme::Dark];
 
     /// Returns the identifier used in DOM attributes and browser storage.
-    pub fn word(self) -> &'static str {
+    pub fn id(self) -> &'static str {
         match self {
             Theme::Auto => "auto",
             Theme::Light => "light",
@@ -105,7 +105,7 @@ impl View {
     pub const ALL: [View; 3] = [View::Learn, View::Explore, View::Present];
 
     /// Returns the identifier used in URLs and DOM attributes.
-    pub fn word(self) -> &'static str {
+    pub fn id(self) -> &'static str {
         match self {
             View::Learn => "learn",
             View::Explore => "explore",
@@ -119,16 +119,18 @@ impl View {
 pub enum Panel {
     /// The description of the run.
     About,
-    Promises,
+    #[serde(rename = "Promises")]
+    Properties,
     Settings,
     /// Formulas compared with Monte Carlo runs, starting at the experiment with this index.
-    Numbers(usize),
+    #[serde(rename = "Numbers")]
+    Experiments(usize),
     Menu,
 }
 
 /// A tool that is applied to the next node or link the user selects.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Arm {
+pub enum PendingTool {
     Kill,
     Cut,
 }
@@ -158,7 +160,7 @@ pub enum Tool {
     Files,
     Branches,
     /// The counterexample search.
-    Hunt,
+    Search,
     /// The list of keyboard shortcuts.
     Help,
 }
@@ -173,29 +175,29 @@ pub enum Intent {
     ActTogether(Vec<Action>),
     TogglePlay,
     Play(bool),
-    StepOn,
+    StepForward,
     StepBack,
     GoToStart,
     GoToEnd,
     GoToTime(Micros),
     GoToStep(u64),
     /// Seeks to the response to a client's request and selects the message that carried it.
-    ShowAnswer(ClientId, u32),
-    Lane(BranchId),
-    Lanes(LaneIntent),
+    ShowResponse(ClientId, u32),
+    SwitchBranch(BranchId),
+    Branches(BranchIntent),
     Undo,
     Redo,
-    Layout(Layout),
+    Layout(LayoutName),
     /// Enters or leaves the mode in which nodes are selected for a partition.
-    Splitting(bool),
+    PartitionMode(bool),
     /// Applies a tool to the selection, or else to the next object selected.
-    Arm(Arm),
-    Disarm,
+    ArmTool(PendingTool),
+    DisarmTool,
 
     /// Partitions the selected nodes from the others.
-    CutOff,
+    PartitionSelection,
     /// Makes a client write a value that has not been written yet.
-    RequestNext,
+    WriteNextValue,
     /// Selects the next or previous link of the selected node.
     NextLink {
         back: bool,
@@ -206,65 +208,65 @@ pub enum Intent {
     },
     Speed(Speed),
     /// Sets whether the playback speed adapts to the activity in the run.
-    AutoPace(bool),
+    AutoSpeed(bool),
     Language(Lang),
     /// Sets the language for this visit without saving it, as a link does.
-    LanguageForNow(Lang),
+    OverrideLanguage(Lang),
     Theme(Theme),
     View(View),
     Panel(Option<Panel>),
-    PullUp(bool),
+    ExpandTimeline(bool),
     /// Blacks out the presentation, or shows it again.
-    Black(bool),
+    Blackout(bool),
     CloseHelp,
     CloseLibrary,
-    Use(Tool),
+    OpenTool(Tool),
     Files(FilesIntent),
     Share(ShareIntent),
     /// Opens the program editor with the user's last program.
-    BeginProgram,
+    OpenProgramEditor,
     /// Reports the current contents of the program editor.
-    Write(Rc<str>),
+    EditProgram(Rc<str>),
     Exercise(ExerciseIntent),
     /// Starts a new run from this scenario. Rejected if its parameters are invalid.
     Reopen(Rc<Scenario>),
     /// Opens a run that illustrates the named real system.
-    Example(&'static Words, Rc<Scenario>),
+    OpenExample(&'static LocalizedString, Rc<Scenario>),
     /// Disables (`true`) or re-enables the protocol rule with this id.
-    BreakRule(&'static str, bool),
+    DisableRule(&'static str, bool),
     /// Restarts the run without the user's actions.
-    StartAfresh,
+    ResetRun,
     /// Returns to the run that the current one replaced.
-    TakeBackReopen,
+    RestorePreviousRun,
     /// Selects an object in one of two compared runs and points the panels at that run.
     SelectOn(Side, Selection),
     /// Applies a settings change to one of two compared runs.
-    SetUp(Side, Box<Intent>),
+    Configure(Side, Box<Intent>),
     /// Notifies the user that a new version of the app is ready.
-    TellOfUpdate,
+    UpdateAvailable,
     /// Reloads into the new version.
-    TakeUpdate,
+    InstallUpdate,
     CloseToast(u32),
     /// Shows an error toast.
-    Refuse(Say),
+    ShowError(LocalizedMsg),
     Learn(LearnIntent),
     Lecture(LectureIntent),
-    Hunt(HuntIntent),
-    Overlap(OverlapIntent),
+    Search(SearchIntent),
+    Intersection(IntersectionIntent),
     /// Returns to the intro.
-    Welcome,
+    ShowIntro,
 }
 
 /// A command in the branches dialog.
 #[derive(Clone, PartialEq, Debug)]
-pub enum LaneIntent {
+pub enum BranchIntent {
     Close,
     /// Starts editing a branch's name, or cancels with `None`.
-    Naming(Option<BranchId>),
+    EditName(Option<BranchId>),
     Rename(BranchId, String),
     Remove(BranchId),
     /// Restores the most recently deleted branch.
-    BringBack,
+    Restore,
     Compare(BranchId),
 }
 
@@ -274,11 +276,11 @@ pub enum LearnIntent {
     /// Answers the question with the option at this index.
     Guess(usize),
     /// Reveals the answer without guessing.
-    Tell,
+    Reveal,
     /// Skips ahead to the question or, once it is answered, to where the answer is visible.
     Skip,
     /// Plays to the next caption.
-    Caption,
+    NextCaption,
     /// Advances to the next step or lesson.
     Next,
     /// The clicker's forward button: to the question, then the answer, then the next step.
@@ -286,24 +288,24 @@ pub enum LearnIntent {
     /// The clicker's back button: to the start of the step, then to the previous step.
     Back,
     /// Plays a built-in lesson step from its start.
-    GoTo(Place),
+    GoTo(StepIndex),
     /// Discards the user's changes and returns to the prepared run.
     Return,
     /// Starts a generated review quiz.
-    Again,
+    ReviewQuiz,
     /// Starts the lesson's challenge with this index.
-    Task(usize),
+    StartChallenge(usize),
     /// Lets the model checker attempt the current challenge.
     GiveUp,
     /// Presents the built-in lecture, optionally shortened to this many minutes.
-    Lecture(Option<u32>),
+    StartLecture(Option<u32>),
     /// Handles Escape in a presentation by explaining how to end it.
-    Stay,
+    ShowExitHint,
     /// Goes to the lecture slide or lesson step with this index.
-    Moment(usize),
+    GoToSlide(usize),
     /// Opens or closes the list of slides.
-    List(bool),
+    SlideList(bool),
     /// Appends a digit to the slide number being typed.
     Digit(usize),
-    Speaker,
+    OpenSpeakerWindow,
 }

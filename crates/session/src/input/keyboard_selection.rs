@@ -1,35 +1,46 @@
 //! Cycles the selection through links and messages, for use without a pointer.
 
-use quorate_core::ids::{NodeId, Peer};
-use quorate_core::localized::Say;
+use quorate_core::ids::{Endpoint, NodeId};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use quorate_run::Run;
-use quorate_run::view_model::Stage;
+use quorate_run::view_model::ClusterView;
 
 use crate::Selection;
 
 /// Returns the next link of the selected node or client, or of the first node.
-pub(crate) fn next_link(stage: &Stage, selection: Selection, back: bool) -> Result<Selection, Say> {
+pub(crate) fn next_link(
+    cluster: &ClusterView,
+    selection: Selection,
+    back: bool,
+) -> Result<Selection, LocalizedMsg> {
     let (from, current) = match selection {
-        Selection::Node(node) => (Peer::Node(node), None),
-        Selection::Client(client) => (Peer::Client(client), None),
+        Selection::Node(node) => (Endpoint::Node(node), None),
+        Selection::Client(client) => (Endpoint::Client(client), None),
         Selection::Link(from, to) => (from, Some(to)),
-        _ => (Peer::Node(NodeId(0)), None),
+        _ => (Endpoint::Node(NodeId(0)), None),
     };
-    let nodes = (0..stage.nodes.len() as u8).map(|id| Peer::Node(NodeId(id)));
-    let peers: Vec<Peer> = nodes.filter(|peer| *peer != from).collect();
+    let nodes = (0..cluster.nodes.len() as u8).map(|id| Endpoint::Node(NodeId(id)));
+    let peers: Vec<Endpoint> = nodes.filter(|peer| *peer != from).collect();
     let to = cycle(&peers, current, back).ok_or_else(|| say!("toast.no_link"))?;
     Ok(Selection::Link(from, to))
 }
 
 /// Returns the next message in flight.
-pub(crate) fn next_message(run: &Run, selection: Selection, back: bool) -> Result<Selection, Say> {
-    let mut dots = Vec::new();
-    run.dots(&mut dots);
-    dots.retain(|dot| dot.lost.is_none());
+pub(crate) fn next_message(
+    run: &Run,
+    selection: Selection,
+    back: bool,
+) -> Result<Selection, LocalizedMsg> {
+    let mut in_flight = Vec::new();
+    run.in_flight_messages(&mut in_flight);
+    in_flight.retain(|message| message.lost.is_none());
     // Heartbeats come last: there are many and they are rarely of interest.
-    dots.sort_by_key(|dot| (dot.background, dot.message));
-    let messages: Vec<_> = dots.into_iter().map(|dot| dot.message).collect();
+    in_flight.sort_by_key(|message| (message.background, message.message));
+    let messages: Vec<_> = in_flight
+        .into_iter()
+        .map(|message| message.message)
+        .collect();
     let current = match selection {
         Selection::Message(number) => Some(number),
         _ => None,

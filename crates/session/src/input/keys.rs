@@ -8,12 +8,12 @@ use quorate_sim::action::Action;
 use super::commands;
 use crate::course::lecture_store::LectureIntent;
 use crate::course::lesson::LessonState;
-use crate::intersection::OverlapIntent;
-use crate::playback::speed::Pace;
-use crate::{ActiveRun, Arm, Intent, LearnIntent, PointerMode, Selection, Tool, View};
+use crate::intersection::IntersectionIntent;
+use crate::playback::speed::SpeedControl;
+use crate::{ActiveRun, Intent, LearnIntent, PendingTool, PointerMode, Selection, Tool, View};
 
 /// The rows of the keyboard help dialog: key labels and their description.
-pub const SHEET: &[(&[&str], TextKey)] = &[
+pub const SHORTCUTS: &[(&[&str], TextKey)] = &[
     (&["Space"], key!("keys.play")),
     (&["←", "→"], key!("keys.step")),
     (&["Home", "End"], key!("keys.ends")),
@@ -60,87 +60,87 @@ pub(crate) fn default_binding(
     key: &str,
     shift: bool,
     lesson: LessonState,
-    pace: Pace,
+    pace: SpeedControl,
 ) -> Option<Intent> {
-    let stage = lesson.stage();
-    let cluster = &stage.shown.stage;
-    let is_partitioning = stage.pointer.is_partitioning();
-    let node = match stage.selection {
+    let active = lesson.active();
+    let cluster = &active.panels.cluster;
+    let is_partitioning = active.pointer.is_partitioning();
+    let node = match active.selection {
         Selection::Node(node) => Some(node),
         _ => None,
     };
     Some(match key {
         " " => Intent::TogglePlay,
-        "arrowright" | "pagedown" => Intent::StepOn,
+        "arrowright" | "pagedown" => Intent::StepForward,
         "arrowleft" | "pageup" => Intent::StepBack,
         "home" => Intent::GoToStart,
         "end" => Intent::GoToEnd,
         "[" => Intent::Speed(pace.speed.slower()),
         "]" => Intent::Speed(pace.speed.faster()),
-        "a" => Intent::AutoPace(!pace.automatic),
+        "a" => Intent::AutoSpeed(!pace.automatic),
         "z" if shift => Intent::Redo,
         "z" => Intent::Undo,
-        "k" => Intent::Arm(Arm::Kill),
-        "p" => act_on_node(node.and_then(|node| commands::pause(cluster, node))),
+        "k" => Intent::ArmTool(PendingTool::Kill),
+        "p" => act_on_node(node.and_then(|node| commands::toggle_pause(cluster, node))),
         "i" => act_on_node(node.map(Action::Isolate)),
-        "s" => Intent::Splitting(!is_partitioning),
-        "enter" | "x" if is_partitioning => Intent::CutOff,
-        "x" => Intent::Arm(Arm::Cut),
+        "s" => Intent::PartitionMode(!is_partitioning),
+        "enter" | "x" if is_partitioning => Intent::PartitionSelection,
+        "x" => Intent::ArmTool(PendingTool::Cut),
         "n" => Intent::NextLink { back: shift },
         "m" => Intent::NextMessage { back: shift },
         "h" => Intent::ActTogether(commands::heal_all(cluster)),
-        "/" => Intent::Use(Tool::Library),
-        "r" => Intent::RequestNext,
-        "g" => Intent::Layout(cluster.layout_after(stage.layout)),
-        "b" => Intent::Use(Tool::Hunt),
-        "c" => Intent::Use(Tool::Compare),
-        "v" => Intent::Use(Tool::Branches),
-        "d" => Intent::Use(Tool::Diagram),
-        "e" => Intent::Use(Tool::Files),
-        "o" => Intent::Overlap(OverlapIntent::OfRun(0)),
+        "/" => Intent::OpenTool(Tool::Library),
+        "r" => Intent::WriteNextValue,
+        "g" => Intent::Layout(cluster.next_layout(active.layout)),
+        "b" => Intent::OpenTool(Tool::Search),
+        "c" => Intent::OpenTool(Tool::Compare),
+        "v" => Intent::OpenTool(Tool::Branches),
+        "d" => Intent::OpenTool(Tool::Diagram),
+        "e" => Intent::OpenTool(Tool::Files),
+        "o" => Intent::Intersection(IntersectionIntent::OpenForRun(0)),
         "f" if lesson.view() == View::Present => Intent::View(View::Learn),
         "f" => Intent::View(View::Present),
-        "q" => Intent::Use(Tool::Share),
+        "q" => Intent::OpenTool(Tool::Share),
         "w" if shift => Intent::Lecture(LectureIntent::Open(true)),
-        "w" => Intent::Lecture(LectureIntent::Keep),
+        "w" => Intent::Lecture(LectureIntent::AddSlide),
         _ => return digit_binding(key, lesson),
     })
 }
 
 /// Escape leaves the innermost mode.
 pub(crate) fn escape_binding(
-    stage: &ActiveRun,
+    active: &ActiveRun,
     has_diagram: bool,
     has_panel: bool,
 ) -> Option<Intent> {
-    Some(match stage.pointer {
-        PointerMode::Partition => Intent::Splitting(false),
-        PointerMode::Armed(_) => Intent::Disarm,
-        PointerMode::Select if has_diagram => Intent::Use(Tool::Diagram),
+    Some(match active.pointer {
+        PointerMode::Partition => Intent::PartitionMode(false),
+        PointerMode::Armed(_) => Intent::DisarmTool,
+        PointerMode::Select if has_diagram => Intent::OpenTool(Tool::Diagram),
         PointerMode::Select if has_panel => Intent::Panel(None),
-        PointerMode::Select if stage.selection == Selection::Nothing => return None,
+        PointerMode::Select if active.selection == Selection::Nothing => return None,
         PointerMode::Select => Intent::Select(Selection::Nothing),
     })
 }
 
 /// A digit answers an open question, or else selects a node.
 fn digit_binding(key: &str, lesson: LessonState) -> Option<Intent> {
-    let stage = lesson.stage();
+    let active = lesson.active();
     let digit: u8 = key.parse().ok().filter(|digit| (1..=9).contains(digit))?;
-    if stage.pointer.armed().is_none() && usize::from(digit) <= lesson.option_count() {
+    if active.pointer.armed().is_none() && usize::from(digit) <= lesson.option_count() {
         return Some(Intent::Learn(LearnIntent::Guess(usize::from(digit) - 1)));
     }
     let node = NodeId(digit - 1);
-    if node.index() >= stage.shown.stage.nodes.len() {
+    if node.index() >= active.panels.cluster.nodes.len() {
         return None;
     }
-    Some(Intent::Select(match stage.selection {
-        _ if !stage.pointer.is_partitioning() => Selection::Node(node),
+    Some(Intent::Select(match active.selection {
+        _ if !active.pointer.is_partitioning() => Selection::Node(node),
         Selection::Nodes(nodes) if nodes.contains(node) => Selection::Nodes(nodes.without(node)),
         selection => Selection::Nodes(selection.nodes().with(node)),
     }))
 }
 
 fn act_on_node(action: Option<Action>) -> Intent {
-    action.map_or_else(|| Intent::Refuse(say!("toast.choose_node")), Intent::Act)
+    action.map_or_else(|| Intent::ShowError(say!("toast.choose_node")), Intent::Act)
 }

@@ -6,40 +6,48 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocols::common::intersection::Overlap;
+use quorate_protocols::common::intersection::QuorumIntersection;
 use quorate_protocols::common::quorum::{Quorum, majority};
-use quorate_protocols::paxos::quorums::{Quorums, System, width};
-use quorate_protocols::view_model::Spec;
-use quorate_render::intersection::{FOLLOWS_MS, HEARD_MS, Pair, SETTLED_MS, STANDS_MS, TORN_MS};
+use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums, grid_width};
+use quorate_protocols::view_model::ProtocolInfo;
+use quorate_render::intersection::{
+    GroupPair, INITIAL_PAUSE_MS, PARTITION_START_MS, READ_DONE_MS, SETTLED_MS, SHARED_MOVE_START_MS,
+};
 
-use super::OverlapIntent;
-use super::trial::{Trial, have_it};
+use super::IntersectionIntent;
+use super::trial::{Trial, write_quorum};
 
 /// How long each quorum is shown while the remaining ones are tried automatically.
-const TRIES_MS: f64 = 800.0;
+const AUTO_TRY_INTERVAL_MS: f64 = 800.0;
 
 /// A step of the tutorial.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Step {
+pub enum TutorialStep {
     /// Any two sets of three out of five nodes intersect.
-    Three,
+    ThreeOfFive,
     /// Two sets of two out of five nodes can be disjoint.
-    Two,
+    TwoOfFive,
     /// The user configures the quorum rule.
-    Rules,
+    CustomRule,
     /// A register run, in which the shared node returns the latest value.
     Read,
     /// A voting run, in which the shared node rejects a conflicting value.
     Vote,
 }
 
-impl Step {
-    pub const ALL: [Step; 5] = [Step::Three, Step::Two, Step::Rules, Step::Read, Step::Vote];
+impl TutorialStep {
+    pub const ALL: [TutorialStep; 5] = [
+        TutorialStep::ThreeOfFive,
+        TutorialStep::TwoOfFive,
+        TutorialStep::CustomRule,
+        TutorialStep::Read,
+        TutorialStep::Vote,
+    ];
 }
 
 /// The kind of quorum system in a custom rule.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum QuorumSystemKind {
     Sizes,
     Weights,
     Grid,
@@ -47,248 +55,261 @@ pub enum Kind {
 
 /// Two quorums that the user picks under one quorum rule.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Groups {
-    pub step: Step,
-    pub rule: Overlap,
+pub struct QuorumPicker {
+    pub step: TutorialStep,
+    pub rule: QuorumIntersection,
     /// The index of the active run's quorum rule that `rule` came from, if any.
-    pub of_run: Option<usize>,
-    pub one: NodeSet,
-    pub other: NodeSet,
+    pub run_rule: Option<usize>,
+    pub first: NodeSet,
+    pub second: NodeSet,
     /// The second quorums tried so far.
     pub tried: BTreeSet<NodeSet>,
     /// The simulated result of sending a request to the second quorum.
     pub trial: Option<Rc<Trial>>,
     /// Time since the quorums began to separate on screen; negative during the pause before that.
     /// `None` while the user is picking or has put them back.
-    apart_ms: Option<f64>,
+    separation_ms: Option<f64>,
     /// Time until the next quorum is tried automatically, if that is in progress.
-    trying_ms: Option<f64>,
+    next_try_ms: Option<f64>,
 }
 
-impl Groups {
-    pub fn new(step: Step) -> Groups {
+impl QuorumPicker {
+    pub fn new(step: TutorialStep) -> QuorumPicker {
         let rule = match step {
-            Step::Three | Step::Read | Step::Vote => Overlap::of_votes(3, 5),
-            Step::Two => Overlap::of_votes(2, 5),
-            Step::Rules => sized(5, 4, 4),
+            TutorialStep::ThreeOfFive | TutorialStep::Read | TutorialStep::Vote => {
+                QuorumIntersection::for_votes(3, 5)
+            }
+            TutorialStep::TwoOfFive => QuorumIntersection::for_votes(2, 5),
+            TutorialStep::CustomRule => read_write_rule(5, 4, 4),
         };
-        let mut groups = Groups::of(rule);
-        groups.step = step;
-        if step != Step::Rules {
-            groups.choose_anew();
+        let mut picker = QuorumPicker::with_rule(rule);
+        picker.step = step;
+        if step != TutorialStep::CustomRule {
+            picker.reset();
         }
-        if matches!(step, Step::Read | Step::Vote) {
-            groups.one = have_it();
-            groups.trial = Some(Rc::new(Trial::of(step, groups.one)));
+        if matches!(step, TutorialStep::Read | TutorialStep::Vote) {
+            picker.first = write_quorum();
+            picker.trial = Some(Rc::new(Trial::simulate(step, picker.first)));
         }
-        groups
+        picker
     }
 
     /// Starts with two quorums of `rule` that share as few nodes as possible.
-    pub fn of(rule: Overlap) -> Groups {
-        let (one, other) = rule.furthest_apart();
-        Groups {
-            step: Step::Rules,
+    pub fn with_rule(rule: QuorumIntersection) -> QuorumPicker {
+        let (first, second) = rule.least_overlapping_pair();
+        QuorumPicker {
+            step: TutorialStep::CustomRule,
             rule,
-            of_run: None,
-            one,
-            other,
+            run_rule: None,
+            first,
+            second,
             tried: BTreeSet::new(),
             trial: None,
-            apart_ms: Some(0.0),
-            trying_ms: None,
+            separation_ms: Some(0.0),
+            next_try_ms: None,
         }
     }
 
     /// Starts with the protocol's quorum rule of this index, if it exists.
-    pub(super) fn from_protocol(spec: &Spec, at: usize) -> Option<Groups> {
-        let rule = spec.overlaps.get(at)?.clone();
-        Some(Groups {
-            of_run: Some(at),
-            ..Groups::of(rule)
+    pub(super) fn from_protocol(spec: &ProtocolInfo, index: usize) -> Option<QuorumPicker> {
+        let rule = spec.intersections.get(index)?.clone();
+        Some(QuorumPicker {
+            run_rule: Some(index),
+            ..QuorumPicker::with_rule(rule)
         })
     }
 
-    pub(super) fn carry_out(&mut self, intent: OverlapIntent) {
-        let [one, other] = self.needs();
+    pub(super) fn apply(&mut self, intent: IntersectionIntent) {
+        let [first, second] = self.quorum_sizes();
         match intent {
-            OverlapIntent::GoTo(step) => *self = Groups::new(step),
-            OverlapIntent::Pick(node) => self.pick(node),
-            OverlapIntent::Try(group) if self.closed()[0] && !self.is_trying() => {
-                self.other = group;
+            IntersectionIntent::GoTo(step) => *self = QuorumPicker::new(step),
+            IntersectionIntent::ToggleNode(node) => self.toggle_node(node),
+            IntersectionIntent::TrySecond(group)
+                if self.completeness()[0] && !self.is_auto_trying() =>
+            {
+                self.second = group;
                 // Once all quorums have been tried, selecting one does not replay the animation.
                 if !self.is_exhausted() {
-                    self.complete();
+                    self.on_pair_complete();
                 }
             }
-            OverlapIntent::TryRest => self.try_rest(),
-            OverlapIntent::Afresh => self.choose_anew(),
-            OverlapIntent::Part(apart) => self.apart_ms = apart.then_some(0.0),
-            OverlapIntent::Nodes(nodes) => self.set_nodes(nodes),
-            OverlapIntent::Kind(kind) => self.set_kind(kind),
-            OverlapIntent::First(need) => self.set_sizes(self.rule.nodes, need, other),
-            OverlapIntent::Second(need) => self.set_sizes(self.rule.nodes, one, need),
-            OverlapIntent::Weight(weight) => {
-                self.set_system(self.rule.nodes, System::Weighted { weight });
+            IntersectionIntent::TryRemaining => self.try_remaining(),
+            IntersectionIntent::Reset => self.reset(),
+            IntersectionIntent::Separate(apart) => self.separation_ms = apart.then_some(0.0),
+            IntersectionIntent::SetNodeCount(nodes) => self.set_nodes(nodes),
+            IntersectionIntent::SetKind(kind) => self.set_kind(kind),
+            IntersectionIntent::SetFirstSize(size) => self.set_sizes(self.rule.nodes, size, second),
+            IntersectionIntent::SetSecondSize(size) => self.set_sizes(self.rule.nodes, first, size),
+            IntersectionIntent::SetWeight(weight) => {
+                self.set_system(self.rule.nodes, QuorumSystem::Weighted { weight });
             }
             _ => {}
         }
     }
 
-    pub(super) fn choose_anew(&mut self) {
-        (self.one, self.other) = (NodeSet::EMPTY, NodeSet::EMPTY);
+    pub(super) fn reset(&mut self) {
+        (self.first, self.second) = (NodeSet::EMPTY, NodeSet::EMPTY);
         self.tried.clear();
-        self.apart_ms = None;
-        self.trying_ms = None;
+        self.separation_ms = None;
+        self.next_try_ms = None;
     }
 
     /// Returns whether the first and the second set are complete quorums.
-    pub fn closed(&self) -> [bool; 2] {
-        let one = self.rule.one.1.is_met(self.one);
-        [one, one && self.rule.other.1.is_met(self.other)]
+    pub fn completeness(&self) -> [bool; 2] {
+        let first = self.rule.first.1.is_met(self.first);
+        [first, first && self.rule.second.1.is_met(self.second)]
     }
 
     pub fn is_complete(&self) -> bool {
-        self.closed()[1]
+        self.completeness()[1]
     }
 
     pub fn shared(&self) -> NodeSet {
-        self.one.intersection(self.other)
+        self.first.intersection(self.second)
     }
 
     /// Returns `true` once the animation has revealed which nodes the quorums share.
-    pub fn is_told(&self) -> bool {
+    pub fn is_revealed(&self) -> bool {
         // A custom rule shows its result immediately, until the user picks quorums by hand.
-        let is_rule = self.step == Step::Rules && self.tried.is_empty();
-        let is_seen = || self.apart_ms.is_none_or(|ms| ms >= self.tells_at());
-        self.is_complete() && (is_rule || is_seen())
+        let is_preset_pair = self.step == TutorialStep::CustomRule && self.tried.is_empty();
+        let is_animation_done = || {
+            self.separation_ms
+                .is_none_or(|ms| ms >= self.reveal_time_ms())
+        };
+        self.is_complete() && (is_preset_pair || is_animation_done())
     }
 
     /// Returns the animation time at which the result is revealed.
-    fn tells_at(&self) -> f64 {
+    fn reveal_time_ms(&self) -> f64 {
         match self.shared().is_empty() {
-            _ if self.trial.is_some() => HEARD_MS,
-            true => TORN_MS,
-            false => FOLLOWS_MS,
+            _ if self.trial.is_some() => READ_DONE_MS,
+            true => PARTITION_START_MS,
+            false => SHARED_MOVE_START_MS,
         }
     }
 
-    fn settles_at(&self) -> f64 {
-        self.tells_at().max(SETTLED_MS)
+    fn settle_time_ms(&self) -> f64 {
+        self.reveal_time_ms().max(SETTLED_MS)
     }
 
-    pub fn is_apart(&self) -> bool {
-        self.apart_ms.is_some()
+    pub fn is_separated(&self) -> bool {
+        self.separation_ms.is_some()
     }
 
-    pub fn is_trying(&self) -> bool {
-        self.trying_ms.is_some()
+    pub fn is_auto_trying(&self) -> bool {
+        self.next_try_ms.is_some()
     }
 
     /// Returns every possible second quorum in the three-of-five step. Empty in the other steps.
-    pub fn all_seconds(&self) -> Vec<NodeSet> {
-        let three = |bits: &u32| bits.count_ones() == 3;
+    pub fn second_quorums(&self) -> Vec<NodeSet> {
+        let has_three_nodes = |bits: &u32| bits.count_ones() == 3;
         let group = |bits: u32| (0..5).filter(move |node| bits >> node & 1 == 1);
-        let mut all: Vec<NodeSet> = match self.step {
-            Step::Three => (0..1 << 5)
-                .filter(three)
+        let mut quorums: Vec<NodeSet> = match self.step {
+            TutorialStep::ThreeOfFive => (0..1 << 5)
+                .filter(has_three_nodes)
                 .map(|bits| group(bits).map(NodeId).collect())
                 .collect(),
             _ => Vec::new(),
         };
-        all.sort_by_key(|group| group.iter().map(|node| node.0).collect::<Vec<_>>());
-        all
+        quorums.sort_by_key(|group| group.iter().map(|node| node.0).collect::<Vec<_>>());
+        quorums
     }
 
     /// Returns `true` if every second quorum has been tried against the first.
     pub fn is_exhausted(&self) -> bool {
-        self.step == Step::Three && self.tried.len() == self.all_seconds().len()
+        self.step == TutorialStep::ThreeOfFive && self.tried.len() == self.second_quorums().len()
     }
 
-    pub(super) fn pick(&mut self, node: NodeId) {
-        if self.is_trying() || node.0 >= self.rule.nodes {
+    pub(super) fn toggle_node(&mut self, node: NodeId) {
+        if self.is_auto_trying() || node.0 >= self.rule.nodes {
             return;
         }
         if self.is_complete() {
-            self.other = NodeSet::EMPTY;
-            self.apart_ms = None;
+            self.second = NodeSet::EMPTY;
+            self.separation_ms = None;
         }
-        let [closed, _] = self.closed();
-        let group = if closed {
-            &mut self.other
+        let [is_first_complete, _] = self.completeness();
+        let group = if is_first_complete {
+            &mut self.second
         } else {
-            &mut self.one
+            &mut self.first
         };
         *group = match group.contains(node) {
             true => group.without(node),
             false => group.with(node),
         };
         if self.is_complete() {
-            self.complete();
+            self.on_pair_complete();
         }
     }
 
-    fn complete(&mut self) {
-        self.tried.insert(self.other);
-        self.apart_ms = Some(-STANDS_MS);
+    fn on_pair_complete(&mut self) {
+        self.tried.insert(self.second);
+        self.separation_ms = Some(-INITIAL_PAUSE_MS);
         if self.trial.is_some() {
-            self.trial = Some(Rc::new(Trial::of(self.step, self.other)));
+            self.trial = Some(Rc::new(Trial::simulate(self.step, self.second)));
         }
     }
 
     fn try_next(&mut self) {
-        let mut seconds = self.all_seconds().into_iter();
-        let next = seconds.find(|group| !self.tried.contains(group));
-        self.trying_ms = next.map(|group| {
-            self.other = group;
+        let mut candidates = self.second_quorums().into_iter();
+        let next = candidates.find(|group| !self.tried.contains(group));
+        self.next_try_ms = next.map(|group| {
+            self.second = group;
             self.tried.insert(group);
-            self.apart_ms = self.apart_ms.or(Some(0.0));
-            TRIES_MS
+            self.separation_ms = self.separation_ms.or(Some(0.0));
+            AUTO_TRY_INTERVAL_MS
         });
     }
 
-    pub(super) fn try_rest(&mut self) {
-        if !self.closed()[0] {
-            self.one = NodeSet::all(3);
+    pub(super) fn try_remaining(&mut self) {
+        if !self.completeness()[0] {
+            self.first = NodeSet::all(3);
         }
         self.try_next();
     }
 
     /// Makes the next choice on the user's behalf. Returns `false` at the end of the tutorial.
     pub(super) fn forward(&mut self) -> bool {
-        let [first, _] = self.closed();
-        if self.is_trying() {
-            self.tried.extend(self.all_seconds());
-            self.trying_ms = None;
+        let [is_first_complete, _] = self.completeness();
+        if self.is_auto_trying() {
+            self.tried.extend(self.second_quorums());
+            self.next_try_ms = None;
         } else if !self.is_complete() {
-            let group = if first { self.other } else { self.one };
-            let aim = match first {
-                true => self.rule.away_from(self.one),
-                false => self.rule.furthest_apart().0,
+            let group = if is_first_complete {
+                self.second
+            } else {
+                self.first
+            };
+            let target = match is_first_complete {
+                true => self.rule.least_overlapping_with(self.first),
+                false => self.rule.least_overlapping_pair().0,
             };
             // Prefer the nodes of the target quorum, and otherwise take any node.
-            let rest = aim.difference(group).iter().next();
-            let any = NodeSet::all(self.rule.nodes)
+            let preferred = target.difference(group).iter().next();
+            let fallback = NodeSet::all(self.rule.nodes)
                 .difference(group)
                 .iter()
                 .next();
-            if let Some(node) = rest.or(any) {
-                self.pick(node);
+            if let Some(node) = preferred.or(fallback) {
+                self.toggle_node(node);
             }
-        } else if !self.is_told() {
-            self.apart_ms = Some(self.settles_at());
+        } else if !self.is_revealed() {
+            self.separation_ms = Some(self.settle_time_ms());
         } else {
             match self.step {
-                Step::Three if !self.is_exhausted() => self.try_rest(),
-                Step::Three => *self = Groups::new(Step::Two),
-                Step::Two => *self = Groups::new(Step::Rules),
+                TutorialStep::ThreeOfFive if !self.is_exhausted() => self.try_remaining(),
+                TutorialStep::ThreeOfFive => *self = QuorumPicker::new(TutorialStep::TwoOfFive),
+                TutorialStep::TwoOfFive => *self = QuorumPicker::new(TutorialStep::CustomRule),
                 // Show that smaller quorums suffice, and then that a sixth node adds no fault
                 // tolerance.
-                Step::Rules if self.rule.least_shared().len() > 1 => self.set_sizes(5, 3, 3),
-                Step::Rules if self.rule.nodes == 5 => self.set_sizes(6, 4, 3),
-                Step::Rules => *self = Groups::new(Step::Read),
-                Step::Read => *self = Groups::new(Step::Vote),
-                Step::Vote => return false,
+                TutorialStep::CustomRule if self.rule.min_intersection().len() > 1 => {
+                    self.set_sizes(5, 3, 3)
+                }
+                TutorialStep::CustomRule if self.rule.nodes == 5 => self.set_sizes(6, 4, 3),
+                TutorialStep::CustomRule => *self = QuorumPicker::new(TutorialStep::Read),
+                TutorialStep::Read => *self = QuorumPicker::new(TutorialStep::Vote),
+                TutorialStep::Vote => return false,
             }
         }
         true
@@ -296,152 +317,161 @@ impl Groups {
 
     /// Like [`Self::forward`], but for a clicker: picks a whole quorum at once and skips the
     /// custom-rule and voting steps.
-    pub(super) fn press(&mut self) -> bool {
-        let closed = self.closed();
-        while !self.is_complete() && self.closed() == closed {
+    pub(super) fn click_forward(&mut self) -> bool {
+        let closed = self.completeness();
+        while !self.is_complete() && self.completeness() == closed {
             self.forward();
         }
-        if closed != self.closed() {
+        if closed != self.completeness() {
             return true;
         }
         match self.step {
-            Step::Two if self.is_told() => *self = Groups::new(Step::Read),
-            Step::Read if self.is_told() => return false,
+            TutorialStep::TwoOfFive if self.is_revealed() => {
+                *self = QuorumPicker::new(TutorialStep::Read)
+            }
+            TutorialStep::Read if self.is_revealed() => return false,
             _ => return self.forward(),
         }
         true
     }
 
     /// Advances the animation. Returns `true` if the text changes.
-    pub(super) fn pass(&mut self, ms: f64) -> bool {
-        let (told, end) = (self.is_told(), self.settles_at());
-        if let Some(apart_ms) = &mut self.apart_ms {
-            *apart_ms = (*apart_ms + ms).min(end);
+    pub(super) fn tick(&mut self, ms: f64) -> bool {
+        let (was_revealed, end) = (self.is_revealed(), self.settle_time_ms());
+        if let Some(separation_ms) = &mut self.separation_ms {
+            *separation_ms = (*separation_ms + ms).min(end);
         }
-        if let Some(left) = &mut self.trying_ms {
-            *left -= ms;
-            if *left <= 0.0 {
+        if let Some(remaining_ms) = &mut self.next_try_ms {
+            *remaining_ms -= ms;
+            if *remaining_ms <= 0.0 {
                 self.try_next();
                 return true;
             }
         }
-        told != self.is_told()
+        was_revealed != self.is_revealed()
     }
 
     pub(super) fn is_moving(&self) -> bool {
-        self.is_trying() || self.apart_ms.is_some_and(|ms| ms < self.settles_at())
+        self.is_auto_trying()
+            || self
+                .separation_ms
+                .is_some_and(|ms| ms < self.settle_time_ms())
     }
 
-    fn set_rule(&mut self, rule: Overlap) {
+    fn set_rule(&mut self, rule: QuorumIntersection) {
         // A rule taken from the run keeps that run's node labels when its sizes change.
-        *self = Groups {
-            of_run: self.of_run,
-            apart_ms: self.apart_ms.or(Some(0.0)),
-            ..Groups::of(rule)
+        *self = QuorumPicker {
+            run_rule: self.run_rule,
+            separation_ms: self.separation_ms.or(Some(0.0)),
+            ..QuorumPicker::with_rule(rule)
         };
     }
 
-    pub fn kind(&self) -> Kind {
-        match (&self.rule.one.1, &self.rule.other.1) {
-            (Quorum::Votes { weight: 1, .. }, Quorum::Votes { weight: 1, .. }) => Kind::Sizes,
-            (Quorum::Votes { .. }, Quorum::Votes { .. }) => Kind::Weights,
-            _ => Kind::Grid,
+    pub fn kind(&self) -> QuorumSystemKind {
+        match (&self.rule.first.1, &self.rule.second.1) {
+            (Quorum::Votes { weight: 1, .. }, Quorum::Votes { weight: 1, .. }) => {
+                QuorumSystemKind::Sizes
+            }
+            (Quorum::Votes { .. }, Quorum::Votes { .. }) => QuorumSystemKind::Weights,
+            _ => QuorumSystemKind::Grid,
         }
     }
 
     /// Returns the number of votes that each quorum needs.
-    pub fn needs(&self) -> [u8; 2] {
-        [&self.rule.one.1, &self.rule.other.1].map(|quorum| match quorum {
-            Quorum::Votes { need, .. } => *need,
-            Quorum::Lines(_) => quorum.smallest(),
+    pub fn quorum_sizes(&self) -> [u8; 2] {
+        [&self.rule.first.1, &self.rule.second.1].map(|quorum| match quorum {
+            Quorum::Votes { required: size, .. } => *size,
+            Quorum::Sets(_) => quorum.min_size(),
         })
     }
 
     /// Returns the number of votes of the first node.
     pub fn weight(&self) -> u8 {
-        match self.rule.one.1 {
+        match self.rule.first.1 {
             Quorum::Votes { weight, .. } => weight,
-            Quorum::Lines(_) => 1,
+            Quorum::Sets(_) => 1,
         }
     }
 
-    pub(super) fn set_sizes(&mut self, nodes: u8, one: u8, other: u8) {
-        self.set_rule(Overlap {
-            one: (self.rule.one.0, Quorum::of_size(one.clamp(1, nodes))),
-            other: (self.rule.other.0, Quorum::of_size(other.clamp(1, nodes))),
+    pub(super) fn set_sizes(&mut self, nodes: u8, first: u8, second: u8) {
+        self.set_rule(QuorumIntersection {
+            first: (self.rule.first.0, Quorum::of_size(first.clamp(1, nodes))),
+            second: (self.rule.second.0, Quorum::of_size(second.clamp(1, nodes))),
             nodes,
-            liars: self.rule.liars,
+            max_byzantine: self.rule.max_byzantine,
         });
     }
 
-    pub(super) fn set_system(&mut self, nodes: u8, system: System) {
+    pub(super) fn set_system(&mut self, nodes: u8, system: QuorumSystem) {
         let quorums = Quorums {
             nodes,
             system,
-            apart: false,
+            allow_disjoint: false,
         };
-        self.set_rule(Overlap {
-            one: (self.rule.one.0, quorums.first()),
-            other: (self.rule.other.0, quorums.second()),
+        self.set_rule(QuorumIntersection {
+            first: (self.rule.first.0, quorums.phase1()),
+            second: (self.rule.second.0, quorums.phase2()),
             nodes,
-            liars: self.rule.liars,
+            max_byzantine: self.rule.max_byzantine,
         });
     }
 
     pub(super) fn set_nodes(&mut self, nodes: u8) {
-        let [one, other] = self.needs();
+        let [first, second] = self.quorum_sizes();
         match self.kind() {
-            Kind::Sizes => {
+            QuorumSystemKind::Sizes => {
                 // Quorums that intersected in exactly one node still do after resizing.
-                let just = one + other == self.rule.nodes + 1;
-                match just || one.max(other) > nodes {
+                let intersects_minimally = first + second == self.rule.nodes + 1;
+                match intersects_minimally || first.max(second) > nodes {
                     true => self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes)),
-                    false => self.set_sizes(nodes, one, other),
+                    false => self.set_sizes(nodes, first, second),
                 }
             }
-            Kind::Weights => self.set_system(
+            QuorumSystemKind::Weights => self.set_system(
                 nodes,
-                System::Weighted {
+                QuorumSystem::Weighted {
                     weight: self.weight(),
                 },
             ),
-            Kind::Grid => self.set_system(nodes, System::Grid),
+            QuorumSystemKind::Grid => self.set_system(nodes, QuorumSystem::Grid),
         }
     }
 
-    pub(super) fn set_kind(&mut self, kind: Kind) {
+    pub(super) fn set_kind(&mut self, kind: QuorumSystemKind) {
         let nodes = self.rule.nodes;
         match kind {
-            Kind::Sizes => self.set_sizes(nodes, majority(nodes), majority(nodes)),
-            Kind::Weights => self.set_system(nodes, System::Weighted { weight: 3 }),
+            QuorumSystemKind::Sizes => self.set_sizes(nodes, majority(nodes), majority(nodes)),
+            QuorumSystemKind::Weights => {
+                self.set_system(nodes, QuorumSystem::Weighted { weight: 3 })
+            }
             // A grid needs at least 2×2 nodes.
-            Kind::Grid => self.set_system(nodes.max(4), System::Grid),
+            QuorumSystemKind::Grid => self.set_system(nodes.max(4), QuorumSystem::Grid),
         }
     }
 
     /// Returns the data for rendering.
-    pub fn pair(&self) -> Pair {
-        let is_grid = self.kind() == Kind::Grid;
-        Pair {
-            nodes: self.rule.nodes,
-            columns: is_grid.then(|| width(self.rule.nodes)),
-            weight: self.weight(),
-            one: self.one,
-            other: self.other,
-            closed: self.closed(),
-            apart_ms: self.apart_ms,
-            in_order: self.step == Step::Rules,
-            asks: self.trial.is_some(),
+    pub fn render_data(&self) -> GroupPair {
+        let is_grid = self.kind() == QuorumSystemKind::Grid;
+        GroupPair {
+            node_count: self.rule.nodes,
+            grid_columns: is_grid.then(|| grid_width(self.rule.nodes)),
+            first_node_votes: self.weight(),
+            first: self.first,
+            second: self.second,
+            is_quorum: self.completeness(),
+            separation_ms: self.separation_ms,
+            fixed_sides: self.step == TutorialStep::CustomRule,
+            client_reads: self.trial.is_some(),
         }
     }
 }
 
 /// Returns a rule with write and read quorums of the given sizes.
-fn sized(nodes: u8, write: u8, read: u8) -> Overlap {
-    Overlap {
-        one: (key!("register.meeting.write"), Quorum::of_size(write)),
-        other: (key!("register.meeting.read"), Quorum::of_size(read)),
+fn read_write_rule(nodes: u8, write: u8, read: u8) -> QuorumIntersection {
+    QuorumIntersection {
+        first: (key!("register.meeting.write"), Quorum::of_size(write)),
+        second: (key!("register.meeting.read"), Quorum::of_size(read)),
         nodes,
-        liars: 0,
+        max_byzantine: 0,
     }
 }

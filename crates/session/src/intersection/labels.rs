@@ -1,134 +1,146 @@
 //! The text of the quorum intersection overlay.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::{Arg, Say};
+use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::op::{Command, Key};
 use quorate_core::say;
 use quorate_protocols::common::quorum::Quorum;
 
-use super::trial::Outcome;
-use super::{Groups, Kind, Step};
+use super::trial::TrialOutcome;
+use super::{QuorumPicker, QuorumSystemKind, TutorialStep};
 
 /// The heading and body of the explanation card, and the caption under the picture.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Told {
-    pub head: Say,
-    pub text: Option<Say>,
-    pub sentence: Say,
+pub struct CardText {
+    pub heading: LocalizedMsg,
+    pub body: Option<LocalizedMsg>,
+    pub caption: LocalizedMsg,
     /// A secondary caption in smaller type.
-    pub more: Option<Say>,
+    pub detail: Option<LocalizedMsg>,
     /// Whether the quorum rule is safe, or `None` if the text does not address safety.
-    pub good: Option<bool>,
+    pub is_safe: Option<bool>,
 }
 
-impl Groups {
+impl QuorumPicker {
     /// Formats nodes by number if the rule comes from the run, and by letter otherwise.
-    pub fn names(&self, nodes: NodeSet) -> Arg {
-        match self.of_run {
-            Some(_) => Arg::Nodes(nodes),
-            None => Arg::Letters(nodes),
+    pub fn node_labels(&self, nodes: NodeSet) -> MsgArg {
+        match self.run_rule {
+            Some(_) => MsgArg::Nodes(nodes),
+            None => MsgArg::NodeLetters(nodes),
         }
     }
 
-    pub fn name(&self, node: NodeId) -> String {
-        match self.of_run {
+    pub fn node_label(&self, node: NodeId) -> String {
+        match self.run_rule {
             Some(_) => node.label().to_string(),
             None => node.letter().to_string(),
         }
     }
 
-    pub fn told(&self) -> Told {
-        let [first, _] = self.closed();
-        let head = match (self.step, self.of_run) {
-            (Step::Three, _) if self.is_done() => say!("overlap.three.none"),
-            (Step::Three, _) => say!("overlap.three.head"),
-            (Step::Two, _) => say!("overlap.two.head"),
-            (Step::Rules, None) => say!("overlap.rules.head"),
-            (Step::Rules, Some(_)) => say!("overlap.rules.run"),
-            (Step::Read, _) => say!("overlap.read"),
-            (Step::Vote, _) => say!("overlap.vote"),
+    pub fn card_text(&self) -> CardText {
+        let [is_first_complete, _] = self.completeness();
+        let heading = match (self.step, self.run_rule) {
+            (TutorialStep::ThreeOfFive, _) if self.is_done() => say!("overlap.three.none"),
+            (TutorialStep::ThreeOfFive, _) => say!("overlap.three.head"),
+            (TutorialStep::TwoOfFive, _) => say!("overlap.two.head"),
+            (TutorialStep::CustomRule, None) => say!("overlap.rules.head"),
+            (TutorialStep::CustomRule, Some(_)) => say!("overlap.rules.run"),
+            (TutorialStep::Read, _) => say!("overlap.read"),
+            (TutorialStep::Vote, _) => say!("overlap.vote"),
         };
-        let asks = |text, sentence| Told {
-            head: head.clone(),
-            text: Some(text),
-            sentence,
-            more: None,
-            good: None,
+        let prompt = |body, caption| CardText {
+            heading: heading.clone(),
+            body: Some(body),
+            caption,
+            detail: None,
+            is_safe: None,
         };
-        if !self.is_told() {
-            return match (self.step, first) {
-                (Step::Three, false) => {
-                    asks(say!("overlap.three.first"), say!("overlap.three.first.say"))
+        if !self.is_revealed() {
+            return match (self.step, is_first_complete) {
+                (TutorialStep::ThreeOfFive, false) => {
+                    prompt(say!("overlap.three.first"), say!("overlap.three.first.say"))
                 }
-                (Step::Three, true) => asks(
+                (TutorialStep::ThreeOfFive, true) => prompt(
                     say!("overlap.three.second"),
                     say!("overlap.three.second.say"),
                 ),
-                (Step::Two, false) => {
-                    asks(say!("overlap.two.first"), say!("overlap.two.first.say"))
+                (TutorialStep::TwoOfFive, false) => {
+                    prompt(say!("overlap.two.first"), say!("overlap.two.first.say"))
                 }
-                (Step::Two, true) => {
-                    asks(say!("overlap.two.second"), say!("overlap.two.second.say"))
+                (TutorialStep::TwoOfFive, true) => {
+                    prompt(say!("overlap.two.second"), say!("overlap.two.second.say"))
                 }
-                (Step::Rules, false) => {
-                    asks(say!("overlap.rules.hint"), say!("overlap.rules.first"))
+                (TutorialStep::CustomRule, false) => {
+                    prompt(say!("overlap.rules.hint"), say!("overlap.rules.first"))
                 }
-                (Step::Rules, true) => {
-                    asks(say!("overlap.rules.hint"), say!("overlap.rules.second"))
+                (TutorialStep::CustomRule, true) => {
+                    prompt(say!("overlap.rules.hint"), say!("overlap.rules.second"))
                 }
-                (Step::Read, _) => asks(say!("overlap.read.ask"), say!("overlap.read.ask.say")),
-                (Step::Vote, _) => asks(say!("overlap.vote.ask"), say!("overlap.vote.ask.say")),
+                (TutorialStep::Read, _) => {
+                    prompt(say!("overlap.read.ask"), say!("overlap.read.ask.say"))
+                }
+                (TutorialStep::Vote, _) => {
+                    prompt(say!("overlap.vote.ask"), say!("overlap.vote.ask.say"))
+                }
             };
         }
         let shared = self.shared();
-        let apart = shared.is_empty();
-        let told = |text, sentence, good| Told {
-            good,
-            ..asks(text, sentence)
+        let is_disjoint = shared.is_empty();
+        let result = |body, caption, is_safe| CardText {
+            is_safe,
+            ..prompt(body, caption)
         };
         match self.step {
-            Step::Three if self.is_done() => Told {
-                more: Some(say!("overlap.three.letters")),
-                ..told(
+            TutorialStep::ThreeOfFive if self.is_done() => CardText {
+                detail: Some(say!("overlap.three.letters")),
+                ..result(
                     say!("overlap.three.why"),
                     say!("overlap.three.always"),
                     Some(true),
                 )
             },
-            Step::Three => told(say!("overlap.three.again"), self.shares(), None),
-            Step::Two if apart => told(
+            TutorialStep::ThreeOfFive => result(
+                say!("overlap.three.again"),
+                self.describe_intersection(),
+                None,
+            ),
+            TutorialStep::TwoOfFive if is_disjoint => result(
                 say!("overlap.two.split"),
                 say!("overlap.two.apart"),
                 Some(false),
             ),
-            Step::Two => told(say!("overlap.two.again"), self.shares(), None),
-            Step::Read | Step::Vote => {
-                let nodes = self.names(shared);
+            TutorialStep::TwoOfFive => result(
+                say!("overlap.two.again"),
+                self.describe_intersection(),
+                None,
+            ),
+            TutorialStep::Read | TutorialStep::Vote => {
+                let nodes = self.node_labels(shared);
                 match self.trial.as_ref().map(|trial| trial.outcome) {
-                    Some(Outcome::Read(Some(value))) => {
-                        let what = Command::Write { key: Key(0), value };
-                        let read = say!("overlap.read.told", what = what);
-                        told(say!("overlap.read.why", nodes = nodes), read, Some(true))
+                    Some(TrialOutcome::Read(Some(value))) => {
+                        let write = Command::Write { key: Key(0), value };
+                        let read = say!("overlap.read.told", what = write);
+                        result(say!("overlap.read.why", nodes = nodes), read, Some(true))
                     }
-                    Some(Outcome::Votes { yes, need }) if yes.len() < need => {
+                    Some(TrialOutcome::Votes { yes, need }) if yes.len() < need => {
                         let votes = say!("overlap.vote.told", yes = yes.len(), need = need);
-                        told(say!("overlap.vote.why", nodes = nodes), votes, None)
+                        result(say!("overlap.vote.why", nodes = nodes), votes, None)
                     }
-                    _ => told(say!("overlap.vote.again"), say!("overlap.vote.all"), None),
+                    _ => result(say!("overlap.vote.again"), say!("overlap.vote.all"), None),
                 }
             }
-            Step::Rules => {
-                let text = say!("overlap.rules.hint");
-                let good = Some(self.rule.is_given());
-                let own = !self.tried.is_empty();
-                match own {
-                    true => Told {
-                        more: Some(self.rule_in_words()),
-                        ..told(text, self.shares(), good)
+            TutorialStep::CustomRule => {
+                let body = say!("overlap.rules.hint");
+                let is_safe = Some(self.rule.is_guaranteed());
+                let is_user_picked = !self.tried.is_empty();
+                match is_user_picked {
+                    true => CardText {
+                        detail: Some(self.describe_rule()),
+                        ..result(body, self.describe_intersection(), is_safe)
                     },
-                    false => Told {
-                        more: self.more(),
-                        ..told(text, self.rule_in_words(), good)
+                    false => CardText {
+                        detail: self.size_consequence(),
+                        ..result(body, self.describe_rule(), is_safe)
                     },
                 }
             }
@@ -137,146 +149,169 @@ impl Groups {
 
     /// Returns `true` once all second quorums have been tried and the last result is revealed.
     pub fn is_done(&self) -> bool {
-        self.is_exhausted() && !self.is_trying() && self.is_told()
+        self.is_exhausted() && !self.is_auto_trying() && self.is_revealed()
     }
 
-    fn shares(&self) -> Say {
+    fn describe_intersection(&self) -> LocalizedMsg {
         let shared = self.shared();
         match shared {
             _ if shared.is_empty() => say!("overlap.shares_none"),
-            _ if self.one == self.other => say!("overlap.same"),
-            _ => say!("overlap.shares", nodes = self.names(shared)),
+            _ if self.first == self.second => say!("overlap.same"),
+            _ => say!("overlap.shares", nodes = self.node_labels(shared)),
         }
     }
 
     /// Explains whether any two quorums must intersect, and why.
-    fn rule_in_words(&self) -> Say {
-        let (rule, [a, b]) = (&self.rule, self.needs());
-        let (given, n) = (rule.is_given(), rule.nodes);
-        let (count, f) = (rule.least_shared().len(), rule.liars);
+    fn describe_rule(&self) -> LocalizedMsg {
+        let (rule, [a, b]) = (&self.rule, self.quorum_sizes());
+        let (always_intersects, n) = (rule.is_guaranteed(), rule.nodes);
+        let (min_shared, f) = (rule.min_intersection().len(), rule.max_byzantine);
         match self.kind() {
-            _ if f > 0 && given => say!("overlap.liars", count = count, f = f),
-            _ if f > 0 => say!("overlap.liars.few", count = count, f = f),
-            Kind::Sizes if given => say!("overlap.more", a = a, b = b, n = n),
-            Kind::Sizes if a + b == n => say!("overlap.just", a = a, b = b, n = n),
-            Kind::Sizes => say!("overlap.less", a = a, b = b, n = n),
-            Kind::Weights | Kind::Grid if given => say!("overlap.must"),
-            Kind::Weights | Kind::Grid => say!("overlap.need_not"),
+            _ if f > 0 && always_intersects => say!("overlap.liars", count = min_shared, f = f),
+            _ if f > 0 => say!("overlap.liars.few", count = min_shared, f = f),
+            QuorumSystemKind::Sizes if always_intersects => {
+                say!("overlap.more", a = a, b = b, n = n)
+            }
+            QuorumSystemKind::Sizes if a + b == n => say!("overlap.just", a = a, b = b, n = n),
+            QuorumSystemKind::Sizes => say!("overlap.less", a = a, b = b, n = n),
+            QuorumSystemKind::Weights | QuorumSystemKind::Grid if always_intersects => {
+                say!("overlap.must")
+            }
+            QuorumSystemKind::Weights | QuorumSystemKind::Grid => say!("overlap.need_not"),
         }
     }
 
     /// Returns a consequence of the quorum sizes, such as the number of failures tolerated.
-    fn more(&self) -> Option<Say> {
-        let (n, [a, b]) = (self.rule.nodes, self.needs());
-        if self.kind() != Kind::Sizes || self.rule.liars > 0 {
+    fn size_consequence(&self) -> Option<LocalizedMsg> {
+        let (n, [a, b]) = (self.rule.nodes, self.quorum_sizes());
+        if self.kind() != QuorumSystemKind::Sizes || self.rule.max_byzantine > 0 {
             return None;
         }
-        let spare = n - a.max(b);
-        Some(match self.rule.is_given() {
+        let tolerated_failures = n - a.max(b);
+        Some(match self.rule.is_guaranteed() {
             // The number of quorum pairs becomes too large to be meaningful.
             false if n > 9 => return None,
             false => {
-                let apart = choose(n, a) * choose(n - a, b);
+                let disjoint_pairs = binomial(n, a) * binomial(n - a, b);
                 say!(
                     "overlap.pairs",
-                    apart = apart,
-                    all = choose(n, a) * choose(n, b)
+                    apart = disjoint_pairs,
+                    all = binomial(n, a) * binomial(n, b)
                 )
             }
-            true if a + b > n + 1 && self.of_run.is_none() => say!("overlap.smaller"),
+            true if a + b > n + 1 && self.run_rule.is_none() => say!("overlap.smaller"),
             true if a.abs_diff(b) > 1 => say!("overlap.without_each", f = n - a, g = n - b),
             true if n > 2 && n.is_multiple_of(2) => {
-                say!("overlap.without_too", n = n, f = spare, fewer = n - 1)
+                say!(
+                    "overlap.without_too",
+                    n = n,
+                    f = tolerated_failures,
+                    fewer = n - 1
+                )
             }
-            true if self.of_run.is_none() => say!("overlap.one_more", n = n, f = spare),
-            true => say!("overlap.without", n = n, f = spare),
+            true if self.run_rule.is_none() => {
+                say!("overlap.one_more", n = n, f = tolerated_failures)
+            }
+            true => say!("overlap.without", n = n, f = tolerated_failures),
         })
     }
 
     /// Returns labels for the value and version that a node stores, in steps that have a trial run.
-    pub fn has(&self, node: NodeId) -> Option<Vec<Say>> {
+    pub fn stored_labels(&self, node: NodeId) -> Option<Vec<LocalizedMsg>> {
         let trial = self.trial.as_ref()?;
-        let own = trial.have.get(node.index())?.as_ref();
-        let arg = |name| own?.args.iter().find(|(known, _)| *known == name);
-        let what = arg("what").map(|(_, arg)| say!("overlap.has", what = arg.clone()));
+        let caption = trial.node_states.get(node.index())?.as_ref();
+        let arg = |name| caption?.args.iter().find(|(arg_name, _)| *arg_name == name);
+        let value_label = arg("what").map(|(_, arg)| say!("overlap.has", what = arg.clone()));
         let version = arg("version").map(|(_, arg)| say!("overlap.has", what = arg.clone()));
         let voted = match trial.outcome {
-            Outcome::Votes { yes, .. } if self.is_told() && yes.contains(node) => Some(say!(
-                "overlap.has",
-                what = Command::Write {
-                    key: Key(0),
-                    value: 9
-                }
-            )),
+            TrialOutcome::Votes { yes, .. } if self.is_revealed() && yes.contains(node) => {
+                Some(say!(
+                    "overlap.has",
+                    what = Command::Write {
+                        key: Key(0),
+                        value: 9
+                    }
+                ))
+            }
             _ => None,
         };
-        Some(voted.or(what).into_iter().chain(version).collect())
+        Some(voted.or(value_label).into_iter().chain(version).collect())
     }
 
     /// Returns a node's reply to the client: its vote or its stored value.
-    pub fn reply(&self, node: NodeId) -> Option<Say> {
+    pub fn reply_label(&self, node: NodeId) -> Option<LocalizedMsg> {
         let trial = self.trial.as_ref()?;
         Some(match trial.outcome {
-            Outcome::Votes { yes, .. } if yes.contains(node) => say!("overlap.yes"),
-            Outcome::Votes { .. } => say!("overlap.no"),
-            Outcome::Read(_) => self.has(node)?.first()?.clone(),
+            TrialOutcome::Votes { yes, .. } if yes.contains(node) => say!("overlap.yes"),
+            TrialOutcome::Votes { .. } => say!("overlap.no"),
+            TrialOutcome::Read(_) => self.stored_labels(node)?.first()?.clone(),
         })
     }
 
     /// Returns the client's label: its request at first, and the result once that is revealed.
-    pub fn client(&self) -> Option<Say> {
+    pub fn client_label(&self) -> Option<LocalizedMsg> {
         let trial = self.trial.as_ref()?;
-        let nine = Command::Write {
+        let conflicting_write = Command::Write {
             key: Key(0),
             value: 9,
         };
         Some(match trial.outcome {
-            Outcome::Read(Some(value)) if self.is_told() => {
+            TrialOutcome::Read(Some(value)) if self.is_revealed() => {
                 let read = Command::Write { key: Key(0), value };
                 say!("overlap.has", what = read)
             }
-            Outcome::Read(_) => say!("overlap.has", what = "x = ?"),
-            Outcome::Votes { yes, need } if self.is_told() => {
+            TrialOutcome::Read(_) => say!("overlap.has", what = "x = ?"),
+            TrialOutcome::Votes { yes, need } if self.is_revealed() => {
                 say!("overlap.votes_of", yes = yes.len(), need = need)
             }
-            Outcome::Votes { .. } => say!("overlap.has", what = nine),
+            TrialOutcome::Votes { .. } => say!("overlap.has", what = conflicting_write),
         })
     }
 
     /// Describes what each of the two quorums requires.
-    pub fn needed(&self) -> [Say; 2] {
+    pub fn requirement_labels(&self) -> [LocalizedMsg; 2] {
         let rule = &self.rule;
-        let rows = |lines: &[NodeSet]| {
+        let is_row = |lines: &[NodeSet]| {
             lines[0]
                 .iter()
                 .zip(lines[0].iter().skip(1))
                 .all(|(a, b)| a.0 + 1 == b.0)
         };
-        [&rule.one, &rule.other].map(|(name, quorum)| {
-            let name = Say::from(*name);
+        [&rule.first, &rule.second].map(|(name, quorum)| {
+            let name = LocalizedMsg::from(*name);
             match quorum {
-                Quorum::Votes { need, weight: 1 } => {
-                    say!("overlap.need", name = name, need = *need, of = rule.nodes)
+                Quorum::Votes {
+                    required,
+                    weight: 1,
+                } => {
+                    say!(
+                        "overlap.need",
+                        name = name,
+                        need = *required,
+                        of = rule.nodes
+                    )
                 }
-                Quorum::Votes { need, weight } => {
+                Quorum::Votes { required, weight } => {
                     say!(
                         "overlap.need.votes",
                         name = name,
-                        need = *need,
+                        need = *required,
                         of = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Lines(lines) if rows(lines) => say!("overlap.need.row", name = name),
-                Quorum::Lines(_) => say!("overlap.need.column", name = name),
+                Quorum::Sets(lines) if is_row(lines) => say!("overlap.need.row", name = name),
+                Quorum::Sets(_) => say!("overlap.need.column", name = name),
             }
         })
     }
 }
 
-/// Returns the binomial coefficient "`of` choose `some`".
-fn choose(of: u8, some: u8) -> u64 {
-    match of.checked_sub(some) {
+/// Returns the binomial coefficient "`total` choose `chosen`".
+fn binomial(total: u8, chosen: u8) -> u64 {
+    match total.checked_sub(chosen) {
         None => 0,
-        Some(rest) => (1..=u64::from(some)).fold(1, |all, n| all * (u64::from(rest) + n) / n),
+        Some(rest) => {
+            (1..=u64::from(chosen)).fold(1, |product, n| product * (u64::from(rest) + n) / n)
+        }
     }
 }

@@ -10,109 +10,113 @@ pub mod trial;
 use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_protocols::view_model::Spec;
+use quorate_protocols::view_model::ProtocolInfo;
 use quorate_sim::scenario::Scenario;
 
-pub use groups::{Groups, Kind, Step};
-pub use labels::Told;
+pub use groups::{QuorumPicker, QuorumSystemKind, TutorialStep};
+pub use labels::CardText;
 
 /// The number of choices that can be undone.
 const MAX_HISTORY: usize = 100;
 
 /// A user command for the overlay.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum OverlapIntent {
+pub enum IntersectionIntent {
     /// Opens the tutorial at its first step: any three of five nodes.
-    Why,
+    OpenTutorial,
     /// Opens the overlay with the active run's quorum rule of this index.
-    OfRun(usize),
+    OpenForRun(usize),
     Close,
     /// Makes the next choice on the user's behalf.
     Forward,
     /// Undoes the last change.
     Back,
-    GoTo(Step),
+    GoTo(TutorialStep),
     /// Adds a node to the quorum being picked, or removes it.
-    Pick(NodeId),
+    ToggleNode(NodeId),
     /// Uses this set as the second quorum.
-    Try(NodeSet),
+    TrySecond(NodeSet),
     /// Opens the run that demonstrates the outcome.
-    Watch,
+    OpenRun,
     /// Animates through all second quorums not tried yet.
-    TryRest,
+    TryRemaining,
     /// Clears both quorums.
-    Afresh,
+    Reset,
     /// Pulls the two quorums apart on screen (`true`), or puts them back.
-    Part(bool),
-    Nodes(u8),
-    Kind(Kind),
-    First(u8),
+    Separate(bool),
+    SetNodeCount(u8),
+    SetKind(QuorumSystemKind),
+    SetFirstSize(u8),
     /// Sets the number of votes of the first node.
-    Second(u8),
-    Weight(u8),
+    SetSecondSize(u8),
+    SetWeight(u8),
 }
 
 /// The quorum intersection overlay, with its undo history.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Overlapping {
-    groups: Groups,
-    history: Vec<Groups>,
+pub struct IntersectionOverlay {
+    picker: QuorumPicker,
+    history: Vec<QuorumPicker>,
 }
 
-impl Overlapping {
-    fn new(groups: Groups) -> Overlapping {
+impl IntersectionOverlay {
+    fn new(picker: QuorumPicker) -> IntersectionOverlay {
         let history = Vec::new();
-        Overlapping { groups, history }
+        IntersectionOverlay { picker, history }
     }
 
     /// Starts with any three of five nodes.
-    pub(crate) fn majority() -> Overlapping {
-        Overlapping::new(Groups::new(Step::Three))
+    pub(crate) fn majority() -> IntersectionOverlay {
+        IntersectionOverlay::new(QuorumPicker::new(TutorialStep::ThreeOfFive))
     }
 
     /// Starts with the protocol's quorum rule of this index.
-    pub(crate) fn of_run(spec: &Spec, rule: usize) -> Result<Overlapping, Say> {
-        let groups = Groups::from_protocol(spec, rule).ok_or_else(|| say!("overlap.no_quorums"))?;
-        Ok(Overlapping::new(groups))
+    pub(crate) fn for_run(
+        spec: &ProtocolInfo,
+        rule: usize,
+    ) -> Result<IntersectionOverlay, LocalizedMsg> {
+        let groups =
+            QuorumPicker::from_protocol(spec, rule).ok_or_else(|| say!("overlap.no_quorums"))?;
+        Ok(IntersectionOverlay::new(groups))
     }
 
-    pub fn groups(&self) -> &Groups {
-        &self.groups
+    pub fn picker(&self) -> &QuorumPicker {
+        &self.picker
     }
 
     /// Returns the scenario in which only the chosen nodes are reachable.
-    pub(crate) fn trial(&self) -> Option<Rc<Scenario>> {
-        Some(self.groups.trial.as_ref()?.scenario.clone())
+    pub(crate) fn trial_scenario(&self) -> Option<Rc<Scenario>> {
+        Some(self.picker.trial.as_ref()?.scenario.clone())
     }
 
     /// Handles the intents that stay within the overlay.
-    pub(crate) fn update(&mut self, intent: OverlapIntent) {
+    pub(crate) fn update(&mut self, intent: IntersectionIntent) {
         match intent {
-            OverlapIntent::Forward => {
-                self.record(Groups::forward);
+            IntersectionIntent::Forward => {
+                self.record(QuorumPicker::forward);
             }
-            OverlapIntent::Back => {
+            IntersectionIntent::Back => {
                 self.undo();
             }
-            _ => self.record(|groups| groups.carry_out(intent)),
+            _ => self.record(|groups| groups.apply(intent)),
         }
     }
 
     /// Handles a clicker, which chooses a whole group at once. Returns `false` at either end.
     pub(crate) fn click(&mut self, forward: bool) -> bool {
         if forward {
-            self.record(Groups::press)
+            self.record(QuorumPicker::click_forward)
         } else {
             self.undo()
         }
     }
 
-    fn record<T>(&mut self, change: impl FnOnce(&mut Groups) -> T) -> T {
-        let before = self.groups.clone();
-        let result = change(&mut self.groups);
-        if before != self.groups {
+    fn record<T>(&mut self, change: impl FnOnce(&mut QuorumPicker) -> T) -> T {
+        let before = self.picker.clone();
+        let result = change(&mut self.picker);
+        if before != self.picker {
             self.history.push(before);
         }
         if self.history.len() > MAX_HISTORY {
@@ -125,33 +129,35 @@ impl Overlapping {
         let Some(before) = self.history.pop() else {
             return false;
         };
-        self.groups = before;
+        self.picker = before;
         true
     }
 
     /// Advances the animation. Returns `true` if the text changes.
     pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
-        self.groups.pass(frame_ms)
+        self.picker.tick(frame_ms)
     }
 
     pub(crate) fn is_moving(&self) -> bool {
-        self.groups.is_moving()
+        self.picker.is_moving()
     }
 
     /// Maps a lower-case key to an intent.
-    pub(crate) fn key_binding(&self, key: &str) -> Option<OverlapIntent> {
-        let groups = &self.groups;
+    pub(crate) fn key_binding(&self, key: &str) -> Option<IntersectionIntent> {
+        let groups = &self.picker;
         let node = match key {
-            "escape" => return Some(OverlapIntent::Close),
-            " " if groups.is_complete() => return Some(OverlapIntent::Part(!groups.is_apart())),
-            "arrowright" | "pagedown" => return Some(OverlapIntent::Forward),
-            "arrowleft" | "pageup" => return Some(OverlapIntent::Back),
+            "escape" => return Some(IntersectionIntent::Close),
+            " " if groups.is_complete() => {
+                return Some(IntersectionIntent::Separate(!groups.is_separated()));
+            }
+            "arrowright" | "pagedown" => return Some(IntersectionIntent::Forward),
+            "arrowleft" | "pageup" => return Some(IntersectionIntent::Back),
             _ => match key.as_bytes() {
                 [digit @ b'1'..=b'9'] => digit - b'1',
-                [letter @ b'a'..=b'i'] if groups.of_run.is_none() => letter - b'a',
+                [letter @ b'a'..=b'i'] if groups.run_rule.is_none() => letter - b'a',
                 _ => return None,
             },
         };
-        (node < groups.rule.nodes).then_some(OverlapIntent::Pick(NodeId(node)))
+        (node < groups.rule.nodes).then_some(IntersectionIntent::ToggleNode(NodeId(node)))
     }
 }

@@ -6,84 +6,84 @@
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocols::params::{ParamValue, Params};
 use quorate_run::Run;
-use quorate_sim::action::{Action, Intervention};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{Clients, NetworkSettings, Scenario, VERSION};
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, VERSION};
 
-use super::Step;
+use super::TutorialStep;
 
 /// Returns the nodes that already hold x = 7.
-pub fn have_it() -> NodeSet {
+pub fn write_quorum() -> NodeSet {
     NodeSet::all(3)
 }
 
-const NODES: u8 = 5;
+const NODE_COUNT: u8 = 5;
 
 /// Time of the write of x = 9 to all nodes (register run only).
-const FIRST: Micros = Micros::from_millis(60);
+const INITIAL_WRITE_TIME: Micros = Micros::from_millis(60);
 /// Time of the write of x = 7 to the first three nodes.
-const SECOND: Micros = Micros::from_millis(900);
+const QUORUM_WRITE_TIME: Micros = Micros::from_millis(900);
 /// Time of the second client's request.
-pub const ASKED: Micros = Micros::from_millis(1_500);
+pub const REQUEST_TIME: Micros = Micros::from_millis(1_500);
 /// By this time all replies have arrived and no retry has started.
-const REPLIED: Micros = Micros::from_millis(1_750);
+const REPLIES_TIME: Micros = Micros::from_millis(1_750);
 /// By this time the client has its response.
-const ANSWERED: Micros = Micros::from_millis(2_500);
+const RESPONSE_TIME: Micros = Micros::from_millis(2_500);
 
 /// A completed run in which one quorum handles the second client's request.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Trial {
     pub scenario: Rc<Scenario>,
     /// Each node's stored state just before that request.
-    pub have: Vec<Option<Say>>,
-    pub outcome: Outcome,
+    pub node_states: Vec<Option<LocalizedMsg>>,
+    pub outcome: TrialOutcome,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Outcome {
+pub enum TrialOutcome {
     Read(Option<u32>),
     Votes { yes: NodeSet, need: u8 },
 }
 
 impl Trial {
-    /// Simulates a request that can reach only the nodes in `asked`.
-    pub fn of(step: Step, asked: NodeSet) -> Trial {
-        let scenario = scenario(step, asked);
+    /// Simulates a request that can reach only the nodes in `quorum`.
+    pub fn simulate(step: TutorialStep, quorum: NodeSet) -> Trial {
+        let scenario = scenario(step, quorum);
         let mut run = quorate_run::open(&scenario).expect("the trial scenario is valid");
-        run.run_on(ASKED);
-        run.go_to_time(ASKED.minus(Micros(1)));
-        let nodes = run.stage().nodes.into_iter();
-        let have = nodes.map(|node| node.face.caption).collect();
-        let end = if step == Step::Read {
-            ANSWERED
+        run.advance_bounded(REQUEST_TIME);
+        run.seek_to_time(REQUEST_TIME.saturating_sub(Micros(1)));
+        let nodes = run.cluster_view().nodes.into_iter();
+        let node_states = nodes.map(|node| node.view.caption).collect();
+        let end = if step == TutorialStep::Read {
+            RESPONSE_TIME
         } else {
-            REPLIED
+            REPLIES_TIME
         };
-        run.run_on(end);
-        run.go_to_time(end);
+        run.advance_bounded(end);
+        run.seek_to_time(end);
         let outcome = match step {
-            Step::Read => {
-                let answers = run.history(usize::MAX).into_iter();
-                let mut read = answers.filter(|seen| seen.client == ClientId(1));
-                Outcome::Read(read.next_back().and_then(|seen| match seen.answered?.1 {
+            TutorialStep::Read => {
+                let operations = run.history(usize::MAX).into_iter();
+                let mut reads = operations.filter(|op| op.client == ClientId(1));
+                TrialOutcome::Read(reads.next_back().and_then(|op| match op.answered?.1 {
                     Response::Done { value } => value,
                     _ => None,
                 }))
             }
             _ => {
-                let tally = run.stage().scene.tally;
+                let tally = run.cluster_view().summary.tally;
                 let (yes, need) =
-                    tally.map_or((NodeSet::EMPTY, 0), |tally| (tally.yes, tally.need));
-                Outcome::Votes { yes, need }
+                    tally.map_or((NodeSet::EMPTY, 0), |tally| (tally.yes, tally.quorum_size));
+                TrialOutcome::Votes { yes, need }
             }
         };
         Trial {
             scenario: Rc::new(scenario),
-            have,
+            node_states,
             outcome,
         }
     }
@@ -91,19 +91,19 @@ impl Trial {
 
 /// Moves the cursor of a trial's run to the second client's request.
 pub(crate) fn go_to_request(run: &mut Run) {
-    run.run_on(ASKED);
-    run.go_to_time(ASKED);
+    run.advance_bounded(REQUEST_TIME);
+    run.seek_to_time(REQUEST_TIME);
 }
 
-fn scenario(step: Step, asked: NodeSet) -> Scenario {
+fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
     let (protocol, params) = match step {
-        Step::Read => ("register", Params::new()),
+        TutorialStep::Read => ("register", Params::new()),
         _ => {
-            let mode = ParamValue::Word("leaderless".to_owned());
+            let mode = ParamValue::Text("leaderless".to_owned());
             ("vote", Params::from([("mode".to_owned(), mode)]))
         }
     };
-    let nodes = ParamValue::Number(NODES.into());
+    let nodes = ParamValue::Number(NODE_COUNT.into());
     let mut params = params;
     params.insert("nodes".to_owned(), nodes);
     let request = |client, node, command| Action::Request {
@@ -114,40 +114,40 @@ fn scenario(step: Step, asked: NodeSet) -> Scenario {
     let write = |value| Command::Write { key: Key(0), value };
     let read = Command::Read { key: Key(0) };
     // If possible, send the request to a node that missed x = 7.
-    let missed = asked.difference(have_it()).iter().next();
-    let asks = missed.or(asked.iter().next()).unwrap_or(NodeId(0));
-    let last = match step {
-        Step::Read => read,
+    let stale_node = quorum.difference(write_quorum()).iter().next();
+    let coordinator = stale_node.or(quorum.iter().next()).unwrap_or(NodeId(0));
+    let final_command = match step {
+        TutorialStep::Read => read,
         _ => write(9),
     };
     let mut plan = vec![
-        (SECOND, Action::Split(have_it())),
-        (SECOND, request(0, NodeId(0), write(7))),
-        (ASKED, Action::HealAll),
-        (ASKED, Action::Split(asked)),
-        (ASKED, request(1, asks, last)),
+        (QUORUM_WRITE_TIME, Action::Partition(write_quorum())),
+        (QUORUM_WRITE_TIME, request(0, NodeId(0), write(7))),
+        (REQUEST_TIME, Action::HealAll),
+        (REQUEST_TIME, Action::Partition(quorum)),
+        (REQUEST_TIME, request(1, coordinator, final_command)),
     ];
-    if step == Step::Read {
-        plan.insert(0, (FIRST, request(0, NodeId(0), write(9))));
+    if step == TutorialStep::Read {
+        plan.insert(0, (INITIAL_WRITE_TIME, request(0, NodeId(0), write(9))));
     }
     Scenario {
         version: VERSION,
         protocol: protocol.to_owned(),
         params,
-        broken_rules: Vec::new(),
+        disabled_rules: Vec::new(),
         seed: 7,
         network: NetworkSettings {
             delay: Delay::Fixed(Micros::from_millis(50)),
             ..NetworkSettings::default()
         },
-        clients: Clients {
+        clients: ClientSettings {
             count: 2,
-            patience: Micros::from_millis(9_000),
-            ..Clients::default()
+            timeout: Micros::from_millis(9_000),
+            ..ClientSettings::default()
         },
         plan: plan
             .into_iter()
-            .map(|(at, action)| Intervention { at, action })
+            .map(|(at, action)| TimedAction { at, action })
             .collect(),
     }
 }
@@ -157,28 +157,32 @@ mod tests {
     use super::*;
 
     /// Returns all sets of three nodes.
-    fn threes() -> impl Iterator<Item = NodeSet> {
-        let groups = (0u32..1 << NODES).filter(|bits| bits.count_ones() == 3);
+    fn all_triples() -> impl Iterator<Item = NodeSet> {
+        let groups = (0u32..1 << NODE_COUNT).filter(|bits| bits.count_ones() == 3);
         groups.map(|bits| {
-            let members = (0..NODES).filter(|node| bits >> node & 1 == 1);
+            let members = (0..NODE_COUNT).filter(|node| bits >> node & 1 == 1);
             members.map(NodeId).collect()
         })
     }
 
     #[test]
-    fn whichever_three_are_asked_they_know_the_newest_value() {
-        for asked in threes() {
-            let trial = Trial::of(Step::Read, asked);
-            assert_eq!(trial.outcome, Outcome::Read(Some(7)), "{asked:?}");
+    fn every_read_quorum_returns_latest_value() {
+        for quorum in all_triples() {
+            let trial = Trial::simulate(TutorialStep::Read, quorum);
+            assert_eq!(trial.outcome, TrialOutcome::Read(Some(7)), "{quorum:?}");
         }
     }
 
     #[test]
-    fn whoever_has_voted_refuses_and_only_who_has_not_says_yes() {
-        for asked in threes().filter(|asked| *asked != have_it()) {
-            let trial = Trial::of(Step::Vote, asked);
-            let yes = asked.difference(have_it());
-            assert_eq!(trial.outcome, Outcome::Votes { yes, need: 3 }, "{asked:?}");
+    fn only_nodes_that_have_not_voted_accept_second_value() {
+        for quorum in all_triples().filter(|quorum| *quorum != write_quorum()) {
+            let trial = Trial::simulate(TutorialStep::Vote, quorum);
+            let yes = quorum.difference(write_quorum());
+            assert_eq!(
+                trial.outcome,
+                TrialOutcome::Votes { yes, need: 3 },
+                "{quorum:?}"
+            );
         }
     }
 }

@@ -6,15 +6,15 @@ pub(crate) mod probe_driver;
 pub mod speed;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::view_model::VerdictKind;
-use quorate_run::first_broken;
-use quorate_run::view_model::{Moment, Outcome};
+use quorate_protocols::view_model::StatusKind;
+use quorate_run::first_new_violation;
+use quorate_run::view_model::{QuorumState, RunPosition};
 
-use crate::{ActiveRun, Clock, Shown};
-use speed::{Pace, Scenery, Speed};
+use crate::{ActiveRun, Clock, PanelData};
+use speed::{Activity, Speed, SpeedControl};
 
 /// Interval between updates of the inspector's countdowns.
-const SLOW_CLOCK_MS: f64 = 150.0;
+const INSPECTOR_INTERVAL_MS: f64 = 150.0;
 /// Minimum interval between panel updates, normally and at maximum speed.
 const PANEL_INTERVAL_MS: f64 = 33.0;
 const MAX_SPEED_PANEL_INTERVAL_MS: f64 = 100.0;
@@ -27,14 +27,14 @@ const MAX_WAIT_MS: f64 = 7_000.0;
 
 /// The part of a run between two captions.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) struct Leg {
+pub(crate) struct Segment {
     pub from: Micros,
     pub to: Micros,
 }
 
 /// What a lesson requires of playback.
 #[derive(Clone, Copy)]
-pub(crate) struct Limits {
+pub(crate) struct PlaybackLimits {
     /// Playback must not pass this time.
     pub stop_at: Option<Micros>,
     /// Simulated time from the question to its answer, while the user waits for it.
@@ -43,13 +43,13 @@ pub(crate) struct Limits {
 
 #[derive(Default)]
 pub(crate) struct Playback {
-    pace: Pace,
+    pace: SpeedControl,
     /// When the panels were last updated.
     refreshed_at_ms: f64,
 }
 
 impl Playback {
-    pub fn pace(&self) -> Pace {
+    pub fn pace(&self) -> SpeedControl {
         self.pace
     }
 
@@ -62,32 +62,41 @@ impl Playback {
     }
 
     /// Advances simulated time by one frame of `frame_ms` real milliseconds.
-    pub fn advance(&mut self, stage: &mut ActiveRun, frame_ms: f64, limits: Limits, clock: Clock) {
-        let leg_end = stage.leg.map(|leg| leg.to);
-        let stop = limits.stop_at.into_iter().chain(leg_end).min();
-        let leg_length = stage.leg.map(|leg| leg.to.minus(leg.from));
-        let awaited = leg_length.or(limits.time_to_answer).unwrap_or_default();
-        let min_step = Micros((awaited.0 as f64 * frame_ms.min(50.0) / MAX_WAIT_MS) as u64);
-        let factor = stage
+    pub fn advance(
+        &mut self,
+        active: &mut ActiveRun,
+        frame_ms: f64,
+        limits: PlaybackLimits,
+        clock: Clock,
+    ) {
+        let segment_end = active.segment.map(|segment| segment.to);
+        let stop = limits.stop_at.into_iter().chain(segment_end).min();
+        let segment_length = active
+            .segment
+            .map(|segment| segment.to.saturating_sub(segment.from));
+        let wait_duration = segment_length.or(limits.time_to_answer).unwrap_or_default();
+        let min_step = Micros((wait_duration.0 as f64 * frame_ms.min(50.0) / MAX_WAIT_MS) as u64);
+        let factor = active
             .counterexample()
-            .map_or(1.0, |it| it.pace(stage.now()));
+            .map_or(1.0, |replay| replay.speed_factor(active.now()));
         let started = clock();
         let is_over_budget = || clock() - started > FRAME_BUDGET_MS;
-        let mut dots = stage.dots.iter();
-        let flying =
-            dots.any(|dot| !dot.background && dot.lost.is_none()) || stage.shown.stage.is_moving();
-        let background = !stage.dots.is_empty();
-        let run = &mut stage.run;
+        let mut in_flight = active.in_flight.iter();
+        let has_foreground_traffic = in_flight
+            .any(|message| !message.background && message.lost.is_none())
+            || active.panels.cluster.is_animating();
+        let has_traffic = !active.in_flight.is_empty();
+        let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
-            let scenery = Scenery {
-                now: run.moment().at,
+            let activity = Activity {
+                now: run.position().at,
                 // Time must reach the stop even if no events are left.
                 next_event: run.next_event_at().or(stop),
-                flying,
-                background,
+                has_foreground_traffic,
+                has_traffic,
             };
-            let target = self.pace.target(frame_ms * factor, scenery);
-            let target = target.max(run.moment().at.plus(min_step));
+            let target = self.pace.target(frame_ms * factor, activity);
+            let target = target.max(run.position().at.saturating_add(min_step));
             let target = stop.map_or(target, |stop| target.min(stop));
             // Go event by event, so that the budget can interrupt a burst.
             while let Some(next) = run.next_event_at().filter(|next| *next <= target)
@@ -103,7 +112,7 @@ impl Playback {
                 break;
             }
         }
-        run.dots(&mut stage.dots);
+        run.in_flight_messages(&mut active.in_flight);
     }
 
     /// Returns `true` if the panels may be updated again.
@@ -120,55 +129,58 @@ impl Playback {
     }
 
     /// Advances the inspector's clock if that is due. Returns `true` if it moved.
-    pub fn tick_slow_clock(&mut self, stage: &mut ActiveRun, now_ms: f64) -> bool {
-        let is_due = stage.now() > stage.slow_now && now_ms - self.refreshed_at_ms > SLOW_CLOCK_MS;
+    pub fn tick_inspector_clock(&mut self, active: &mut ActiveRun, now_ms: f64) -> bool {
+        let is_due = active.now() > active.inspector_time
+            && now_ms - self.refreshed_at_ms > INSPECTOR_INTERVAL_MS;
         if is_due {
-            stage.slow_now = stage.now();
+            active.inspector_time = active.now();
             self.refreshed_at_ms = now_ms;
         }
         is_due
     }
 
     /// Starts a moment of slow motion if something was decided since `before`.
-    pub fn highlight_decision(&mut self, stage: &ActiveRun, before: &Shown) {
-        let shown = &stage.shown;
-        let kind = shown.stage.scene.verdict.kind;
+    pub fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
+        let panels = &active.panels;
+        let kind = panels.cluster.summary.status.kind;
         let is_notable = matches!(
             kind,
-            VerdictKind::Committed | VerdictKind::Blocked | VerdictKind::Broken
+            StatusKind::Committed | StatusKind::Blocked | StatusKind::Broken
         );
-        let status_changed = is_notable && kind != before.stage.scene.verdict.kind;
-        let mut quorums = shown.stage.gatherings.iter();
-        let decided =
-            quorums.any(|it| it.outcome == Outcome::Decided && it.since > before.moment.at);
+        let status_changed = is_notable && kind != before.cluster.summary.status.kind;
+        let mut quorums = panels.cluster.quorum_formations.iter();
+        let decided = quorums
+            .any(|quorum| quorum.state == QuorumState::Decided && quorum.since > before.moment.at);
         // Under continuous load a single decision is not worth a closer look.
-        let is_under_load = stage.base.clients.busy_every.is_some();
+        let is_under_load = active.base.clients.request_interval.is_some();
         if (decided || status_changed) && !is_under_load && self.pace.speed <= Speed::One {
-            self.pace.decision();
+            self.pace.start_slow_motion();
         }
     }
 }
 
 /// Pauses at the end of the current segment. Returns `true` if it was reached.
-pub(crate) fn pause_at_caption(stage: &mut ActiveRun) -> bool {
-    let has_arrived = stage.leg.is_some_and(|leg| stage.now() >= leg.to);
+pub(crate) fn pause_at_caption(active: &mut ActiveRun) -> bool {
+    let has_arrived = active
+        .segment
+        .is_some_and(|segment| active.now() >= segment.to);
     if has_arrived {
-        stage.leg = None;
-        stage.playing = false;
+        active.segment = None;
+        active.playing = false;
     }
     has_arrived
 }
 
 /// Pauses at the first property violation since `before`, rewinding if playback has passed it.
-pub(crate) fn pause_at_violation(stage: &mut ActiveRun, before: &Shown) {
-    let Some(first) = first_broken(&before.promises, &stage.shown.promises) else {
+pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) {
+    let Some(first) = first_new_violation(&before.properties, &active.panels.properties) else {
         return;
     };
-    let (violated_at, now) = (first.broken_at, stage.shown.moment);
-    stage.playing = false;
-    let is_past = |it: &Moment| (it.at, it.step) < (now.at, now.step);
+    let (violated_at, now) = (first.violated_at, active.panels.moment);
+    active.playing = false;
+    let is_past = |moment: &RunPosition| (moment.at, moment.step) < (now.at, now.step);
     if let Some(moment) = violated_at.filter(is_past) {
-        stage.run.go_to_break(moment);
-        stage.rebuild_shown(None);
+        active.run.seek_to_violation(moment);
+        active.rebuild_panels(None);
     }
 }

@@ -5,14 +5,14 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, headline};
+use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Micros;
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedString;
 use quorate_run::view_model::BranchId;
-use quorate_run::view_model::blocktree::SETTLES;
+use quorate_run::view_model::blocktree::ANIMATION_DURATION;
 use quorate_sim::scenario::file::Caption;
 
-use crate::active_run::presets::Offers;
+use crate::active_run::presets::Presets;
 use crate::course::lesson::LessonState;
 use crate::{LearnIntent, View};
 
@@ -46,7 +46,7 @@ impl StopCache {
 }
 
 /// Where a clicker press leads within a run.
-pub(crate) enum Stop {
+pub(crate) enum ClickerStop {
     Caption(Micros),
     /// Back to the run from which the detour started.
     LeaveDetour,
@@ -60,18 +60,18 @@ pub(crate) enum Stop {
 #[derive(Clone, Copy)]
 pub struct Narration<'a> {
     lesson: LessonState<'a>,
-    offers: &'a Offers,
+    presets: &'a Presets,
 }
 
 impl<'a> Narration<'a> {
-    pub(crate) fn new(lesson: LessonState<'a>, offers: &'a Offers) -> Narration<'a> {
-        Narration { lesson, offers }
+    pub(crate) fn new(lesson: LessonState<'a>, presets: &'a Presets) -> Narration<'a> {
+        Narration { lesson, presets }
     }
 
     /// Returns all captions in order. Each applies from its time until the next.
     pub fn captions(self) -> Rc<[Caption]> {
-        let stage = self.lesson.stage();
-        if let Some(file) = stage.file().filter(|_| !stage.is_touched())
+        let active = self.lesson.active();
+        if let Some(file) = active.file().filter(|_| !active.is_modified())
             && let Some(last) = file.captions.last()
         {
             // Repeat the last caption at the end of the run, so that a clicker can get there.
@@ -80,21 +80,21 @@ impl<'a> Narration<'a> {
             let end = end.map(|at| Caption { at, ..last.clone() });
             return file.captions.iter().cloned().chain(end).collect();
         }
-        if self.lesson.is_own_run() || !self.lesson.is_on_lesson() {
+        if self.lesson.is_free_run() || !self.lesson.is_run_unchanged() {
             return self.generated();
         }
-        let slide = stage.learning.of_lecture();
+        let slide = active.position.lecture_slide();
         slide.map_or([].into(), |slide| slide.captions.clone().into())
     }
 
     /// Returns the captions for an exported animation. They are blank while a question is unanswered.
-    pub fn film_captions(self) -> Rc<[Caption]> {
+    pub fn animation_captions(self) -> Rc<[Caption]> {
         let captions = self.captions();
         if !captions.is_empty() {
             return captions;
         }
         let generated = self.generated();
-        if self.lesson.asks_at().is_none() {
+        if self.lesson.question_time().is_none() {
             return generated;
         }
         let blank = |stop: &Caption| Caption {
@@ -108,103 +108,107 @@ impl<'a> Narration<'a> {
     /// Returns the current caption. Generated captions appear only in the projector view, and never
     /// before a question has been answered.
     pub fn caption(self) -> Option<Caption> {
-        let stage = self.lesson.stage();
-        let mut now = stage.now();
-        if stage.file().is_none_or(|file| file.captions.is_empty()) {
-            let would_spoil = self.lesson.is_secret() && stage.learning.answer.is_none();
+        let active = self.lesson.active();
+        let mut now = active.now();
+        if active.file().is_none_or(|file| file.captions.is_empty()) {
+            let would_spoil = self.lesson.is_answer_hidden() && active.position.answer.is_none();
             if would_spoil || self.lesson.view() != View::Present {
                 return None;
             }
             // Generated stops lie slightly after their event, when animations have settled.
-            now = now.plus(SETTLES);
+            now = now.saturating_add(ANIMATION_DURATION);
         }
         let captions = self.captions();
         captions.iter().rfind(|caption| caption.at <= now).cloned()
     }
 
     /// Returns `true` if a caption or a question lies ahead.
-    pub fn has_more(self) -> bool {
-        let now = self.lesson.stage().now();
+    pub fn can_go_forward(self) -> bool {
+        let now = self.lesson.active().now();
         self.lesson.has_question_ahead() || self.captions().last().is_some_and(|last| last.at > now)
     }
 
     /// Returns `true` if a clicker can go back within the run.
-    pub fn has_less(self) -> bool {
-        let now = self.lesson.stage().now();
-        let has_progressed = !self.lesson.is_own_run() && !self.lesson.is_at_start();
+    pub fn can_go_back(self) -> bool {
+        let now = self.lesson.active().now();
+        let has_progressed = !self.lesson.is_free_run() && !self.lesson.is_at_start();
         has_progressed || self.captions().first().is_some_and(|first| first.at < now)
     }
 
     pub(crate) fn has_captions_left(self) -> bool {
-        let now = self.lesson.stage().now();
+        let now = self.lesson.active().now();
         self.captions().iter().any(|caption| caption.at > now)
     }
 
     /// Returns what the clicker's forward button does in a lesson step.
     pub(crate) fn forward_intent(self) -> LearnIntent {
-        let (lesson, stage) = (self.lesson, self.lesson.stage());
-        let Some(beat) = stage.learning.beat().filter(|_| lesson.is_on_lesson()) else {
+        let (lesson, active) = (self.lesson, self.lesson.active());
+        let Some(step) = active.position.step().filter(|_| lesson.is_run_unchanged()) else {
             return LearnIntent::Next;
         };
-        let is_unanswered = stage.learning.answer.is_none();
-        if !(beat.asks() && is_unanswered) && self.has_captions_left() {
-            LearnIntent::Caption
-        } else if stage.learning.seen || (!beat.asks() && stage.now() >= beat.until) {
+        let is_unanswered = active.position.answer.is_none();
+        if !(step.has_question() && is_unanswered) && self.has_captions_left() {
+            LearnIntent::NextCaption
+        } else if active.position.answer_shown
+            || (!step.has_question() && active.now() >= step.until)
+        {
             LearnIntent::Next
-        } else if is_unanswered && (lesson.is_asking() || !beat.asks()) {
-            LearnIntent::Tell
+        } else if is_unanswered && (lesson.is_asking() || !step.has_question()) {
+            LearnIntent::Reveal
         } else {
             LearnIntent::Skip
         }
     }
 
-    pub(crate) fn next_stop(self) -> Stop {
-        let stage = self.lesson.stage();
+    pub(crate) fn next_stop(self) -> ClickerStop {
+        let active = self.lesson.active();
         // The action that started a detour needs no stop of its own.
-        let after = match stage.mode.detour() {
-            Some(_) => stage.now().plus(SETTLES),
-            None => stage.now(),
+        let after = match active.mode.detour() {
+            Some(_) => active.now().saturating_add(ANIMATION_DURATION),
+            None => active.now(),
         };
         let captions = self.captions();
         match captions.iter().find(|caption| caption.at > after) {
-            Some(caption) => Stop::Caption(caption.at),
-            None if captions.is_empty() => Stop::Event,
-            None => Stop::End,
+            Some(caption) => ClickerStop::Caption(caption.at),
+            None if captions.is_empty() => ClickerStop::Event,
+            None => ClickerStop::End,
         }
     }
 
-    pub(crate) fn previous_stop(self) -> Stop {
-        let stage = self.lesson.stage();
+    pub(crate) fn previous_stop(self) -> ClickerStop {
+        let active = self.lesson.active();
         let captions = self.captions();
         let mut times = captions.iter().map(|caption| caption.at);
-        let target = times.rfind(|at| *at < stage.now());
-        if let Some(detour) = stage.mode.detour()
-            && target.is_none_or(|at| at <= detour.from.plus(SETTLES))
+        let target = times.rfind(|at| *at < active.now());
+        if let Some(detour) = active.mode.detour()
+            && target.is_none_or(|at| at <= detour.started_at.saturating_add(ANIMATION_DURATION))
         {
-            return Stop::LeaveDetour;
+            return ClickerStop::LeaveDetour;
         }
-        target.map_or(Stop::Event, Stop::Caption)
+        target.map_or(ClickerStop::Event, ClickerStop::Caption)
     }
 
     fn generated(self) -> Rc<[Caption]> {
-        let stage = self.lesson.stage();
-        let key = (stage.run().lane(), stage.run().plan().len());
-        stage.stops.get_or_insert_with(key, || self.generate())
+        let active = self.lesson.active();
+        let key = (active.run().current_branch_id(), active.run().plan().len());
+        active.stops.get_or_insert_with(key, || self.generate())
     }
 
     fn generate(self) -> Rc<[Caption]> {
-        let stage = self.lesson.stage();
-        let scenario = stage.run().scenario();
-        let expect = stage.file().and_then(|file| file.expect.as_ref());
+        let active = self.lesson.active();
+        let scenario = active.run().scenario();
+        let expect = active.file().and_then(|file| file.expect.as_ref());
         let until = expect.map(|expect| expect.until);
-        let until = until.or_else(|| self.offers.of(&stage.base)?.until);
+        let until = until.or_else(|| self.presets.find_by_scenario(&active.base)?.until);
         let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
-        let until = if stage.is_touched() {
-            until.unwrap_or_default().max(last_action.plus(TAIL))
+        let until = if active.is_modified() {
+            until
+                .unwrap_or_default()
+                .max(last_action.saturating_add(TAIL))
         } else {
-            until.unwrap_or(last_action.plus(TAIL))
+            until.unwrap_or(last_action.saturating_add(TAIL))
         };
-        let stops = quorate_run::story(&scenario, until, stage.is_touched());
+        let stops = quorate_run::narrate(&scenario, until, active.is_modified());
         let mut captions: Vec<Caption> = stops.iter().map(caption_for).collect();
         if let (Some(last), Some(summary)) = (captions.last_mut(), self.summary()) {
             (last.en, last.zh) = (summary.en.clone(), summary.zh.clone());
@@ -213,22 +217,26 @@ impl<'a> Narration<'a> {
     }
 
     /// The scenario's description, which serves as the last caption unless the user changed the run.
-    fn summary(self) -> Option<&'a Words> {
-        let stage = self.lesson.stage();
-        let about = match stage.file() {
-            Some(file) => file.about.as_ref(),
+    fn summary(self) -> Option<&'a LocalizedString> {
+        let active = self.lesson.active();
+        let description = match active.file() {
+            Some(file) => file.description.as_ref(),
             None => {
-                let offer = self.offers.of(&stage.base);
-                Some(&offer.filter(|offer| offer.until.is_some())?.about)
+                let preset = self.presets.find_by_scenario(&active.base);
+                Some(&preset.filter(|preset| preset.until.is_some())?.description)
             }
         };
-        about.filter(|about| !stage.is_touched() && !about.en.is_empty())
+        description.filter(|description| !active.is_modified() && !description.en.is_empty())
     }
 }
 
-fn caption_for(stop: &quorate_run::Stop) -> Caption {
+fn caption_for(stop: &quorate_run::NarrationStop) -> Caption {
     let text = |lang: Lang, separator: &str| {
-        let sentences: Vec<String> = stop.what.iter().map(|say| headline(say, lang)).collect();
+        let sentences: Vec<String> = stop
+            .captions
+            .iter()
+            .map(|message| render_capitalized(message, lang))
+            .collect();
         sentences.join(separator)
     };
     Caption {

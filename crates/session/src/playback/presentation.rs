@@ -5,15 +5,15 @@ use crate::{Intent, LearnIntent, View};
 
 #[derive(Default)]
 pub struct Presentation {
-    black: bool,
+    blacked_out: bool,
     closing: bool,
     typed_slide: Option<usize>,
 }
 
 impl Presentation {
     /// Returns `true` if the screen is blacked out.
-    pub fn is_black(&self) -> bool {
-        self.black
+    pub fn is_blacked_out(&self) -> bool {
+        self.blacked_out
     }
 
     /// Returns `true` if the lecture is over and its summary is shown.
@@ -26,8 +26,8 @@ impl Presentation {
         self.typed_slide
     }
 
-    pub(crate) fn set_black(&mut self, black: bool) {
-        self.black = black;
+    pub(crate) fn set_blacked_out(&mut self, blacked_out: bool) {
+        self.blacked_out = blacked_out;
     }
 
     pub(crate) fn set_closing(&mut self, closing: bool) {
@@ -52,27 +52,27 @@ impl Presentation {
         shift: bool,
         lesson: LessonState,
     ) -> Option<Intent> {
-        let stage = lesson.stage();
+        let active = lesson.active();
         Some(match key {
-            "pagedown" | "arrowright" | "pageup" | "arrowleft" if self.black => {
-                Intent::Black(false)
+            "pagedown" | "arrowright" | "pageup" | "arrowleft" if self.blacked_out => {
+                Intent::Blackout(false)
             }
             "pagedown" | "arrowright" => Intent::Learn(LearnIntent::Forward),
             "pageup" | "arrowleft" => Intent::Learn(LearnIntent::Back),
-            "home" if lesson.is_own_run() => Intent::GoToStart,
-            "home" => Intent::Learn(LearnIntent::Moment(0)),
+            "home" if lesson.is_free_run() => Intent::GoToStart,
+            "home" => Intent::Learn(LearnIntent::GoToSlide(0)),
             "backspace" => Intent::Learn(LearnIntent::Return),
-            "g" if lesson.is_own_run() => return None,
-            "g" => Intent::Learn(LearnIntent::List(true)),
-            "n" => Intent::Learn(LearnIntent::Speaker),
-            "enter" => Intent::Learn(LearnIntent::Moment(self.typed_slide?.checked_sub(1)?)),
-            "b" | "." => Intent::Black(!self.black),
+            "g" if lesson.is_free_run() => return None,
+            "g" => Intent::Learn(LearnIntent::SlideList(true)),
+            "n" => Intent::Learn(LearnIntent::OpenSpeakerWindow),
+            "enter" => Intent::Learn(LearnIntent::GoToSlide(self.typed_slide?.checked_sub(1)?)),
+            "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Learn),
-            "escape" if stage.mode.detour().is_some() => Intent::Learn(LearnIntent::Return),
-            "escape" => Intent::Learn(LearnIntent::Stay),
-            "f5" => Intent::Black(false),
+            "escape" if active.mode.detour().is_some() => Intent::Learn(LearnIntent::Return),
+            "escape" => Intent::Learn(LearnIntent::ShowExitHint),
+            "f5" => Intent::Blackout(false),
             // A digit names a node while a tool is armed, and a slide otherwise.
-            _ if stage.pointer.armed().is_some() || lesson.is_own_run() => return None,
+            _ if active.pointer.armed().is_some() || lesson.is_free_run() => return None,
             _ => Intent::Learn(LearnIntent::Digit(key.parse().ok()?)),
         })
     }

@@ -4,51 +4,54 @@
 use std::rc::Rc;
 
 use quorate_run::Run;
-use quorate_run::probe::{Advice, Occasion, Probe};
+use quorate_run::probe::{Diagnosis, Probe, ProbeCacheKey};
 
 use crate::Clock;
 
 /// Time the probe may take per frame.
-const BUDGET_MS: f64 = 3.0;
+const FRAME_BUDGET_MS: f64 = 3.0;
 /// Number of events simulated between checks of the clock.
-const EVENTS: u64 = 3_000;
+const EVENTS_PER_SLICE: u64 = 3_000;
 
 #[derive(Default)]
-pub struct Adviser {
+pub struct ProbeDriver {
     /// Identifies the state that the current or last probe started from.
-    occasion: Option<Occasion>,
+    cache_key: Option<ProbeCacheKey>,
     probe: Option<Probe>,
     /// The latest result. Cleared when an action changes the cluster.
-    advice: Option<Rc<Advice>>,
+    diagnosis: Option<Rc<Diagnosis>>,
 }
 
-impl Adviser {
+impl ProbeDriver {
     /// Returns `true` if a probe is in progress or the result is out of date.
     pub fn is_busy(&self, run: &Run) -> bool {
-        self.probe.is_some() || self.occasion != Some(run.occasion())
+        self.probe.is_some() || self.cache_key != Some(run.probe_cache_key())
     }
 
     /// Runs the probe for one time slice and returns the latest result.
-    pub fn advise(&mut self, run: &Run, clock: Clock) -> Option<Rc<Advice>> {
-        let now = run.occasion();
-        if self.occasion.is_none_or(|known| !known.is_as_calm_as(now)) {
+    pub fn poll(&mut self, run: &Run, clock: Clock) -> Option<Rc<Diagnosis>> {
+        let current_key = run.probe_cache_key();
+        if self
+            .cache_key
+            .is_none_or(|cached_key| !cached_key.has_same_actions(current_key))
+        {
             self.probe = None;
-            self.advice = None;
+            self.diagnosis = None;
         }
         // Requests can arrive faster than probes complete, so finish the current probe first.
-        if self.probe.is_none() && self.occasion != Some(now) {
-            self.occasion = Some(now);
+        if self.probe.is_none() && self.cache_key != Some(current_key) {
+            self.cache_key = Some(current_key);
             self.probe = Some(run.probe());
         }
         let started = clock();
         while let Some(probe) = &mut self.probe {
-            if let Some(advice) = probe.work(EVENTS) {
-                self.advice = Some(Rc::new(advice));
+            if let Some(diagnosis) = probe.run_for(EVENTS_PER_SLICE) {
+                self.diagnosis = Some(Rc::new(diagnosis));
                 self.probe = None;
-            } else if clock() - started > BUDGET_MS {
+            } else if clock() - started > FRAME_BUDGET_MS {
                 break;
             }
         }
-        self.advice.clone()
+        self.diagnosis.clone()
     }
 }

@@ -13,16 +13,16 @@ use quorate_core::ids::Micros;
 use serde::{Deserialize, Serialize};
 
 /// Simulated microseconds per real millisecond at 1×.
-const LECTURE: f64 = 45.0;
+const BASE_RATE: f64 = 45.0;
 
 /// Longer frames are clamped, so that a tab returning from the background does not jump ahead.
-const FRAME_MAX_MS: f64 = 100.0;
+const MAX_FRAME_MS: f64 = 100.0;
 
 /// Speedup while only background messages, such as heartbeats, are in flight.
 const BACKGROUND_FACTOR: f64 = 4.0;
 
 /// While the network is idle, the gap to the next event halves in about this much real time.
-const GLIDE_MS: f64 = 180.0;
+const IDLE_HALF_LIFE_MS: f64 = 180.0;
 
 /// Speed factor of the slow motion after a decision.
 const DECISION_FACTOR: f64 = 0.35;
@@ -30,7 +30,7 @@ const DECISION_FACTOR: f64 = 0.35;
 const DECISION_MS: f64 = 700.0;
 
 /// Simulated microseconds per step at maximum speed.
-const SPRINT_FRAME: u64 = 60_000;
+const MAX_SPEED_STEP_MICROS: u64 = 60_000;
 
 /// A setting of the speed control.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
@@ -66,7 +66,7 @@ impl Speed {
 
     /// Returns the language-independent label, or `None` for the maximum speed, whose label is
     /// translated.
-    pub fn sign(self) -> Option<&'static str> {
+    pub fn label(self) -> Option<&'static str> {
         match self {
             Speed::Quarter => Some("¼×"),
             Speed::Half => Some("½×"),
@@ -88,71 +88,79 @@ impl Speed {
 
 /// The activity at the cursor, from which the automatic speed is derived.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Scenery {
+pub struct Activity {
     pub now: Micros,
     pub next_event: Option<Micros>,
     /// A message other than background traffic is in flight.
-    pub flying: bool,
+    pub has_foreground_traffic: bool,
     /// Any message is in flight.
-    pub background: bool,
+    pub has_traffic: bool,
 }
 
 /// The selected speed and the state of automatic speed control.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Pace {
+pub struct SpeedControl {
     pub speed: Speed,
     pub automatic: bool,
     /// Remaining real time of the slow motion after a decision.
-    slow_ms: f64,
+    slow_motion_ms: f64,
 }
 
-impl Default for Pace {
+impl Default for SpeedControl {
     fn default() -> Self {
-        Pace {
+        SpeedControl {
             speed: Speed::One,
             automatic: true,
-            slow_ms: 0.0,
+            slow_motion_ms: 0.0,
         }
     }
 }
 
-impl Pace {
+impl SpeedControl {
     /// Starts a short period of slow motion to highlight a decision.
-    pub fn decision(&mut self) {
-        self.slow_ms = DECISION_MS;
+    pub fn start_slow_motion(&mut self) {
+        self.slow_motion_ms = DECISION_MS;
     }
 
     /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
-    pub fn target(&mut self, frame_ms: f64, scenery: Scenery) -> Micros {
-        let frame_ms = frame_ms.clamp(0.0, FRAME_MAX_MS);
-        let slow = self.slow_ms > 0.0;
-        self.slow_ms = (self.slow_ms - frame_ms).max(0.0);
+    pub fn target(&mut self, frame_ms: f64, scenery: Activity) -> Micros {
+        let frame_ms = frame_ms.clamp(0.0, MAX_FRAME_MS);
+        let is_slow_motion = self.slow_motion_ms > 0.0;
+        self.slow_motion_ms = (self.slow_motion_ms - frame_ms).max(0.0);
         if self.speed == Speed::Max {
-            return scenery.now.plus(Micros(SPRINT_FRAME));
+            return scenery.now.saturating_add(Micros(MAX_SPEED_STEP_MICROS));
         }
-        let plain = LECTURE * self.speed.factor() * frame_ms;
+        let base_step = BASE_RATE * self.speed.factor() * frame_ms;
         if !self.automatic {
-            return scenery.now.plus(Micros(plain as u64));
+            return scenery.now.saturating_add(Micros(base_step as u64));
         }
-        if scenery.flying {
-            let step = if slow { plain * DECISION_FACTOR } else { plain };
-            return scenery.now.plus(Micros(step as u64));
+        if scenery.has_foreground_traffic {
+            let step = if is_slow_motion {
+                base_step * DECISION_FACTOR
+            } else {
+                base_step
+            };
+            return scenery.now.saturating_add(Micros(step as u64));
         }
         let Some(next) = scenery.next_event else {
             // No events are pending, so time stops until the user acts.
             return scenery.now;
         };
-        if slow {
-            return next.min(scenery.now.plus(Micros((plain * DECISION_FACTOR) as u64)));
+        if is_slow_motion {
+            return next.min(
+                scenery
+                    .now
+                    .saturating_add(Micros((base_step * DECISION_FACTOR) as u64)),
+            );
         }
-        let step = if scenery.background {
-            plain * BACKGROUND_FACTOR
+        let step = if scenery.has_traffic {
+            base_step * BACKGROUND_FACTOR
         } else {
-            let left = next.minus(scenery.now).0 as f64;
-            plain + left * (1.0 - libm::exp(-frame_ms * LN_2 / GLIDE_MS))
+            let gap = next.saturating_sub(scenery.now).0 as f64;
+            base_step + gap * (1.0 - libm::exp(-frame_ms * LN_2 / IDLE_HALF_LIFE_MS))
         };
         // Stop at the next event: it may send a message that should be seen from the start.
-        next.min(scenery.now.plus(Micros(step as u64)))
+        next.min(scenery.now.saturating_add(Micros(step as u64)))
     }
 }
 
@@ -160,58 +168,58 @@ impl Pace {
 mod tests {
     use super::*;
 
-    fn scenery(next_event: Option<u64>, flying: bool) -> Scenery {
-        Scenery {
+    fn activity(next_event: Option<u64>, has_foreground_traffic: bool) -> Activity {
+        Activity {
             now: Micros::ZERO,
             next_event: next_event.map(Micros::from_millis),
-            flying,
-            background: flying,
+            has_foreground_traffic,
+            has_traffic: has_foreground_traffic,
         }
     }
 
     #[test]
-    fn a_second_on_the_wall_shows_what_a_lecture_needs() {
-        let mut pace = Pace::default();
-        let mut scene = scenery(Some(500), true);
+    fn one_real_second_covers_45_simulated_ms() {
+        let mut pace = SpeedControl::default();
+        let mut current = activity(Some(500), true);
         for _ in 0..60 {
-            scene.now = pace.target(1_000.0 / 60.0, scene);
+            current.now = pace.target(1_000.0 / 60.0, current);
         }
-        assert!(scene.now.0.abs_diff(45_000) < 100, "{:?}", scene.now);
+        assert!(current.now.0.abs_diff(45_000) < 100, "{:?}", current.now);
     }
 
     #[test]
-    fn dead_time_is_over_soon_and_stops_at_the_event() {
-        let mut pace = Pace::default();
-        let mut scene = scenery(Some(1_500), false);
+    fn idle_period_is_skipped_up_to_next_event() {
+        let mut pace = SpeedControl::default();
+        let mut current = activity(Some(1_500), false);
         for _ in 0..120 {
-            scene.now = pace.target(1_000.0 / 60.0, scene);
+            current.now = pace.target(1_000.0 / 60.0, current);
         }
-        assert_eq!(scene.now, Micros::from_millis(1_500));
+        assert_eq!(current.now, Micros::from_millis(1_500));
     }
 
     #[test]
-    fn time_stands_still_when_nothing_will_happen_unless_the_pace_is_fixed() {
-        let mut pace = Pace::default();
-        assert_eq!(pace.target(16.0, scenery(None, false)), Micros::ZERO);
+    fn time_stops_without_events_only_in_automatic_mode() {
+        let mut pace = SpeedControl::default();
+        assert_eq!(pace.target(16.0, activity(None, false)), Micros::ZERO);
         pace.automatic = false;
-        assert_eq!(pace.target(16.0, scenery(None, false)), Micros(720));
+        assert_eq!(pace.target(16.0, activity(None, false)), Micros(720));
     }
 
     #[test]
-    fn a_tab_that_slept_does_not_leap() {
-        let mut pace = Pace::default();
-        let target = pace.target(3_600_000.0, scenery(Some(5_000), true));
+    fn long_frame_is_clamped() {
+        let mut pace = SpeedControl::default();
+        let target = pace.target(3_600_000.0, activity(Some(5_000), true));
         assert_eq!(target, Micros(4_500));
     }
 
     #[test]
-    fn a_decision_is_slow_for_a_moment() {
-        let mut pace = Pace::default();
-        pace.decision();
-        let slow = pace.target(16.0, scenery(Some(500), true));
+    fn decision_slows_playback_temporarily() {
+        let mut pace = SpeedControl::default();
+        pace.start_slow_motion();
+        let slow = pace.target(16.0, activity(Some(500), true));
         for _ in 0..60 {
-            pace.target(16.0, scenery(Some(500), true));
+            pace.target(16.0, activity(Some(500), true));
         }
-        assert!(slow < pace.target(16.0, scenery(Some(500), true)));
+        assert!(slow < pace.target(16.0, activity(Some(500), true)));
     }
 }

@@ -1,137 +1,142 @@
 //! Localized labels and summaries for the search dialog.
 
-use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_core::i18n::{Lang, TextKey, headline, render, t};
-use quorate_core::localized::Say;
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
 use quorate_protocols::PropertyId;
-use quorate_protocols::view_model::Spec;
-use quorate_run::search::{Ended, PassReport, Topic, Way};
+use quorate_protocols::view_model::ProtocolInfo;
+use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
 
 /// Returns the label of a fault budget.
-pub fn budget(cost: Cost) -> TextKey {
-    match cost {
-        Cost::Drop => key!("hunt.budget.drops"),
-        Cost::Duplicate => key!("hunt.budget.duplicates"),
-        Cost::Timeout => key!("hunt.budget.timeouts"),
-        Cost::Kill => key!("hunt.budget.kills"),
-        Cost::Restart => key!("hunt.budget.restarts"),
-        Cost::Pause => key!("hunt.budget.pauses"),
-        Cost::Retry => key!("hunt.budget.retries"),
-        Cost::Cut => key!("hunt.budget.cuts"),
-        Cost::Order => key!("hunt.budget.orders"),
-        Cost::Tick => key!("hunt.budget.ticks"),
-        Cost::Skew => key!("hunt.budget.skews"),
-        Cost::LoseDisk => key!("hunt.budget.disks"),
-        Cost::Lie => key!("hunt.budget.liars"),
+pub fn budget_label(kind: BudgetKind) -> TextKey {
+    match kind {
+        BudgetKind::Drop => key!("hunt.budget.drops"),
+        BudgetKind::Duplicate => key!("hunt.budget.duplicates"),
+        BudgetKind::Timeout => key!("hunt.budget.timeouts"),
+        BudgetKind::Kill => key!("hunt.budget.kills"),
+        BudgetKind::Restart => key!("hunt.budget.restarts"),
+        BudgetKind::Pause => key!("hunt.budget.pauses"),
+        BudgetKind::Retry => key!("hunt.budget.retries"),
+        BudgetKind::Cut => key!("hunt.budget.cuts"),
+        BudgetKind::Admin => key!("hunt.budget.orders"),
+        BudgetKind::Tick => key!("hunt.budget.ticks"),
+        BudgetKind::Skew => key!("hunt.budget.skews"),
+        BudgetKind::LoseDisk => key!("hunt.budget.disks"),
+        BudgetKind::Byzantine => key!("hunt.budget.liars"),
     }
 }
 
 /// The main fault budgets, in display order.
-pub const USUAL: [Cost; 9] = [
-    Cost::Kill,
-    Cost::Restart,
-    Cost::LoseDisk,
-    Cost::Lie,
-    Cost::Timeout,
-    Cost::Duplicate,
-    Cost::Order,
-    Cost::Tick,
-    Cost::Skew,
+pub const PRIMARY_BUDGETS: [BudgetKind; 9] = [
+    BudgetKind::Kill,
+    BudgetKind::Restart,
+    BudgetKind::LoseDisk,
+    BudgetKind::Byzantine,
+    BudgetKind::Timeout,
+    BudgetKind::Duplicate,
+    BudgetKind::Admin,
+    BudgetKind::Tick,
+    BudgetKind::Skew,
 ];
 
 /// Fault budgets that affect only liveness properties.
-pub const RARE: [Cost; 4] = [Cost::Drop, Cost::Cut, Cost::Pause, Cost::Retry];
+pub const LIVENESS_BUDGETS: [BudgetKind; 4] = [
+    BudgetKind::Drop,
+    BudgetKind::Cut,
+    BudgetKind::Pause,
+    BudgetKind::Retry,
+];
 
-pub fn topic(topic: Topic) -> TextKey {
-    match topic {
-        Topic::Values => key!("hunt.topic.values"),
-        Topic::History => key!("hunt.topic.history"),
-        Topic::Answers => key!("hunt.topic.answers"),
+pub fn property_group_label(group: PropertyGroup) -> TextKey {
+    match group {
+        PropertyGroup::Safety => key!("hunt.topic.values"),
+        PropertyGroup::Linearizability => key!("hunt.topic.history"),
+        PropertyGroup::Liveness => key!("hunt.topic.answers"),
     }
 }
 
-pub fn way(way: Way) -> TextKey {
-    match way {
-        Way::Near => key!("hunt.way.near"),
-        Way::Far => key!("hunt.way.far"),
+pub fn strategy_label(strategy: PassStrategy) -> TextKey {
+    match strategy {
+        PassStrategy::BreadthFirst => key!("hunt.way.near"),
+        PassStrategy::Beam => key!("hunt.way.far"),
     }
 }
 
-pub fn ended(ended: Ended) -> TextKey {
-    match ended {
-        Ended::Everything => key!("hunt.ended.everything"),
-        Ended::Found => key!("hunt.ended.found"),
-        Ended::States => key!("hunt.ended.states"),
-        Ended::Memory => key!("hunt.ended.memory"),
-        Ended::Chance => key!("hunt.ended.chance"),
-        Ended::Stopped => key!("hunt.ended.stopped"),
+pub fn stop_reason_label(reason: StopReason) -> TextKey {
+    match reason {
+        StopReason::Exhausted => key!("hunt.ended.everything"),
+        StopReason::AllFound => key!("hunt.ended.found"),
+        StopReason::StateLimit => key!("hunt.ended.states"),
+        StopReason::MemoryLimit => key!("hunt.ended.memory"),
+        StopReason::SamplingFinished => key!("hunt.ended.chance"),
+        StopReason::Cancelled => key!("hunt.ended.stopped"),
     }
 }
 
 /// Returns a one-line summary of what a search pass covered.
-pub fn covered(pass: &PassReport, lang: Lang) -> String {
-    let topic = t(lang, topic(pass.topic));
-    let why = t(lang, ended(pass.ended));
+pub fn coverage_summary(pass: &PassReport, lang: Lang) -> String {
+    let group = t(lang, property_group_label(pass.group));
+    let stop_reason = t(lang, stop_reason_label(pass.stop_reason));
     if pass.states == 0 {
-        return headline(&say!("hunt.covered.none", topic = topic), lang);
+        return render_capitalized(&say!("hunt.covered.none", topic = group), lang);
     }
-    let say = say!(
+    let message = say!(
         "hunt.covered.line",
-        topic = topic,
-        way = t(lang, way(pass.way)),
-        states = &*grouped(pass.states.into()),
+        topic = group,
+        way = t(lang, strategy_label(pass.strategy)),
+        states = &*format_thousands(pass.states.into()),
         depth = pass.depth.saturating_sub(1),
-        ended = why
+        ended = stop_reason
     );
-    headline(&say, lang)
+    render_capitalized(&message, lang)
 }
 
 /// Formats the applicable budgets as a list of items such as "nodes killed: 1".
-pub fn budgets(budgets: &Budgets, offered: &[Cost], lang: Lang) -> String {
-    let all = USUAL.iter().chain(&RARE);
-    let each = all.filter(|cost| offered.contains(cost)).map(|cost| {
-        let what = t(lang, budget(*cost));
-        let count = u32::from(budgets.of(*cost));
-        render(&say!("hunt.most", what = what, count = count), lang)
+pub fn format_budgets(budgets: &Budgets, applicable: &[BudgetKind], lang: Lang) -> String {
+    let kinds = PRIMARY_BUDGETS.iter().chain(&LIVENESS_BUDGETS);
+    let items = kinds.filter(|kind| applicable.contains(kind)).map(|kind| {
+        let label = t(lang, budget_label(*kind));
+        let count = u32::from(budgets.get(*kind));
+        render(&say!("hunt.most", what = label, count = count), lang)
     });
-    list(&each.collect::<Vec<_>>(), lang)
+    join_list(&items.collect::<Vec<_>>(), lang)
 }
 
 /// Formats the names of these budgets as a list, in display order.
-pub fn costs(costs: &[Cost], lang: Lang) -> String {
-    let all = USUAL.iter().chain(&RARE);
-    let each = all
-        .filter(|cost| costs.contains(cost))
-        .map(|cost| t(lang, budget(*cost)).to_owned());
-    list(&each.collect::<Vec<_>>(), lang)
+pub fn format_budget_kinds(selected: &[BudgetKind], lang: Lang) -> String {
+    let kinds = PRIMARY_BUDGETS.iter().chain(&LIVENESS_BUDGETS);
+    let items = kinds
+        .filter(|kind| selected.contains(kind))
+        .map(|kind| t(lang, budget_label(*kind)).to_owned());
+    join_list(&items.collect::<Vec<_>>(), lang)
 }
 
 /// Returns the name of a property. Workers report only its id.
-pub fn promise(spec: &Spec, id: PropertyId) -> Say {
-    let known = spec.promises.iter().find(|promise| promise.id == id);
-    Say::from(known.map_or(key!("event.thinned"), |promise| promise.name))
+pub fn property_name(spec: &ProtocolInfo, id: PropertyId) -> LocalizedMsg {
+    let property = spec.properties.iter().find(|property| property.id == id);
+    LocalizedMsg::from(property.map_or(key!("event.thinned"), |property| property.name))
 }
 
-pub fn promises(spec: &Spec, ids: &[PropertyId], lang: Lang) -> String {
-    let each = ids.iter().map(|id| render(&promise(spec, *id), lang));
-    list(&each.collect::<Vec<_>>(), lang)
+pub fn format_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> String {
+    let items = ids.iter().map(|id| render(&property_name(spec, *id), lang));
+    join_list(&items.collect::<Vec<_>>(), lang)
 }
 
-pub fn list(items: &[String], lang: Lang) -> String {
-    let between = match lang {
+pub fn join_list(items: &[String], lang: Lang) -> String {
+    let separator = match lang {
         Lang::En => ", ",
         Lang::Zh => "、",
     };
-    items.join(between)
+    items.join(separator)
 }
 
 /// Formats a number with thousands separators.
-pub fn grouped(number: u64) -> String {
+pub fn format_thousands(number: u64) -> String {
     let digits = number.to_string();
     let mut out = String::new();
-    for (at, digit) in digits.chars().enumerate() {
-        if at > 0 && (digits.len() - at).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             out.push(',');
         }
         out.push(digit);
@@ -141,11 +146,14 @@ pub fn grouped(number: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::grouped;
+    use super::format_thousands;
 
     #[test]
-    fn thousands_are_set_apart() {
-        let spelt = [0, 17, 300, 4_096, 300_000, 1_234_567].map(grouped);
-        assert_eq!(spelt, ["0", "17", "300", "4,096", "300,000", "1,234,567"]);
+    fn thousands_are_separated_by_commas() {
+        let formatted = [0, 17, 300, 4_096, 300_000, 1_234_567].map(format_thousands);
+        assert_eq!(
+            formatted,
+            ["0", "17", "300", "4,096", "300,000", "1,234,567"]
+        );
     }
 }

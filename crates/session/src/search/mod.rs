@@ -8,64 +8,64 @@ mod verify_program;
 
 use std::rc::Rc;
 
-use quorate_check::cluster::budgets::Cost;
-use quorate_core::localized::Say;
-use quorate_course::exercise::coding::Outcome;
+use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::localized::LocalizedMsg;
+use quorate_course::exercise::coding::Grade;
 use quorate_run::Run;
-use quorate_run::search::{Job, MEGABYTE, Seen};
+use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
-use crate::{Effect, Storage, ToastKind};
-pub use playback::Watching;
-use state::{Desk, Status};
+use crate::{BrowserEffect, Storage, ToastKind};
+pub use playback::CounterexampleReplay;
+use state::{SearchState, SearchStatus};
 pub use verify_program::Verification;
 use verify_program::WorkerResult;
 
 /// A command from the user, or a message from a worker.
 #[derive(Clone, PartialEq, Debug)]
-pub enum HuntIntent {
+pub enum SearchIntent {
     Open,
     Close,
     /// Sets the budget for one kind of fault.
-    Allow(Cost, u8),
-    Requests(u8),
-    Ahead(bool),
-    States(u32),
-    Megabytes(u32),
+    SetBudget(BudgetKind, u8),
+    SetRequests(u8),
+    CheckLiveness(bool),
+    SetMaxStates(u32),
+    SetMaxMegabytes(u32),
     /// Starts searching within the current bounds.
-    Begin,
+    Start,
     /// Runs several searches on the user's program and replays the first counterexample.
-    Attack,
+    VerifyProgram,
     Pause,
-    GoOn,
+    Resume,
     Stop,
     /// Returns to choosing bounds, starting from the current position in the run.
-    SetUp,
+    Configure,
     /// Repeats the search, optionally with lower limits.
-    Again {
-        less: bool,
+    Retry {
+        lower_limits: bool,
     },
     /// Replays the counterexample with this index as a branch.
-    Watch(usize),
+    Replay(usize),
     /// Goes to the run that was searched.
-    GoThere,
+    GoToSearchedRun,
     /// A message from the worker with this number.
-    Heard(usize, FromWorker),
+    WorkerMessage(usize, FromWorker),
 }
 
 /// A result of the search that affects other features.
 pub(crate) enum SearchEvent {
     /// Should be shown as a toast unless the dialog is open.
-    Notice(ToastKind, Say),
+    Notice(ToastKind, LocalizedMsg),
     /// Every search of the user's program finished without a counterexample.
     Verified,
     /// The user's program has a counterexample, now first in the list. Carries its symptom if it
-    /// can be replayed. The caller replays it and then calls [`Search::finish_verification`].
-    Refuted(Option<Seen>),
+    /// can be replayed. The caller replays it and then calls [`SearchController::finish_verification`].
+    Refuted(Option<Symptom>),
 }
 
-pub struct Search {
-    state: Rc<Desk>,
+pub struct SearchController {
+    state: Rc<SearchState>,
     verification: Verification,
     /// Sent to the worker as soon as it is ready.
     pending: Option<ToWorker>,
@@ -74,9 +74,9 @@ pub struct Search {
     max_workers: usize,
 }
 
-impl Search {
-    pub(crate) fn new(cores: usize) -> Search {
-        Search {
+impl SearchController {
+    pub(crate) fn new(cores: usize) -> SearchController {
+        SearchController {
             state: Rc::default(),
             verification: Verification::default(),
             pending: None,
@@ -85,7 +85,7 @@ impl Search {
         }
     }
 
-    pub fn state(&self) -> &Rc<Desk> {
+    pub fn state(&self) -> &Rc<SearchState> {
         &self.state
     }
 
@@ -94,17 +94,22 @@ impl Search {
     }
 
     /// Returns `true` if the current branch of `run` is the one being searched.
-    pub fn is_about(&self, run: &Run) -> bool {
-        let subject = self.state.subject.as_ref();
-        subject.is_some_and(|it| run.scenario().is_same_until(it.job.from, &it.scenario))
+    pub fn targets(&self, run: &Run) -> bool {
+        let subject = self.state.target.as_ref();
+        subject.is_some_and(|subject| {
+            run.scenario()
+                .is_same_until(subject.job.from, &subject.scenario)
+        })
     }
 
     /// Returns `true` if a search of `run` has finished without a counterexample.
     pub fn found_nothing_in(&self, run: &Run) -> bool {
-        self.state.status == Status::Done && self.state.findings.is_empty() && self.is_about(run)
+        self.state.status == SearchStatus::Finished
+            && self.state.counterexamples.is_empty()
+            && self.targets(run)
     }
 
-    fn state_mut(&mut self) -> &mut Desk {
+    fn state_mut(&mut self) -> &mut SearchState {
         Rc::make_mut(&mut self.state)
     }
 
@@ -113,82 +118,94 @@ impl Search {
         &mut self,
         run: &Run,
         storage: &dyn Storage,
-        effects: &mut Vec<Effect>,
-    ) -> Result<(), Say> {
+        effects: &mut Vec<BrowserEffect>,
+    ) -> Result<(), LocalizedMsg> {
         if !std::mem::replace(&mut self.restored, true) {
-            persist::recall(self.state_mut(), storage);
+            persist::load(self.state_mut(), storage);
         }
         match self.state.status {
-            Status::SetUp => self.set_up(run, effects),
-            Status::Done | Status::Left | Status::Failed(_) if !self.is_about(run) => {
-                self.set_up(run, effects)
+            SearchStatus::Configuring => self.configure(run, effects),
+            SearchStatus::Finished | SearchStatus::Interrupted | SearchStatus::WorkerFailed(_)
+                if !self.targets(run) =>
+            {
+                self.configure(run, effects)
             }
             _ => Ok(()),
         }
     }
 
     /// Prepares a search from the current position in `run`.
-    pub(crate) fn set_up(&mut self, run: &Run, effects: &mut Vec<Effect>) -> Result<(), Say> {
+    pub(crate) fn configure(
+        &mut self,
+        run: &Run,
+        effects: &mut Vec<BrowserEffect>,
+    ) -> Result<(), LocalizedMsg> {
         self.end_workers(effects);
         let state = self.state_mut();
-        state.set_up(run.scenario(), run.moment().at, run.lane())
+        state.configure(run.scenario(), run.position().at, run.current_branch_id())
     }
 
     /// Handles the intents that only change the bounds or control the worker.
-    pub(crate) fn control(&mut self, intent: HuntIntent, effects: &mut Vec<Effect>) {
+    pub(crate) fn control(&mut self, intent: SearchIntent, effects: &mut Vec<BrowserEffect>) {
         let is_verifying = self.verification.is_running();
         let state = self.state_mut();
         match intent {
-            HuntIntent::Allow(cost, max) => {
-                state.choose(|job| job.budgets = job.budgets.with(cost, max));
+            SearchIntent::SetBudget(kind, max) => {
+                state.edit_bounds(|job| job.budgets = job.budgets.with(kind, max));
             }
-            HuntIntent::Requests(requests) => state.choose(|job| job.requests = requests),
-            HuntIntent::Ahead(ahead) => state.choose(|job| job.ahead = ahead),
-            HuntIntent::States(states) => state.choose(|job| job.states = states),
-            HuntIntent::Megabytes(max) => state.choose(|job| job.bytes = u64::from(max) * MEGABYTE),
-            HuntIntent::Begin => self.start(false, effects),
-            HuntIntent::Again { less } => self.start(less, effects),
-            HuntIntent::Pause => {
-                state.status = Status::Paused;
-                effects.push(Effect::TellWorker(0, ToWorker::Pause));
+            SearchIntent::SetRequests(requests) => {
+                state.edit_bounds(|job| job.extra_requests = requests)
             }
-            HuntIntent::GoOn => {
-                state.go_on();
-                effects.push(Effect::TellWorker(0, ToWorker::GoOn));
+            SearchIntent::CheckLiveness(check_liveness) => {
+                state.edit_bounds(|job| job.check_liveness = check_liveness)
             }
-            HuntIntent::Stop if is_verifying => {
+            SearchIntent::SetMaxStates(states) => state.edit_bounds(|job| job.max_states = states),
+            SearchIntent::SetMaxMegabytes(max) => {
+                state.edit_bounds(|job| job.max_bytes = u64::from(max) * MEGABYTE)
+            }
+            SearchIntent::Start => self.start(false, effects),
+            SearchIntent::Retry { lower_limits } => self.start(lower_limits, effects),
+            SearchIntent::Pause => {
+                state.status = SearchStatus::Paused;
+                effects.push(BrowserEffect::PostToWorker(0, ToWorker::Pause));
+            }
+            SearchIntent::Resume => {
+                state.resume();
+                effects.push(BrowserEffect::PostToWorker(0, ToWorker::Resume));
+            }
+            SearchIntent::Stop if is_verifying => {
                 self.end_workers(effects);
                 self.verification = Verification::stopped();
             }
             // The worker has not started, so there is no coverage to report.
-            HuntIntent::Stop if state.status == Status::Starting => {
-                state.status = Status::SetUp;
+            SearchIntent::Stop if state.status == SearchStatus::Starting => {
+                state.status = SearchStatus::Configuring;
                 self.end_workers(effects);
             }
-            HuntIntent::Stop => effects.push(Effect::TellWorker(0, ToWorker::Stop)),
-            HuntIntent::Open
-            | HuntIntent::Close
-            | HuntIntent::Attack
-            | HuntIntent::SetUp
-            | HuntIntent::Watch(_)
-            | HuntIntent::GoThere
-            | HuntIntent::Heard(..) => {}
+            SearchIntent::Stop => effects.push(BrowserEffect::PostToWorker(0, ToWorker::Stop)),
+            SearchIntent::Open
+            | SearchIntent::Close
+            | SearchIntent::VerifyProgram
+            | SearchIntent::Configure
+            | SearchIntent::Replay(_)
+            | SearchIntent::GoToSearchedRun
+            | SearchIntent::WorkerMessage(..) => {}
         }
     }
 
-    fn start(&mut self, lower_limits: bool, effects: &mut Vec<Effect>) {
+    fn start(&mut self, lower_limits: bool, effects: &mut Vec<BrowserEffect>) {
         self.end_workers(effects);
-        self.pending = self.state_mut().begin(lower_limits);
-        effects.push(Effect::StartWorker(0));
+        self.pending = self.state_mut().start(lower_limits);
+        effects.push(BrowserEffect::StartWorker(0));
     }
 
     /// Terminates all workers, which frees their memory.
-    fn end_workers(&mut self, effects: &mut Vec<Effect>) {
+    fn end_workers(&mut self, effects: &mut Vec<BrowserEffect>) {
         self.pending = None;
         if self.verification.is_running() {
             self.verification = Verification::default();
         }
-        effects.push(Effect::EndWorkers);
+        effects.push(BrowserEffect::TerminateAllWorkers);
     }
 
     pub(crate) fn on_worker_message(
@@ -197,7 +214,7 @@ impl Search {
         message: FromWorker,
         now_ms: f64,
         storage: &dyn Storage,
-        effects: &mut Vec<Effect>,
+        effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
         if self.verification.is_running() {
             return self.on_verification_message(worker, message, effects);
@@ -205,15 +222,15 @@ impl Search {
         if message == FromWorker::Ready
             && let Some(pending) = self.pending.take()
         {
-            effects.push(Effect::TellWorker(0, pending));
+            effects.push(BrowserEffect::PostToWorker(0, pending));
         }
         let is_progress = matches!(message, FromWorker::Progress(..));
-        let notice = self.state.news(&message);
-        if self.state_mut().hear(message, now_ms) {
+        let notice = self.state.toast_for(&message);
+        if self.state_mut().on_worker_message(message, now_ms) {
             self.end_workers(effects);
         }
         if !is_progress {
-            persist::store(&self.state, storage);
+            persist::save(&self.state, storage);
         }
         notice.map(|(kind, text)| SearchEvent::Notice(kind, text))
     }
@@ -222,16 +239,16 @@ impl Search {
         &mut self,
         worker: usize,
         message: FromWorker,
-        effects: &mut Vec<Effect>,
+        effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
         match self.verification.on_message(worker, message, effects)? {
             WorkerResult::Ended => self.schedule_workers(effects),
-            WorkerResult::Found(job, finding) => {
+            WorkerResult::Found(job, counterexample) => {
                 let scenario = job.scenario().ok();
-                let symptom = scenario.and_then(|scenario| finding.played(scenario));
+                let symptom = scenario.and_then(|scenario| counterexample.replay(scenario));
                 let state = self.state_mut();
-                state.recall(*job, vec![*finding], None);
-                state.status = Status::Done;
+                state.restore(*job, vec![*counterexample], None);
+                state.status = SearchStatus::Finished;
                 Some(SearchEvent::Refuted(symptom))
             }
         }
@@ -240,8 +257,8 @@ impl Search {
     /// Starts checking the user's program with `jobs`, discarding any other search.
     pub(crate) fn verify(
         &mut self,
-        jobs: Vec<Job>,
-        effects: &mut Vec<Effect>,
+        jobs: Vec<SearchJob>,
+        effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
         self.end_workers(effects);
         self.state = Rc::default();
@@ -250,24 +267,28 @@ impl Search {
         self.schedule_workers(effects)
     }
 
-    fn schedule_workers(&mut self, effects: &mut Vec<Effect>) -> Option<SearchEvent> {
+    fn schedule_workers(&mut self, effects: &mut Vec<BrowserEffect>) -> Option<SearchEvent> {
         let passed = self.verification.schedule(self.max_workers, effects);
         passed.then_some(SearchEvent::Verified)
     }
 
     /// Ends verification after its first counterexample.
-    pub(crate) fn finish_verification(&mut self, symptom: Option<Seen>, effects: &mut Vec<Effect>) {
+    pub(crate) fn finish_verification(
+        &mut self,
+        symptom: Option<Symptom>,
+        effects: &mut Vec<BrowserEffect>,
+    ) {
         self.end_workers(effects);
         self.verification = Verification::refuted(symptom);
     }
 
     /// Records that the program fails the exercise's own run, so that no search is needed.
-    pub(crate) fn fail_verification(&mut self, outcome: Outcome) {
+    pub(crate) fn fail_verification(&mut self, outcome: Grade) {
         self.verification = Verification::failed_run(outcome);
     }
 
     /// Discards verification results, because the program or the run has changed.
-    pub(crate) fn reset_verification(&mut self, effects: &mut Vec<Effect>) {
+    pub(crate) fn reset_verification(&mut self, effects: &mut Vec<BrowserEffect>) {
         if self.verification.is_running() {
             self.end_workers(effects);
         }

@@ -2,50 +2,50 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use quorate_run::search::{Coverage, Finding, Job};
+use quorate_run::search::{Counterexample, Coverage, SearchJob};
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use serde::{Deserialize, Serialize};
 
-use super::state::{Desk, Status};
+use super::state::{SearchState, SearchStatus};
 use crate::Storage;
 
-const HUNT: &str = "quorate-hunt";
+const STORAGE_KEY: &str = "quorate-hunt";
 
-/// Increment when the encoding of [`Kept`] changes. Data with another version is ignored.
-const FORM: u8 = 2;
+/// Increment when the encoding of [`SavedSearch`] changes. Data with another version is ignored.
+const FORMAT_VERSION: u8 = 2;
 
 #[derive(Serialize, Deserialize)]
-struct Kept {
-    form: u8,
-    job: Job,
-    findings: Vec<Finding>,
+struct SavedSearch {
+    version: u8,
+    job: SearchJob,
+    counterexamples: Vec<Counterexample>,
     coverage: Option<Coverage>,
 }
 
 /// Saves the search and its results so far. Does nothing if it has not started.
-pub fn store(desk: &Desk, storage: &dyn Storage) {
-    let Some(subject) = &desk.subject else {
+pub fn save(state: &SearchState, storage: &dyn Storage) {
+    let Some(subject) = &state.target else {
         return;
     };
-    if desk.status == Status::SetUp {
+    if state.status == SearchStatus::Configuring {
         return;
     }
-    let bytes = to_bytes(&Kept {
-        form: FORM,
+    let bytes = to_bytes(&SavedSearch {
+        version: FORMAT_VERSION,
         job: subject.job.clone(),
-        findings: desk.findings.to_vec(),
-        coverage: desk.coverage.clone(),
+        counterexamples: state.counterexamples.to_vec(),
+        coverage: state.coverage.clone(),
     });
-    storage.set(HUNT, &URL_SAFE_NO_PAD.encode(bytes));
+    storage.set(STORAGE_KEY, &URL_SAFE_NO_PAD.encode(bytes));
 }
 
 /// Loads the saved search, unless it is missing or cannot be decoded.
-pub fn recall(desk: &mut Desk, storage: &dyn Storage) {
+pub fn load(state: &mut SearchState, storage: &dyn Storage) {
     let bytes = storage
-        .get(HUNT)
+        .get(STORAGE_KEY)
         .and_then(|text| URL_SAFE_NO_PAD.decode(text).ok());
-    let kept: Option<Kept> = bytes.and_then(|bytes| from_bytes(&bytes));
-    if let Some(kept) = kept.filter(|kept| kept.form == FORM) {
-        desk.recall(kept.job, kept.findings, kept.coverage);
+    let saved: Option<SavedSearch> = bytes.and_then(|bytes| from_bytes(&bytes));
+    if let Some(saved) = saved.filter(|saved| saved.version == FORMAT_VERSION) {
+        state.restore(saved.job, saved.counterexamples, saved.coverage);
     }
 }

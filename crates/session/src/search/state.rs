@@ -2,62 +2,62 @@
 
 use std::rc::Rc;
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_protocols::view_model::Spec;
-use quorate_run::search::{Coverage, Finding, Job, MEGABYTE, Progress};
+use quorate_protocols::view_model::ProtocolInfo;
+use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
 use quorate_run::view_model::BranchId;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
-use quorate_run::{Run, spec_of};
+use quorate_run::{Run, protocol_info};
 use quorate_sim::scenario::Scenario;
 
 use super::labels;
 use crate::toast::ToastKind;
 
 /// Retrying with lower limits divides the state and memory limits by this.
-const LESS: u32 = 3;
+const LIMIT_DIVISOR: u32 = 3;
 
 #[derive(Clone, PartialEq, Debug)]
-pub enum Status {
+pub enum SearchStatus {
     /// The user is choosing the bounds.
-    SetUp,
+    Configuring,
     /// The worker is loading.
     Starting,
     Searching,
     Paused,
     /// The worker found a counterexample and waits to be resumed.
     Found,
-    Done,
-    Failed(Failure),
+    Finished,
+    WorkerFailed(WorkerFailure),
     /// The page was closed during the search.
-    Left,
+    Interrupted,
 }
 
 /// Details of a worker that crashed or failed to load.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Failure {
+pub struct WorkerFailure {
     /// The worker had loaded and begun searching.
-    pub began: bool,
-    pub said: String,
+    pub had_started: bool,
+    pub message: String,
 }
 
 /// The run and bounds that a search applies to.
 #[derive(Clone, PartialEq)]
-pub struct Subject {
-    pub job: Job,
+pub struct SearchTarget {
+    pub job: SearchJob,
     pub scenario: Rc<Scenario>,
-    pub spec: Rc<Spec>,
+    pub spec: Rc<ProtocolInfo>,
     /// The branch that was current when the search was configured.
-    pub lane: BranchId,
+    pub branch: BranchId,
 }
 
-impl Subject {
+impl SearchTarget {
     /// Finds a branch of `run` that matches the searched scenario up to the start of the search.
     pub(crate) fn find_branch(&self, run: &Run) -> Option<BranchId> {
-        let tree = run.tree();
-        let preferred = [self.lane.0 as usize, tree.shown];
+        let tree = run.to_tree();
+        let preferred = [self.branch.0 as usize, tree.active];
         let mut candidates = preferred.into_iter().chain(0..tree.branches.len());
         let found = candidates.find(|branch| {
             *branch < tree.branches.len()
@@ -71,136 +71,146 @@ impl Subject {
 
 /// The state of the current search, updated from worker messages.
 #[derive(Clone, PartialEq)]
-pub struct Desk {
-    pub status: Status,
-    pub subject: Option<Subject>,
-    pub progress: Option<Progress>,
+pub struct SearchState {
+    pub status: SearchStatus,
+    pub target: Option<SearchTarget>,
+    pub progress: Option<SearchProgress>,
     /// The worker's memory use in bytes.
-    pub memory: u64,
+    pub memory_bytes: u64,
     /// A moving average of the states explored per second.
-    pub speed: Option<u32>,
+    pub states_per_second: Option<u32>,
     /// The time in milliseconds and the state count of the last progress report.
-    measured: Option<(f64, u64)>,
-    pub findings: Rc<Vec<Finding>>,
+    last_sample: Option<(f64, u64)>,
+    pub counterexamples: Rc<Vec<Counterexample>>,
     pub coverage: Option<Coverage>,
     /// The user has edited the bounds, so they carry over to the next search.
-    chosen: bool,
+    has_custom_bounds: bool,
 }
 
-impl Default for Desk {
-    fn default() -> Desk {
-        Desk {
-            status: Status::SetUp,
-            subject: None,
+impl Default for SearchState {
+    fn default() -> SearchState {
+        SearchState {
+            status: SearchStatus::Configuring,
+            target: None,
             progress: None,
-            memory: 0,
-            speed: None,
-            measured: None,
-            findings: Rc::default(),
+            memory_bytes: 0,
+            states_per_second: None,
+            last_sample: None,
+            counterexamples: Rc::default(),
             coverage: None,
-            chosen: false,
+            has_custom_bounds: false,
         }
     }
 }
 
-impl Desk {
+impl SearchState {
     /// Prepares a search that starts at time `from`. Bounds that the user edited are kept if the
     /// protocol is the same.
-    pub fn set_up(&mut self, scenario: Scenario, from: Micros, lane: BranchId) -> Result<(), Say> {
-        let spec = spec_of(&scenario).map_err(|bad| bad.say())?;
-        let mut job = Job::about(&scenario, from)?;
-        let before = self.subject.take().filter(|_| self.chosen);
-        if let Some(before) = before.filter(|before| before.spec.id == spec.id) {
-            job = Job {
+    pub fn configure(
+        &mut self,
+        scenario: Scenario,
+        from: Micros,
+        branch: BranchId,
+    ) -> Result<(), LocalizedMsg> {
+        let spec = protocol_info(&scenario).map_err(|error| error.into_message())?;
+        let mut job = SearchJob::for_scenario(&scenario, from)?;
+        let previous = self.target.take().filter(|_| self.has_custom_bounds);
+        if let Some(previous) = previous.filter(|previous| previous.spec.id == spec.id) {
+            job = SearchJob {
                 link: job.link,
                 from,
-                ..before.job
+                ..previous.job
             };
         }
-        *self = Desk {
-            subject: Some(Subject {
+        *self = SearchState {
+            target: Some(SearchTarget {
                 job,
                 scenario: Rc::new(scenario),
                 spec: Rc::new(spec),
-                lane,
+                branch,
             }),
-            chosen: self.chosen,
-            ..Desk::default()
+            has_custom_bounds: self.has_custom_bounds,
+            ..SearchState::default()
         };
         Ok(())
     }
 
     /// Restores a search from its job and results. Without `coverage`, it counts as interrupted.
-    pub fn recall(&mut self, job: Job, findings: Vec<Finding>, coverage: Option<Coverage>) {
+    pub fn restore(
+        &mut self,
+        job: SearchJob,
+        counterexamples: Vec<Counterexample>,
+        coverage: Option<Coverage>,
+    ) {
         let Ok(scenario) = job.scenario() else {
             return;
         };
-        let Ok(spec) = spec_of(&scenario) else {
+        let Ok(spec) = protocol_info(&scenario) else {
             return;
         };
         self.status = match coverage {
-            Some(_) => Status::Done,
-            None => Status::Left,
+            Some(_) => SearchStatus::Finished,
+            None => SearchStatus::Interrupted,
         };
-        self.subject = Some(Subject {
+        self.target = Some(SearchTarget {
             job,
             scenario: Rc::new(scenario),
             spec: Rc::new(spec),
-            lane: BranchId::default(),
+            branch: BranchId::default(),
         });
-        self.findings = Rc::new(findings);
+        self.counterexamples = Rc::new(counterexamples);
         self.coverage = coverage;
     }
 
     /// Edits the bounds. Has no effect once the search has started.
-    pub fn choose(&mut self, change: impl FnOnce(&mut Job)) {
-        if let Some(subject) = self
-            .subject
+    pub fn edit_bounds(&mut self, change: impl FnOnce(&mut SearchJob)) {
+        if let Some(target) = self
+            .target
             .as_mut()
-            .filter(|_| self.status == Status::SetUp)
+            .filter(|_| self.status == SearchStatus::Configuring)
         {
-            change(&mut subject.job);
-            self.chosen = true;
+            change(&mut target.job);
+            self.has_custom_bounds = true;
         }
     }
 
     /// Starts the search. Returns the message to send once the worker is ready.
-    pub fn begin(&mut self, less: bool) -> Option<ToWorker> {
-        let job = &mut self.subject.as_mut()?.job;
-        if less {
-            job.states = (job.states / LESS).max(1_000);
-            job.bytes = (job.bytes / u64::from(LESS)).max(32 * MEGABYTE);
+    pub fn start(&mut self, lower_limits: bool) -> Option<ToWorker> {
+        let job = &mut self.target.as_mut()?.job;
+        if lower_limits {
+            job.max_states = (job.max_states / LIMIT_DIVISOR).max(1_000);
+            job.max_bytes = (job.max_bytes / u64::from(LIMIT_DIVISOR)).max(32 * MEGABYTE);
         }
         let job = job.clone();
-        self.status = Status::Starting;
-        (self.progress, self.speed, self.measured) = (None, None, None);
-        self.findings = Rc::default();
+        self.status = SearchStatus::Starting;
+        (self.progress, self.states_per_second, self.last_sample) = (None, None, None);
+        self.counterexamples = Rc::default();
         self.coverage = None;
-        Some(ToWorker::Begin(job))
+        Some(ToWorker::StartSearch(job))
     }
 
     /// Handles a message from the worker. Returns `true` if the worker has finished or failed.
-    pub fn hear(&mut self, message: FromWorker, now_ms: f64) -> bool {
+    pub fn on_worker_message(&mut self, message: FromWorker, now_ms: f64) -> bool {
         match message {
-            FromWorker::Ready => self.status = Status::Searching,
+            FromWorker::Ready => self.status = SearchStatus::Searching,
             // Sweep results belong to experiments. A search never requests them.
-            FromWorker::Swept(..) => {}
-            FromWorker::Progress(progress, memory) => {
-                self.measure(progress.all_states, now_ms);
+            FromWorker::SweepProgress(..) => {}
+            FromWorker::Progress(progress, memory_bytes) => {
+                self.update_speed(progress.total_states, now_ms);
                 self.progress = Some(progress);
-                self.memory = memory;
+                self.memory_bytes = memory_bytes;
             }
-            FromWorker::Found(finding) => {
-                Rc::make_mut(&mut self.findings).push(finding);
-                self.status = Status::Found;
+            FromWorker::Found(counterexample) => {
+                Rc::make_mut(&mut self.counterexamples).push(counterexample);
+                self.status = SearchStatus::Found;
             }
             FromWorker::Done(coverage) => {
                 self.coverage = Some(coverage);
-                self.status = Status::Done;
+                self.status = SearchStatus::Finished;
                 return true;
             }
-            FromWorker::Failed(said) => {
-                self.fail(said);
+            FromWorker::Failed(message) => {
+                self.fail(message);
                 return true;
             }
         }
@@ -208,179 +218,199 @@ impl Desk {
     }
 
     /// Returns the toast to show for `message` while the dialog is closed, if any.
-    pub fn news(&self, message: &FromWorker) -> Option<(ToastKind, Say)> {
+    pub fn toast_for(&self, message: &FromWorker) -> Option<(ToastKind, LocalizedMsg)> {
         match message {
-            FromWorker::Found(finding) => {
-                let promise = labels::promise(&self.subject.as_ref()?.spec, finding.promise);
-                Some((ToastKind::Broke, say!("hunt.found.said", promise = promise)))
+            FromWorker::Found(counterexample) => {
+                let property =
+                    labels::property_name(&self.target.as_ref()?.spec, counterexample.property);
+                Some((
+                    ToastKind::Violation,
+                    say!("hunt.found.said", promise = property),
+                ))
             }
             FromWorker::Done(_) => Some((ToastKind::Info, say!("hunt.done.said"))),
-            FromWorker::Failed(_) => Some((ToastKind::Refused, say!("hunt.failed"))),
-            FromWorker::Ready | FromWorker::Progress(..) | FromWorker::Swept(..) => None,
+            FromWorker::Failed(_) => Some((ToastKind::Error, say!("hunt.failed"))),
+            FromWorker::Ready | FromWorker::Progress(..) | FromWorker::SweepProgress(..) => None,
         }
     }
 
-    pub fn fail(&mut self, said: String) {
-        let began = self.status != Status::Starting;
-        self.status = Status::Failed(Failure { began, said });
+    pub fn fail(&mut self, message: String) {
+        let had_started = self.status != SearchStatus::Starting;
+        self.status = SearchStatus::WorkerFailed(WorkerFailure {
+            had_started,
+            message,
+        });
     }
 
-    fn measure(&mut self, states: u64, now_ms: f64) {
-        if let Some((then_ms, before)) = self.measured
-            && now_ms > then_ms
+    fn update_speed(&mut self, states: u64, now_ms: f64) {
+        if let Some((previous_ms, previous_states)) = self.last_sample
+            && now_ms > previous_ms
         {
-            let lately = states.saturating_sub(before) as f64 * 1_000.0 / (now_ms - then_ms);
-            let known = self.speed.map_or(lately, f64::from);
-            self.speed = Some((0.6 * known + 0.4 * lately) as u32);
+            let current_rate =
+                states.saturating_sub(previous_states) as f64 * 1_000.0 / (now_ms - previous_ms);
+            let average = self.states_per_second.map_or(current_rate, f64::from);
+            self.states_per_second = Some((0.6 * average + 0.4 * current_rate) as u32);
         }
-        self.measured = Some((now_ms, states));
+        self.last_sample = Some((now_ms, states));
     }
 
     /// Resumes after a pause, which is excluded from the speed measurement.
-    pub fn go_on(&mut self) {
-        self.measured = None;
-        self.status = Status::Searching;
+    pub fn resume(&mut self) {
+        self.last_sample = None;
+        self.status = SearchStatus::Searching;
     }
 
     /// Returns `true` if a worker is starting, searching or waiting to be resumed.
-    pub fn is_under_way(&self) -> bool {
+    pub fn is_active(&self) -> bool {
         matches!(
             self.status,
-            Status::Starting | Status::Searching | Status::Paused | Status::Found
+            SearchStatus::Starting
+                | SearchStatus::Searching
+                | SearchStatus::Paused
+                | SearchStatus::Found
         )
     }
 
     /// Returns the fault budgets that apply to the scenario.
-    pub fn offers(&self) -> Vec<Cost> {
-        let Some(subject) = &self.subject else {
+    pub fn applicable_budgets(&self) -> Vec<BudgetKind> {
+        let Some(target) = &self.target else {
             return Vec::new();
         };
-        let Ok(protocol) = quorate_run::protocol_of(&subject.scenario) else {
+        let Ok(protocol) = quorate_run::build_protocol(&target.scenario) else {
             return Vec::new();
         };
-        let offered = |cost: &Cost| subject.job.offers(*cost, &subject.scenario, &protocol);
-        Cost::ALL.into_iter().filter(offered).collect()
+        let is_applicable =
+            |kind: &BudgetKind| target.job.is_applicable(*kind, &target.scenario, &protocol);
+        BudgetKind::ALL.into_iter().filter(is_applicable).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use quorate_core::key;
-    use quorate_run::search::{Topic, Way};
+    use quorate_run::search::{PassStrategy, PropertyGroup};
     use quorate_sim::scenario::catalog;
 
     use super::*;
 
-    fn set_up() -> Desk {
-        let mut desk = Desk::default();
-        let scenario = catalog::opening();
-        desk.set_up(scenario, Micros(400_000), BranchId(0))
+    fn configure() -> SearchState {
+        let mut state = SearchState::default();
+        let scenario = catalog::default_scenario();
+        state
+            .configure(scenario, Micros(400_000), BranchId(0))
             .expect("the default scenario is valid");
-        desk
+        state
     }
 
-    fn progress(all_states: u64) -> FromWorker {
-        let progress = Progress {
-            topic: Topic::Values,
-            way: Way::Near,
+    fn progress(total_states: u64) -> FromWorker {
+        let progress = SearchProgress {
+            group: PropertyGroup::Safety,
+            strategy: PassStrategy::BreadthFirst,
             pass: 1,
-            passes: 3,
-            states: all_states as u32,
-            most: 1_000_000,
-            waiting: 5,
+            pass_count: 3,
+            states: total_states as u32,
+            max_states: 1_000_000,
+            frontier: 5,
             depth: 3,
-            all_states,
+            total_states,
             bytes: 0,
         };
         FromWorker::Progress(progress, 64 * MEGABYTE)
     }
 
     #[test]
-    fn what_was_chosen_is_kept_for_the_same_protocol() {
-        let mut desk = set_up();
-        desk.choose(|job| job.budgets = job.budgets.with(Cost::Kill, 3));
-        let mut again = |scenario| {
-            desk.set_up(scenario, Micros(500_000), BranchId(0))
+    fn custom_bounds_carry_over_only_for_same_protocol() {
+        let mut state = configure();
+        state.edit_bounds(|job| job.budgets = job.budgets.with(BudgetKind::Kill, 3));
+        let mut reconfigure = |scenario| {
+            state
+                .configure(scenario, Micros(500_000), BranchId(0))
                 .expect("the scenario is valid");
-            let job = &desk.subject.as_ref().expect("the search is configured").job;
-            (job.from, job.budgets.of(Cost::Kill))
+            let job = &state.target.as_ref().expect("the search is configured").job;
+            (job.from, job.budgets.get(BudgetKind::Kill))
         };
-        assert_eq!(again(catalog::opening()), (Micros(500_000), 3));
-        assert_eq!(again(catalog::plain("raft")), (Micros(500_000), 1));
+        assert_eq!(
+            reconfigure(catalog::default_scenario()),
+            (Micros(500_000), 3)
+        );
+        assert_eq!(
+            reconfigure(catalog::default_for_protocol("raft")),
+            (Micros(500_000), 1)
+        );
     }
 
     #[test]
-    fn only_what_there_is_can_be_spent() {
-        let desk = set_up();
-        let offers = desk.offers();
-        assert!(offers.contains(&Cost::Kill));
-        assert!(!offers.contains(&Cost::Order) && !offers.contains(&Cost::Tick));
+    fn inapplicable_budgets_are_not_offered() {
+        let state = configure();
+        let offers = state.applicable_budgets();
+        assert!(offers.contains(&BudgetKind::Kill));
+        assert!(!offers.contains(&BudgetKind::Admin) && !offers.contains(&BudgetKind::Tick));
     }
 
     #[test]
-    fn a_hunt_begins_is_measured_and_ends() {
-        let mut desk = set_up();
-        assert!(matches!(desk.begin(false), Some(ToWorker::Begin(_))));
-        assert_eq!(desk.status, Status::Starting);
-        assert!(!desk.hear(FromWorker::Ready, 0.0));
-        desk.hear(progress(0), 100.0);
-        desk.hear(progress(50_000), 350.0);
-        assert_eq!(desk.speed, Some(200_000));
+    fn running_search_measures_speed_and_locks_bounds() {
+        let mut state = configure();
+        assert!(matches!(state.start(false), Some(ToWorker::StartSearch(_))));
+        assert_eq!(state.status, SearchStatus::Starting);
+        assert!(!state.on_worker_message(FromWorker::Ready, 0.0));
+        state.on_worker_message(progress(0), 100.0);
+        state.on_worker_message(progress(50_000), 350.0);
+        assert_eq!(state.states_per_second, Some(200_000));
         // Time spent paused does not lower the measured speed.
-        desk.go_on();
-        desk.hear(progress(50_010), 60_000.0);
-        assert_eq!(desk.speed, Some(200_000));
-        assert_eq!(desk.status, Status::Searching);
+        state.resume();
+        state.on_worker_message(progress(50_010), 60_000.0);
+        assert_eq!(state.states_per_second, Some(200_000));
+        assert_eq!(state.status, SearchStatus::Searching);
         // The bounds cannot change during a search.
-        let before = desk
-            .subject
+        let before = state
+            .target
             .as_ref()
             .expect("the search is configured")
             .job
             .clone();
-        desk.choose(|job| job.requests = 4);
+        state.edit_bounds(|job| job.extra_requests = 4);
         assert_eq!(
-            desk.subject.as_ref().expect("the search is configured").job,
+            state.target.as_ref().expect("the search is configured").job,
             before
         );
     }
 
     #[test]
-    fn a_worker_that_dies_is_told_apart_from_one_that_never_came() {
-        let mut desk = set_up();
-        desk.begin(false);
-        desk.fail("404".to_owned());
-        let never = Failure {
-            began: false,
-            said: "404".to_owned(),
+    fn worker_crash_is_distinguished_from_load_failure() {
+        let mut state = configure();
+        state.start(false);
+        state.fail("404".to_owned());
+        let load_failure = WorkerFailure {
+            had_started: false,
+            message: "404".to_owned(),
         };
-        assert_eq!(desk.status, Status::Failed(never));
-        let most = desk
-            .subject
+        assert_eq!(state.status, SearchStatus::WorkerFailed(load_failure));
+        let original_limit = state
+            .target
             .as_ref()
             .expect("the search is configured")
             .job
-            .states;
-        desk.begin(true);
-        desk.hear(FromWorker::Ready, 0.0);
-        assert!(desk.hear(FromWorker::Failed("no memory".to_owned()), 1.0));
-        let died = Failure {
-            began: true,
-            said: "no memory".to_owned(),
+            .max_states;
+        state.start(true);
+        state.on_worker_message(FromWorker::Ready, 0.0);
+        assert!(state.on_worker_message(FromWorker::Failed("no memory".to_owned()), 1.0));
+        let crash = WorkerFailure {
+            had_started: true,
+            message: "no memory".to_owned(),
         };
-        assert_eq!(desk.status, Status::Failed(died));
+        assert_eq!(state.status, SearchStatus::WorkerFailed(crash));
         let failed = FromWorker::Failed("no memory".to_owned());
-        let (kind, text) = desk
-            .news(&failed)
+        let (kind, text) = state
+            .toast_for(&failed)
             .expect("a worker failure produces a toast");
-        assert_eq!((kind, text.key), (ToastKind::Refused, key!("hunt.failed")));
-        assert_eq!(desk.news(&progress(5)), None);
-        let less = desk
-            .subject
+        assert_eq!((kind, text.key), (ToastKind::Error, key!("hunt.failed")));
+        assert_eq!(state.toast_for(&progress(5)), None);
+        let lowered_limit = state
+            .target
             .as_ref()
             .expect("the search is configured")
             .job
-            .states;
-        assert_eq!(less, most / 3);
+            .max_states;
+        assert_eq!(lowered_limit, original_limit / 3);
     }
 }

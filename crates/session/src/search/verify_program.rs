@@ -1,20 +1,20 @@
 //! Verification of the user's program: several searches in parallel, until one finds a counterexample.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_course::exercise::coding::Outcome;
-use quorate_run::search::{Finding, Job, Seen};
+use quorate_course::exercise::coding::Grade;
+use quorate_run::search::{Counterexample, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
-use super::labels::grouped;
-use crate::{ActiveRun, Effect};
+use super::labels::format_thousands;
+use crate::{ActiveRun, BrowserEffect};
 
 #[derive(Debug, Default)]
 pub struct Verification {
     phase: Phase,
     /// One entry per search. A worker's number is its index here.
-    searches: Vec<Progress>,
+    searches: Vec<JobProgress>,
     started: usize,
     ended: usize,
     /// A worker failed or the user stopped the search, so finding nothing proves nothing.
@@ -22,8 +22,8 @@ pub struct Verification {
 }
 
 #[derive(Debug)]
-struct Progress {
-    job: Job,
+struct JobProgress {
+    job: SearchJob,
     states: u64,
 }
 
@@ -32,16 +32,16 @@ enum Phase {
     #[default]
     Idle,
     /// The program fails the exercise's own run.
-    FailedRun(Outcome),
+    FailedRun(Grade),
     Searching,
     /// A counterexample was found. Holds its symptom if it can be replayed.
-    Refuted(Option<Seen>),
+    Refuted(Option<Symptom>),
     NothingFound,
 }
 
 pub(super) enum WorkerResult {
     Ended,
-    Found(Box<Job>, Box<Finding>),
+    Found(Box<SearchJob>, Box<Counterexample>),
 }
 
 impl Verification {
@@ -52,8 +52,8 @@ impl Verification {
         }
     }
 
-    pub(super) fn start(jobs: Vec<Job>) -> Verification {
-        let searches = jobs.into_iter().map(|job| Progress { job, states: 0 });
+    pub(super) fn start(jobs: Vec<SearchJob>) -> Verification {
+        let searches = jobs.into_iter().map(|job| JobProgress { job, states: 0 });
         Verification {
             searches: searches.collect(),
             ..Verification::in_phase(Phase::Searching)
@@ -67,11 +67,11 @@ impl Verification {
         }
     }
 
-    pub(super) fn failed_run(outcome: Outcome) -> Verification {
+    pub(super) fn failed_run(outcome: Grade) -> Verification {
         Verification::in_phase(Phase::FailedRun(outcome))
     }
 
-    pub(super) fn refuted(symptom: Option<Seen>) -> Verification {
+    pub(super) fn refuted(symptom: Option<Symptom>) -> Verification {
         Verification::in_phase(Phase::Refuted(symptom))
     }
 
@@ -80,10 +80,14 @@ impl Verification {
     }
 
     /// Starts searches until `max_workers` are running. Returns `true` if all have run to completion.
-    pub(super) fn schedule(&mut self, max_workers: usize, effects: &mut Vec<Effect>) -> bool {
+    pub(super) fn schedule(
+        &mut self,
+        max_workers: usize,
+        effects: &mut Vec<BrowserEffect>,
+    ) -> bool {
         let total = self.searches.len();
         while self.started < total.min(self.ended + max_workers) {
-            effects.push(Effect::StartWorker(self.started));
+            effects.push(BrowserEffect::StartWorker(self.started));
             self.started += 1;
         }
         if self.ended < total {
@@ -97,32 +101,38 @@ impl Verification {
         &mut self,
         worker: usize,
         message: FromWorker,
-        effects: &mut Vec<Effect>,
+        effects: &mut Vec<BrowserEffect>,
     ) -> Option<WorkerResult> {
-        let Progress { job, states } = self.searches.get_mut(worker)?;
+        let JobProgress { job, states } = self.searches.get_mut(worker)?;
         match message {
             FromWorker::Ready => {
-                effects.push(Effect::TellWorker(worker, ToWorker::Begin(job.clone())));
+                effects.push(BrowserEffect::PostToWorker(
+                    worker,
+                    ToWorker::StartSearch(job.clone()),
+                ));
                 return None;
             }
             FromWorker::Progress(progress, _) => {
-                *states = progress.all_states;
+                *states = progress.total_states;
                 return None;
             }
-            FromWorker::Swept(..) => return None,
-            FromWorker::Found(finding) => {
-                return Some(WorkerResult::Found(job.clone().into(), finding.into()));
+            FromWorker::SweepProgress(..) => return None,
+            FromWorker::Found(counterexample) => {
+                return Some(WorkerResult::Found(
+                    job.clone().into(),
+                    counterexample.into(),
+                ));
             }
             FromWorker::Done(coverage) => *states = coverage.states(),
             FromWorker::Failed(_) => self.incomplete = true,
         }
         self.ended += 1;
-        effects.push(Effect::EndWorker(worker));
+        effects.push(BrowserEffect::TerminateWorker(worker));
         Some(WorkerResult::Ended)
     }
 
     /// Returns the counterexample's symptom once playback has reached it.
-    fn symptom(&self, now: Micros) -> Option<&Seen> {
+    fn symptom(&self, now: Micros) -> Option<&Symptom> {
         match &self.phase {
             Phase::Refuted(symptom) => symptom.as_ref().filter(|symptom| symptom.at <= now),
             _ => None,
@@ -130,27 +140,27 @@ impl Verification {
     }
 
     /// Returns the program line that caused the failure.
-    pub fn faulty_line(&self, stage: &ActiveRun) -> Option<u32> {
+    pub fn faulty_line(&self, active: &ActiveRun) -> Option<u32> {
         match &self.phase {
             Phase::FailedRun(outcome) => outcome.line(),
-            _ => self.symptom(stage.shown.moment.at)?.line,
+            _ => self.symptom(active.panels.moment.at)?.line,
         }
     }
 
     /// Returns a sentence describing the progress or the result.
-    pub fn status(&self, stage: &ActiveRun) -> Option<Say> {
-        let states = grouped(self.searches.iter().map(|search| search.states).sum());
+    pub fn status(&self, active: &ActiveRun) -> Option<LocalizedMsg> {
+        let states = format_thousands(self.searches.iter().map(|search| search.states).sum());
         let states = states.as_str();
         Some(match &self.phase {
             Phase::Idle => return None,
-            Phase::FailedRun(outcome) => outcome.why()?,
+            Phase::FailedRun(outcome) => outcome.reason()?,
             Phase::Searching => say!("own.searching", states = states),
-            Phase::Refuted(_) => match self.symptom(stage.shown.moment.at) {
-                Some(symptom) => symptom.why.clone(),
+            Phase::Refuted(_) => match self.symptom(active.panels.moment.at) {
+                Some(symptom) => symptom.reason.clone(),
                 None => say!("own.found"),
             },
             Phase::NothingFound if self.incomplete => say!("own.cut_short", states = states),
-            Phase::NothingFound if stage.mode.exercise().is_some() => say!("own.task.solved"),
+            Phase::NothingFound if active.mode.exercise().is_some() => say!("own.task.solved"),
             Phase::NothingFound => say!("own.nothing", states = states),
         })
     }

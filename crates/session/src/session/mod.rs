@@ -15,30 +15,31 @@ use quorate_core::{key, say};
 use quorate_course::lecture::Lecture;
 
 use crate::active_run::history::RunHistory;
-use crate::active_run::presets::Offers;
-use crate::course::lecture_store::Lectures;
+use crate::active_run::presets::Presets;
+use crate::course::lecture_store::LectureStore;
 use crate::course::lesson::LessonState;
-use crate::course::progress::Progress;
-use crate::files::Files;
+use crate::course::progress::CompletedSet;
+use crate::files::FileState;
 use crate::input::keys;
-use crate::intersection::Overlapping;
+use crate::intersection::IntersectionOverlay;
 use crate::playback::narration::Narration;
 use crate::playback::presentation::Presentation;
-use crate::playback::speed::Pace;
+use crate::playback::speed::SpeedControl;
 use crate::playback::{self, Playback};
 use crate::preferences::Preferences;
-use crate::search::Search;
-use crate::share::embed::{self, Frame};
+use crate::search::SearchController;
+use crate::share::embed::{self, EmbedConfig};
 use crate::share::links::{self, PageUrls};
-use crate::share::url::Address;
+use crate::share::url::UrlFragment;
 use crate::toast::{ToastKind, Toasts};
 use crate::{
-    ActiveRun, Clock, Effect, Intent, Left, Modal, Panel, RunMode, Storage, Theme, View, intro,
+    ActiveRun, BrowserEffect, Clock, Intent, Modal, Panel, RunMode, SavedState, Storage, Theme,
+    View, intro,
 };
 
 /// The state of the application.
 pub struct Session {
-    stage: ActiveRun,
+    active_run: ActiveRun,
     history: RunHistory,
 
     view: View,
@@ -53,73 +54,82 @@ pub struct Session {
     playback: Playback,
     presentation: Presentation,
     preferences: Preferences,
-    search: Search,
-    files: Files,
+    search: SearchController,
+    files: FileState,
     urls: PageUrls,
-    lectures: Lectures,
-    completed_lessons: Progress,
-    solved_exercises: Progress,
+    lectures: LectureStore,
+    completed_lessons: CompletedSet,
+    solved_exercises: CompletedSet,
 
-    offers: Rc<Offers>,
+    presets: Rc<Presets>,
     /// Set if the page is embedded in another.
-    embedded: Option<Frame>,
+    embedded: Option<EmbedConfig>,
     storage: Rc<dyn Storage>,
     clock: Clock,
-    effects: Vec<Effect>,
+    effects: Vec<BrowserEffect>,
 }
 
 impl Session {
     /// Advances time by one frame. Returns `true` if more than the messages in flight must be redrawn.
-    pub fn frame(&mut self, frame_ms: f64) -> bool {
-        let mut changed = self.toasts.pass(frame_ms);
-        if let Some(overlap) = &mut self.stage.overlap {
-            changed |= overlap.tick(frame_ms);
+    pub fn tick(&mut self, frame_ms: f64) -> bool {
+        let mut changed = self.toasts.tick(frame_ms);
+        if let Some(overlay) = &mut self.active_run.intersection {
+            changed |= overlay.tick(frame_ms);
         }
         changed |= self.tick_intro(frame_ms);
-        if self.stage.editor.tick(frame_ms) {
+        if self.active_run.editor.tick(frame_ms) {
             self.run_draft();
             changed = true;
         }
-        if self.stage.playing {
+        if self.active_run.playing {
             changed |= self.play(frame_ms);
         }
-        if !self.stage.playing && self.is_probing() {
+        if !self.active_run.playing && self.is_probing() {
             changed |= self.refresh();
         }
-        let stage = &mut self.stage;
-        if let Some(task) = stage.learning.task() {
-            let (revision, now_ms) = (stage.shown.revision, (self.clock)());
-            changed |= stage.grader.grade(task, &stage.run, revision, now_ms);
+        let active = &mut self.active_run;
+        if let Some(challenge) = active.position.challenge() {
+            let (revision, now_ms) = (active.panels.revision, (self.clock)());
+            changed |= active
+                .grader
+                .grade(challenge, &active.run, revision, now_ms);
         }
         changed
     }
 
     /// Returns `true` if another frame is needed even without input.
     pub fn is_busy(&self) -> bool {
-        let stage = &self.stage;
-        stage.playing
+        let active = &self.active_run;
+        active.playing
             || self.is_probing()
-            || (stage.learning.task().is_some() && stage.grader.is_stale(stage.shown.revision))
-            || stage.editor.is_pending()
-            || self.toasts.is_passing()
-            || stage.overlap.as_ref().is_some_and(Overlapping::is_moving)
+            || (active.position.challenge().is_some()
+                && active.grader.is_stale(active.panels.revision))
+            || active.editor.is_pending()
+            || self.toasts.has_transient()
+            || active
+                .intersection
+                .as_ref()
+                .is_some_and(IntersectionOverlay::is_moving)
     }
 
     fn is_probing(&self) -> bool {
-        let second = self.stage.comparison.second();
-        self.stage.is_probing() || second.is_some_and(|second| second.stage.is_probing())
+        let second = self.active_run.comparison.second();
+        self.active_run.is_probing() || second.is_some_and(|second| second.active.is_probing())
     }
 
     fn tick_intro(&mut self, frame_ms: f64) -> bool {
         let before = self.intro_prompt();
-        let stage = &mut self.stage;
-        let RunMode::Intro(intro) = &mut stage.mode else {
+        let active = &mut self.active_run;
+        let RunMode::Intro(intro) = &mut active.mode else {
             return false;
         };
         let reduced_motion = self.preferences.reduced_motion();
-        if let Some(action) =
-            intro.tick(frame_ms, &stage.shown.stage, stage.playing, reduced_motion)
-        {
+        if let Some(action) = intro.tick(
+            frame_ms,
+            &active.panels.cluster,
+            active.playing,
+            reduced_motion,
+        ) {
             self.act(&[action]);
             self.refresh();
         }
@@ -129,9 +139,9 @@ impl Session {
     fn play(&mut self, frame_ms: f64) -> bool {
         let limits = self.lesson().playback_limits();
         self.playback
-            .advance(&mut self.stage, frame_ms, limits, self.clock);
-        let paused = self.pause_for_lesson() | playback::pause_at_caption(&mut self.stage);
-        self.stage.comparison.sync(&self.stage.run);
+            .advance(&mut self.active_run, frame_ms, limits, self.clock);
+        let paused = self.pause_for_lesson() | playback::pause_at_caption(&mut self.active_run);
+        self.active_run.comparison.sync(&self.active_run.run);
         let now_ms = (self.clock)();
         if !self.playback.is_refresh_due(now_ms) {
             return paused;
@@ -140,21 +150,26 @@ impl Session {
             self.playback.record_refresh(now_ms);
             return true;
         }
-        self.playback.tick_slow_clock(&mut self.stage, now_ms) || paused
+        self.playback
+            .tick_inspector_clock(&mut self.active_run, now_ms)
+            || paused
     }
 
     /// Updates the panel data and reacts to what is new in it. Returns `true` if anything changed.
     fn refresh(&mut self) -> bool {
-        let second_changed = self.stage.comparison.refresh(&self.stage.run, self.clock);
-        let Some(before) = self.stage.refresh(self.clock) else {
+        let second_changed = self
+            .active_run
+            .comparison
+            .refresh(&self.active_run.run, self.clock);
+        let Some(before) = self.active_run.refresh(self.clock) else {
             return second_changed;
         };
-        let has_branched = self.stage.shown.lanes.len() > before.lanes.len();
-        if self.stage.shown.moment.step > before.moment.step {
-            self.playback.highlight_decision(&self.stage, &before);
+        let has_branched = self.active_run.panels.branches.len() > before.branches.len();
+        if self.active_run.panels.moment.step > before.moment.step {
+            self.playback.highlight_decision(&self.active_run, &before);
             // A lesson plays on to its answer regardless.
-            if self.stage.playing && self.lesson().stop_at().is_none() {
-                playback::pause_at_violation(&mut self.stage, &before);
+            if self.active_run.playing && self.lesson().stop_at().is_none() {
+                playback::pause_at_violation(&mut self.active_run, &before);
             }
         }
         if has_branched {
@@ -165,10 +180,10 @@ impl Session {
     }
 
     /// Returns the intent that a key press stands for in the current state.
-    pub fn meaning(&self, key: &str, shift: bool) -> Option<Intent> {
+    pub fn intent_for_key(&self, key: &str, shift: bool) -> Option<Intent> {
         let intent = self.key_binding(&key.to_ascii_lowercase(), shift);
         match self.embedded {
-            Some(frame) => embed::filter_key(frame, key, intent, self.narration()),
+            Some(config) => embed::filter_key(config, key, intent, self.narration()),
             None => intent,
         }
     }
@@ -181,71 +196,76 @@ impl Session {
         }
         if let Some(intent) = self.preferences.key_binding(key) {
             Some(intent)
-        } else if let Some(overlap) = &self.stage.overlap {
-            overlap.key_binding(key).map(Intent::Overlap)
-        } else if self.stage.mode.intro().is_some() {
+        } else if let Some(overlay) = &self.active_run.intersection {
+            overlay.key_binding(key).map(Intent::Intersection)
+        } else if self.active_run.mode.intro().is_some() {
             intro::key_binding(key, self.panel.is_some())
         } else if key == "escape" {
-            keys::escape_binding(&self.stage, self.diagram, self.panel.is_some())
+            keys::escape_binding(&self.active_run, self.diagram, self.panel.is_some())
         } else {
-            keys::default_binding(key, shift, self.lesson(), self.pace())
+            keys::default_binding(key, shift, self.lesson(), self.speed_control())
         }
     }
 
     /// Returns a link to the current position in the run.
     pub fn link(&self) -> String {
         let page = links::with_current_query(self.urls.own(), self.lesson());
-        links::current_address(self.lesson()).link(&page)
+        links::current_fragment(self.lesson()).link(&page)
     }
 
     /// Returns the state to restore after a reload, or `None` during the intro, which starts over.
-    pub fn leave(&self, began_ms: f64) -> Option<Left> {
-        if self.stage.mode.intro().is_some() {
+    pub fn save_state(&self, presentation_start_ms: f64) -> Option<SavedState> {
+        if self.active_run.mode.intro().is_some() {
             return None;
         }
-        let address = Address {
+        let fragment = UrlFragment {
             lang: self.preferences.lang_override(),
-            play: self.stage.playing,
-            ..links::current_address(self.lesson())
+            play: self.active_run.playing,
+            ..links::current_fragment(self.lesson())
         };
-        let link = address.link(self.urls.own());
-        Some(Left::capture(link, self.lesson(), self.pace(), began_ms))
+        let link = fragment.link(self.urls.own());
+        Some(SavedState::capture(
+            link,
+            self.lesson(),
+            self.speed_control(),
+            presentation_start_ms,
+        ))
     }
 
     pub fn set_reduced_motion(&mut self, reduced: bool) {
         self.preferences.set_reduced_motion(reduced);
     }
 
-    pub fn stage(&self) -> &ActiveRun {
-        &self.stage
+    pub fn active_run(&self) -> &ActiveRun {
+        &self.active_run
     }
 
     pub fn lesson(&self) -> LessonState<'_> {
-        LessonState::new(&self.stage, self.view)
+        LessonState::new(&self.active_run, self.view)
     }
 
     pub fn narration(&self) -> Narration<'_> {
-        Narration::new(self.lesson(), &self.offers)
+        Narration::new(self.lesson(), &self.presets)
     }
 
     pub fn run_name(&self) -> String {
-        self.lesson().run_name(&self.offers, self.lang())
+        self.lesson().run_name(&self.presets, self.lang())
     }
 
     /// Returns the intro's current prompt, or `None` outside the intro.
-    pub fn intro_prompt(&self) -> Option<intro::Told> {
-        let stage = &self.stage;
+    pub fn intro_prompt(&self) -> Option<intro::IntroPrompt> {
+        let active = &self.active_run;
         Some(
-            stage
+            active
                 .mode
                 .intro()?
-                .prompt(&stage.shown.stage, stage.playing),
+                .prompt(&active.panels.cluster, active.playing),
         )
     }
 
     /// Returns the lecture whose closing slide is shown.
     pub fn closing_lecture(&self) -> Option<&Lecture> {
-        let lecture = self.stage.learning.lecture();
+        let lecture = self.active_run.position.lecture();
         lecture.filter(|_| self.presentation.is_closing())
     }
 
@@ -254,7 +274,7 @@ impl Session {
         self.urls.public()
     }
 
-    pub fn embedded(&self) -> Option<Frame> {
+    pub fn embedded(&self) -> Option<EmbedConfig> {
         self.embedded
     }
 
@@ -282,7 +302,7 @@ impl Session {
         &self.toasts
     }
 
-    pub fn pace(&self) -> Pace {
+    pub fn speed_control(&self) -> SpeedControl {
         self.playback.pace()
     }
 
@@ -302,27 +322,27 @@ impl Session {
         self.preferences.reduced_motion()
     }
 
-    pub fn search(&self) -> &Search {
+    pub fn search(&self) -> &SearchController {
         &self.search
     }
 
-    pub fn files(&self) -> &Files {
+    pub fn files(&self) -> &FileState {
         &self.files
     }
 
-    pub fn lectures(&self) -> &Lectures {
+    pub fn lectures(&self) -> &LectureStore {
         &self.lectures
     }
 
-    pub fn completed_lessons(&self) -> &Progress {
+    pub fn completed_lessons(&self) -> &CompletedSet {
         &self.completed_lessons
     }
 
-    pub fn solved_exercises(&self) -> &Progress {
+    pub fn solved_exercises(&self) -> &CompletedSet {
         &self.solved_exercises
     }
 
-    pub fn offers(&self) -> &Rc<Offers> {
-        &self.offers
+    pub fn presets(&self) -> &Rc<Presets> {
+        &self.presets
     }
 }

@@ -4,67 +4,73 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::ClientId;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
 use quorate_run::Run;
 use quorate_sim::action::Action;
 
 use super::Session;
 use crate::input::{commands, keyboard_selection};
-use crate::intersection::{self, OverlapIntent, Overlapping};
-use crate::intro::{self, Response};
+use crate::intersection::{self, IntersectionIntent, IntersectionOverlay};
+use crate::intro::{self, IntroResponse};
 use crate::playback::presentation::Presentation;
-use crate::search::HuntIntent;
-use crate::share::embed::{self, Wish};
+use crate::search::SearchIntent;
+use crate::share::embed::{self, EmbedCommand};
 use crate::{
-    Arm, BranchSheet, Effect, Intent, LaneIntent, LearnIntent, Modal, News, Panel, PointerMode,
-    RunMode, Selection, ToastKind, Tool, View, course, program,
+    Announcement, BranchDialogState, BranchIntent, BrowserEffect, Intent, LearnIntent, Modal,
+    Panel, PendingTool, PointerMode, RunMode, Selection, ToastKind, Tool, View, course, program,
 };
 
 impl Session {
     /// Applies an intent and returns what the browser must do.
-    pub fn update(&mut self, intent: Intent) -> Vec<Effect> {
+    pub fn update(&mut self, intent: Intent) -> Vec<BrowserEffect> {
         self.apply(intent);
         std::mem::take(&mut self.effects)
     }
 
     /// Handles a key press.
-    pub fn press(&mut self, key: &str, shift: bool) -> Vec<Effect> {
-        let intent = self.meaning(key, shift);
+    pub fn on_key(&mut self, key: &str, shift: bool) -> Vec<BrowserEffect> {
+        let intent = self.intent_for_key(key, shift);
         // A presentation returns to full screen on a key press, the only time browsers allow it. They
         // permit one such request per press, and Escape always leaves full screen.
-        let opens_window = intent == Some(Intent::Learn(LearnIntent::Speaker));
+        let opens_window = intent == Some(Intent::Learn(LearnIntent::OpenSpeakerWindow));
         let may_fill_screen = self.view == View::Present && !opens_window && key != "Escape";
         let mut effects = match intent {
             Some(intent) => self.update(intent),
-            None => vec![Effect::PassOn(key.to_owned())],
+            None => vec![BrowserEffect::ForwardKey(key.to_owned())],
         };
         if may_fill_screen && self.view == View::Present {
-            effects.push(Effect::FullScreen(true));
+            effects.push(BrowserEffect::FullScreen(true));
         }
         effects
     }
 
     /// Executes a command from the embedding page.
-    pub fn grant(&mut self, command: Wish) -> Result<Vec<Effect>, Say> {
+    pub fn handle_command(
+        &mut self,
+        command: EmbedCommand,
+    ) -> Result<Vec<BrowserEffect>, LocalizedMsg> {
         let intent = match command {
-            Wish::Play(playing) => Intent::Play(playing),
-            Wish::StepOn => Intent::StepOn,
-            Wish::StepBack => Intent::StepBack,
-            Wish::Next => Intent::Learn(LearnIntent::Forward),
-            Wish::Previous => Intent::Learn(LearnIntent::Back),
-            Wish::ToStart => Intent::GoToStart,
-            Wish::ToEnd => Intent::GoToEnd,
-            Wish::GoToTime(at) => {
+            EmbedCommand::Play(playing) => Intent::Play(playing),
+            EmbedCommand::StepForward => Intent::StepForward,
+            EmbedCommand::StepBack => Intent::StepBack,
+            EmbedCommand::Next => Intent::Learn(LearnIntent::Forward),
+            EmbedCommand::Previous => Intent::Learn(LearnIntent::Back),
+            EmbedCommand::ToStart => Intent::GoToStart,
+            EmbedCommand::ToEnd => Intent::GoToEnd,
+            EmbedCommand::GoToTime(at) => {
                 // The target may not have been simulated yet.
-                self.stage.run.run_on(at);
+                self.active_run.run.advance_bounded(at);
                 Intent::GoToTime(at)
             }
-            Wish::GoToStep(step) => Intent::GoToStep(step),
-            Wish::Lane(lane) => Intent::Lane(embed::check_branch(lane, &self.stage.shown.lanes)?),
-            Wish::Speed(speed) => Intent::Speed(speed),
-            Wish::Speak(lang) => Intent::LanguageForNow(lang),
-            Wish::Open(address) => return self.follow_link(&address),
+            EmbedCommand::GoToStep(step) => Intent::GoToStep(step),
+            EmbedCommand::SwitchBranch(branch) => Intent::SwitchBranch(embed::check_branch(
+                branch,
+                &self.active_run.panels.branches,
+            )?),
+            EmbedCommand::Speed(speed) => Intent::Speed(speed),
+            EmbedCommand::SetLanguage(lang) => Intent::OverrideLanguage(lang),
+            EmbedCommand::Open(fragment) => return self.follow_link(&fragment),
         };
         Ok(self.update(intent))
     }
@@ -74,155 +80,166 @@ impl Session {
             return;
         };
         if !matches!(intent, Intent::Learn(_)) {
-            self.stage.leg = None;
+            self.active_run.segment = None;
         }
         // Playing on would give away the answer to an open question.
         let plays = matches!(
             intent,
-            Intent::TogglePlay | Intent::Play(true) | Intent::StepOn | Intent::GoToEnd
+            Intent::TogglePlay | Intent::Play(true) | Intent::StepForward | Intent::GoToEnd
         );
         if plays && self.lesson().is_asking() {
-            return self.apply(Intent::Refuse(say!("learn.first")));
+            return self.apply(Intent::ShowError(say!("learn.first")));
         }
         if self.panel == Some(Panel::Menu) && !matches!(intent, Intent::CloseToast(_)) {
             self.panel = None;
         }
-        if let Err(why) = self.route(intent) {
-            self.toasts.error(why);
+        if let Err(error) = self.route(intent) {
+            self.toasts.error(error);
         }
         self.refresh();
     }
 
-    fn route(&mut self, intent: Intent) -> Result<(), Say> {
-        let stage = &mut self.stage;
+    fn route(&mut self, intent: Intent) -> Result<(), LocalizedMsg> {
+        let active = &mut self.active_run;
         match intent {
             Intent::Select(selection) => self.select(selection),
             Intent::SelectOn(side, selection) => {
-                stage.comparison.focus(side);
+                active.comparison.focus(side);
                 self.select(selection);
             }
             Intent::NextLink { .. } | Intent::NextMessage { .. }
-                if stage.pointer.is_partitioning() => {}
+                if active.pointer.is_partitioning() => {}
             Intent::NextLink { back } => {
                 let link =
-                    keyboard_selection::next_link(&stage.shown.stage, stage.selection, back)?;
+                    keyboard_selection::next_link(&active.panels.cluster, active.selection, back)?;
                 self.select(link);
             }
             Intent::NextMessage { back } => {
-                let run = stage.focused().run();
-                let message = keyboard_selection::next_message(run, stage.selection, back)?;
-                stage.playing = false;
+                let run = active.focused().run();
+                let message = keyboard_selection::next_message(run, active.selection, back)?;
+                active.playing = false;
                 self.select(message);
             }
 
             Intent::Act(action) => self.act(&[action]),
             Intent::ActTogether(actions) => self.act(&actions),
-            Intent::Arm(tool) => self.use_tool(tool),
-            Intent::Disarm => stage.pointer.disarm(),
-            Intent::Splitting(on) => {
-                stage.set_partitioning(on);
-                self.effects.extend(on.then_some(Effect::LeaveButton));
+            Intent::ArmTool(tool) => self.use_tool(tool),
+            Intent::DisarmTool => active.pointer.disarm(),
+            Intent::PartitionMode(enabled) => {
+                active.set_partitioning(enabled);
+                self.effects
+                    .extend(enabled.then_some(BrowserEffect::BlurButton));
             }
-            Intent::CutOff => {
-                let action = commands::partition(&stage.shown.stage, stage.selection)?;
+            Intent::PartitionSelection => {
+                let action = commands::partition(&active.panels.cluster, active.selection)?;
                 self.act(&[action]);
-                self.stage.set_partitioning(false);
+                self.active_run.set_partitioning(false);
             }
-            Intent::RequestNext => {
-                let action =
-                    commands::write(&stage.shown.stage, stage.selection, stage.next_value());
+            Intent::WriteNextValue => {
+                let action = commands::write(
+                    &active.panels.cluster,
+                    active.selection,
+                    active.next_value(),
+                );
                 self.act(&[action]);
             }
             Intent::Undo => self.undo()?,
             Intent::Redo => self.redo()?,
 
-            Intent::TogglePlay => stage.playing = !stage.playing,
-            Intent::Play(playing) => stage.playing = playing,
+            Intent::TogglePlay => active.playing = !active.playing,
+            Intent::Play(playing) => active.playing = playing,
             Intent::Speed(speed) => self.playback.set_speed(speed),
-            Intent::AutoPace(automatic) => self.playback.set_automatic(automatic),
-            Intent::StepOn => self.step(Run::step_on),
+            Intent::AutoSpeed(automatic) => self.playback.set_automatic(automatic),
+            Intent::StepForward => self.step(Run::step_forward),
             Intent::StepBack => self.step(Run::step_back),
-            Intent::GoToStart => self.seek(|run| run.go_to_step(run.beginning().step)),
-            Intent::GoToEnd => self.seek(|run| run.go_to_time(run.end().at)),
-            Intent::GoToTime(at) => self.seek(|run| run.go_to_time(at)),
-            Intent::GoToStep(step) => self.seek(|run| run.go_to_step(step)),
-            Intent::Lane(branch) => self.seek(|run| run.switch_lane(branch)),
-            Intent::ShowAnswer(client, request) => self.show_response(client, request)?,
+            Intent::GoToStart => self.seek(|run| run.seek_to_step(run.earliest_position().step)),
+            Intent::GoToEnd => self.seek(|run| run.seek_to_time(run.end().at)),
+            Intent::GoToTime(at) => self.seek(|run| run.seek_to_time(at)),
+            Intent::GoToStep(step) => self.seek(|run| run.seek_to_step(step)),
+            Intent::SwitchBranch(branch) => self.seek(|run| run.switch_branch(branch)),
+            Intent::ShowResponse(client, request) => self.show_response(client, request)?,
 
             Intent::Language(lang) => {
                 self.preferences.set_lang(lang, &*self.storage);
-                self.effects.push(Effect::Restyle);
+                self.effects.push(BrowserEffect::ApplyPreferences);
             }
-            Intent::LanguageForNow(lang) => self.override_lang(lang),
+            Intent::OverrideLanguage(lang) => self.override_lang(lang),
             Intent::Theme(theme) => {
                 self.preferences.set_theme(theme, &*self.storage);
-                self.effects.push(Effect::Restyle);
+                self.effects.push(BrowserEffect::ApplyPreferences);
             }
-            Intent::Layout(layout) => stage.layout = layout,
+            Intent::Layout(layout) => active.layout = layout,
             Intent::View(view) => self.switch_view(view),
             Intent::Panel(panel) => self.panel = panel,
-            Intent::PullUp(expanded) => self.timeline_expanded = Some(expanded),
-            Intent::Black(black) => self.presentation.set_black(black),
+            Intent::ExpandTimeline(expanded) => self.timeline_expanded = Some(expanded),
+            Intent::Blackout(black) => self.presentation.set_blacked_out(black),
             Intent::CloseHelp => self.modal.close(Modal::Help),
             Intent::CloseLibrary => self.modal.close(Modal::Library),
             Intent::CloseToast(id) => self.toasts.close(id),
-            Intent::Refuse(why) => return Err(why),
-            Intent::TellOfUpdate => {
-                let reload = Some((key!("toast.take_update"), Intent::TakeUpdate));
+            Intent::ShowError(error) => return Err(error),
+            Intent::UpdateAvailable => {
+                let reload = Some((key!("toast.take_update"), Intent::InstallUpdate));
                 self.toasts
                     .add(ToastKind::Info, say!("toast.update"), reload);
             }
             // The link brings the new version back to the current position.
-            Intent::TakeUpdate => self
-                .effects
-                .extend([Effect::ShowLink(self.link()), Effect::TakeUpdate]),
+            Intent::InstallUpdate => self.effects.extend([
+                BrowserEffect::SetUrl(self.link()),
+                BrowserEffect::InstallUpdate,
+            ]),
 
             Intent::Reopen(scenario) => self.reopen(scenario),
-            Intent::Example(system, scenario) => {
+            Intent::OpenExample(system, scenario) => {
                 self.reopen(scenario);
-                self.stage.system = Some(system);
+                self.active_run.system = Some(system);
             }
-            Intent::BreakRule(id, disabled) => self.disable_rule(id, disabled),
-            Intent::StartAfresh => match stage.learning.task {
+            Intent::DisableRule(id, disabled) => self.disable_rule(id, disabled),
+            Intent::ResetRun => match active.position.challenge {
                 Some(index) => self.start_challenge(index),
-                None => self.reopen(Rc::clone(&self.stage.base)),
+                None => self.reopen(Rc::clone(&self.active_run.base)),
             },
-            Intent::TakeBackReopen => self.restore_previous_run(),
-            Intent::SetUp(side, intent) => self.change_setup(side, *intent),
-            Intent::BeginProgram => self.reopen(Rc::new(program::saved_scenario(&*self.storage))),
-            Intent::Write(text) => self.edit_program(text),
-            Intent::Welcome => {
-                self.enter(View::Learn);
+            Intent::RestorePreviousRun => self.restore_previous_run(),
+            Intent::Configure(side, intent) => self.change_setup(side, *intent),
+            Intent::OpenProgramEditor => {
+                self.reopen(Rc::new(program::saved_scenario(&*self.storage)))
+            }
+            Intent::EditProgram(text) => self.edit_program(text),
+            Intent::ShowIntro => {
+                self.enter_view(View::Learn);
                 self.panel = None;
                 self.load(intro::open(course::progress::resume(&*self.storage)));
-                self.stage.playing = true;
+                self.active_run.playing = true;
             }
 
-            Intent::Use(tool) => self.open_tool(tool)?,
-            Intent::Lanes(intent) => self.on_branches(intent)?,
-            Intent::Overlap(intent) => self.on_overlap(intent),
+            Intent::OpenTool(tool) => self.open_tool(tool)?,
+            Intent::Branches(intent) => self.on_branches(intent)?,
+            Intent::Intersection(intent) => self.on_intersection(intent),
             Intent::Files(intent) => self.on_files(intent),
             Intent::Share(intent) => self.on_share(intent),
             Intent::Exercise(intent) => self.on_exercise(intent),
             Intent::Learn(intent) => self.on_learn(intent),
             Intent::Lecture(intent) => self.on_lecture(intent)?,
-            Intent::Hunt(intent) => self.on_search(intent)?,
+            Intent::Search(intent) => self.on_search(intent)?,
         }
         Ok(())
     }
 
     /// Lets the intro reinterpret an intent. Returns `None` if nothing is left to do.
     fn filter_for_intro(&mut self, intent: Intent) -> Option<Intent> {
-        let stage = &mut self.stage;
-        let RunMode::Intro(intro) = &mut stage.mode else {
+        let active = &mut self.active_run;
+        let RunMode::Intro(intro) = &mut active.mode else {
             return Some(intent);
         };
-        match intro.respond(intent, &stage.shown.stage, stage.overlap.is_some()) {
-            Response::Forward(intent) => return Some(intent),
-            Response::Ignore => {}
-            Response::StartCourse => self.go_to_step(course::progress::resume(&*self.storage)),
-            Response::Act(actions) => {
-                stage.playing = true;
+        match intro.respond(
+            intent,
+            &active.panels.cluster,
+            active.intersection.is_some(),
+        ) {
+            IntroResponse::Forward(intent) => return Some(intent),
+            IntroResponse::Ignore => {}
+            IntroResponse::StartCourse => self.go_to_step(course::progress::resume(&*self.storage)),
+            IntroResponse::Act(actions) => {
+                active.playing = true;
                 for action in actions {
                     self.act(&[action]);
                 }
@@ -232,69 +249,70 @@ impl Session {
         None
     }
 
-    fn open_tool(&mut self, tool: Tool) -> Result<(), Say> {
+    fn open_tool(&mut self, tool: Tool) -> Result<(), LocalizedMsg> {
         match tool {
             Tool::Library => self.modal = Modal::Library,
             Tool::Help => self.modal = Modal::Help,
-            Tool::Branches => self.modal = Modal::Branches(BranchSheet::default()),
+            Tool::Branches => self.modal = Modal::Branches(BranchDialogState::default()),
             Tool::Diagram => self.diagram = !self.diagram,
             Tool::Compare => self.toggle_comparison(),
             Tool::Share => self.open_share(false),
             Tool::Slides => self.open_share(true),
             Tool::Files => self.open_files(),
-            Tool::Hunt => self.on_search(HuntIntent::Open)?,
+            Tool::Search => self.on_search(SearchIntent::Open)?,
         }
         Ok(())
     }
 
     pub(super) fn override_lang(&mut self, lang: Lang) {
         self.preferences.override_lang(lang);
-        self.effects.push(Effect::Restyle);
+        self.effects.push(BrowserEffect::ApplyPreferences);
     }
 
     /// Changes the view and cancels whatever was waiting for input in the old one.
-    pub(super) fn enter(&mut self, view: View) {
+    pub(super) fn enter_view(&mut self, view: View) {
         self.view = view;
-        if self.stage.mode.intro().is_some() {
-            self.stage.mode = RunMode::Normal;
+        if self.active_run.mode.intro().is_some() {
+            self.active_run.mode = RunMode::Normal;
         }
-        self.stage.pointer.disarm();
+        self.active_run.pointer.disarm();
         self.presentation = Presentation::default();
-        self.effects.push(Effect::Entered);
+        self.effects.push(BrowserEffect::ViewChanged);
     }
 
     fn select(&mut self, selection: Selection) {
-        self.stage.selection = selection;
+        self.active_run.selection = selection;
         // The inspector replaces the open panel, except for experiments, whose runs are there to inspect.
-        if selection != Selection::Nothing && !matches!(self.panel, Some(Panel::Numbers(_))) {
+        if selection != Selection::Nothing && !matches!(self.panel, Some(Panel::Experiments(_))) {
             self.panel = None;
         }
-        self.effects.push(Effect::Announce(News::Choice));
-        if let Some(tool) = self.stage.pointer.armed() {
+        self.effects
+            .push(BrowserEffect::Announce(Announcement::Selection));
+        if let Some(tool) = self.active_run.pointer.armed() {
             self.use_tool(tool);
         }
     }
 
     /// Applies a tool to the selection, or arms it until something suitable is selected.
-    fn use_tool(&mut self, tool: Arm) {
-        let stage = &mut self.stage;
-        if let Some(action) = commands::apply_tool(&stage.shown.stage, tool, stage.selection) {
-            stage.pointer.disarm();
+    fn use_tool(&mut self, tool: PendingTool) {
+        let active = &mut self.active_run;
+        if let Some(action) = commands::apply_tool(&active.panels.cluster, tool, active.selection) {
+            active.pointer.disarm();
             self.act(&[action]);
             if self.view == View::Present {
-                self.stage.selection = Selection::Nothing;
+                self.active_run.selection = Selection::Nothing;
             }
-        } else if stage.pointer.armed() == Some(tool) && stage.selection == Selection::Nothing {
-            stage.pointer.disarm();
+        } else if active.pointer.armed() == Some(tool) && active.selection == Selection::Nothing {
+            active.pointer.disarm();
         } else if self.view == View::Learn {
             // This view has no toolbar to show that a tool is armed.
-            stage.pointer.disarm();
+            active.pointer.disarm();
             self.toasts.error(say!("toast.choose_node"));
         } else {
-            if stage.pointer.is_partitioning() {
-                stage.set_partitioning(false);
+            if active.pointer.is_partitioning() {
+                active.set_partitioning(false);
             }
-            stage.pointer = PointerMode::Armed(tool);
+            active.pointer = PointerMode::Armed(tool);
             if self.view == View::Present {
                 self.toasts.add(ToastKind::Info, say!("wall.which"), None);
             }
@@ -304,67 +322,71 @@ impl Session {
     /// Applies actions to the cluster as one undoable step. In a presentation this starts a detour.
     pub(super) fn act(&mut self, actions: &[Action]) {
         if self.view == View::Present
-            && self.stage.mode.detour().is_none()
+            && self.active_run.mode.detour().is_none()
             && let Some(first) = actions.first()
         {
             // The inspector would cover the presentation.
-            self.stage.selection = Selection::Nothing;
-            if let Some(detour) = self.stage.detour_for(first) {
+            self.active_run.selection = Selection::Nothing;
+            if let Some(detour) = self.active_run.detour_for(first) {
                 self.load(detour);
             }
         }
-        match self.stage.run.act_together(actions) {
+        match self.active_run.run.act_as_group(actions) {
             Ok(()) => {
                 self.history.record_action();
-                self.effects.push(Effect::Announce(News::Event));
+                self.effects
+                    .push(BrowserEffect::Announce(Announcement::LastEvent));
             }
-            Err(why) => self.toasts.error(why),
+            Err(error) => self.toasts.error(error),
         }
     }
 
     /// Pauses and moves the cursor.
     pub(super) fn seek(&mut self, seek: impl FnOnce(&mut Run)) {
-        let stage = &mut self.stage;
-        stage.playing = false;
-        seek(&mut stage.run);
-        stage.slow_now = stage.now();
+        let active = &mut self.active_run;
+        active.playing = false;
+        seek(&mut active.run);
+        active.inspector_time = active.now();
         // An embedded page shows the answer in place of the question, so rewinding must reset it.
-        let beat = stage.learning.beat();
-        if self.embedded.is_some() && beat.is_some_and(|beat| stage.now() < beat.ask_at) {
-            stage.learning = stage.learning.afresh();
+        let step = active.position.step();
+        if self.embedded.is_some() && step.is_some_and(|step| active.now() < step.ask_at) {
+            active.position = active.position.restarted();
         }
     }
 
     fn step(&mut self, step: fn(&mut Run)) {
         self.seek(step);
-        self.effects.push(Effect::Announce(News::Event));
+        self.effects
+            .push(BrowserEffect::Announce(Announcement::LastEvent));
     }
 
     /// Goes to the arrival of the response to a client's request, and selects it.
-    fn show_response(&mut self, client: ClientId, request: u32) -> Result<(), Say> {
-        let run = self.stage.focused().run();
-        let message = run.answer_to(client, request);
+    fn show_response(&mut self, client: ClientId, request: u32) -> Result<(), LocalizedMsg> {
+        let run = self.active_run.focused().run();
+        let message = run.response_message(client, request);
         let found = message.and_then(|message| Some((message, run.message(message)?.due)));
         let (message, due) = found.ok_or_else(|| say!("toast.no_answer_kept"))?;
-        self.seek(|run| run.go_to_time(due));
+        self.seek(|run| run.seek_to_time(due));
         self.select(Selection::Message(message));
         Ok(())
     }
 
-    fn on_branches(&mut self, intent: LaneIntent) -> Result<(), Say> {
-        let stage = &mut self.stage;
+    fn on_branches(&mut self, intent: BranchIntent) -> Result<(), LocalizedMsg> {
+        let active = &mut self.active_run;
         let close = match intent {
-            LaneIntent::Close => true,
-            LaneIntent::Compare(lane) => {
-                stage.comparison.open_branch(lane, &stage.run, self.clock)?
+            BranchIntent::Close => true,
+            BranchIntent::Compare(branch) => {
+                active
+                    .comparison
+                    .open_branch(branch, &active.run, self.clock)?
             }
             edit => {
                 // A rename can arrive after the dialog has closed, when its field loses the focus.
-                let sheet = match &mut self.modal {
-                    Modal::Branches(sheet) => sheet,
-                    _ => &mut BranchSheet::default(),
+                let dialog = match &mut self.modal {
+                    Modal::Branches(dialog) => dialog,
+                    _ => &mut BranchDialogState::default(),
                 };
-                return sheet.edit(edit, &mut stage.run, &mut stage.comparison);
+                return dialog.edit(edit, &mut active.run, &mut active.comparison);
             }
         };
         if close && self.modal.branches().is_some() {
@@ -373,32 +395,39 @@ impl Session {
         Ok(())
     }
 
-    fn on_overlap(&mut self, intent: OverlapIntent) {
-        let stage = &mut self.stage;
+    fn on_intersection(&mut self, intent: IntersectionIntent) {
+        let active = &mut self.active_run;
         match intent {
-            OverlapIntent::Why => stage.overlap = Some(Overlapping::majority()),
-            OverlapIntent::OfRun(rule) => {
-                match Overlapping::of_run(&stage.focused().shown.spec, rule) {
-                    Ok(overlap) => stage.overlap = Some(overlap),
-                    Err(why) => self.toasts.error(why),
+            IntersectionIntent::OpenTutorial => {
+                active.intersection = Some(IntersectionOverlay::majority())
+            }
+            IntersectionIntent::OpenForRun(rule) => {
+                match IntersectionOverlay::for_run(&active.focused().panels.spec, rule) {
+                    Ok(overlay) => active.intersection = Some(overlay),
+                    Err(error) => self.toasts.error(error),
                 }
             }
-            OverlapIntent::Close => stage.overlap = None,
-            OverlapIntent::Watch => {
-                if let Some(scenario) = stage.overlap.as_ref().and_then(Overlapping::trial) {
+            IntersectionIntent::Close => active.intersection = None,
+            IntersectionIntent::OpenRun => {
+                if let Some(scenario) = active
+                    .intersection
+                    .as_ref()
+                    .and_then(IntersectionOverlay::trial_scenario)
+                {
                     self.reopen(scenario);
                     self.seek(intersection::trial::go_to_request);
-                    self.stage.playing = true;
+                    self.active_run.playing = true;
                 }
             }
             _ => {
-                if let Some(overlap) = &mut stage.overlap {
-                    overlap.update(intent);
+                if let Some(overlay) = &mut active.intersection {
+                    overlay.update(intent);
                 }
             }
         }
         // The overlay pauses the run. The intro resumes by itself afterwards.
-        let stage = &mut self.stage;
-        stage.playing = stage.overlap.is_none() && (stage.playing || stage.mode.intro().is_some());
+        let active = &mut self.active_run;
+        active.playing =
+            active.intersection.is_none() && (active.playing || active.mode.intro().is_some());
     }
 }

@@ -3,13 +3,13 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
-use quorate_run::view_model::{BranchId, Lane, Moment};
-use quorate_sim::scenario::tree::STEP_MAX;
-use quorate_sim::scenario::validate::TIME_MAX;
+use quorate_run::view_model::{BranchId, BranchSummary, RunPosition};
+use quorate_sim::scenario::tree::MAX_STEPS;
+use quorate_sim::scenario::validate::MAX_TIME;
 
-use super::url::Address;
+use super::url::UrlFragment;
 use crate::playback::narration::Narration;
 use crate::playback::speed::Speed;
 use crate::{Intent, LearnIntent};
@@ -19,9 +19,9 @@ pub const VERSION: u32 = 1;
 
 /// A command from the embedding page.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Wish {
+pub enum EmbedCommand {
     Play(bool),
-    StepOn,
+    StepForward,
     StepBack,
     Next,
     Previous,
@@ -29,55 +29,61 @@ pub enum Wish {
     ToEnd,
     GoToTime(Micros),
     GoToStep(u64),
-    Lane(BranchId),
+    SwitchBranch(BranchId),
     Speed(Speed),
-    Speak(Lang),
-    Open(Box<Address>),
+    SetLanguage(Lang),
+    Open(Box<UrlFragment>),
 }
 
 /// Parses the command called `name`. The two closures look up the message's numeric and string
 /// fields.
-pub fn wish(
+pub fn parse_command(
     name: &str,
-    number: impl Fn(&str) -> Option<f64>,
-    word: impl Fn(&str) -> Option<String>,
-) -> Result<Wish, Say> {
-    let whole = |field: &'static str, most: u64| {
-        let value = number(field).filter(|value| (0.0..=most as f64).contains(value));
+    number_field: impl Fn(&str) -> Option<f64>,
+    string_field: impl Fn(&str) -> Option<String>,
+) -> Result<EmbedCommand, LocalizedMsg> {
+    let integer_field = |field: &'static str, max: u64| {
+        let value = number_field(field).filter(|value| (0.0..=max as f64).contains(value));
         let value = value.map(|value| value as u64);
-        value.ok_or_else(|| say!("embed.number", field = field, most = most))
+        value.ok_or_else(|| say!("embed.number", field = field, most = max))
     };
     Ok(match name {
-        "play" => Wish::Play(true),
-        "pause" => Wish::Play(false),
-        "stepOn" => Wish::StepOn,
-        "stepBack" => Wish::StepBack,
-        "next" => Wish::Next,
-        "previous" => Wish::Previous,
-        "toStart" => Wish::ToStart,
-        "toEnd" => Wish::ToEnd,
-        "goTo" if number("step").is_some() => Wish::GoToStep(whole("step", STEP_MAX)?),
-        "goTo" => {
-            let most = TIME_MAX.0 / 1_000;
-            whole("ms", most)?;
-            // Keep the fractional part: events have microsecond timestamps.
-            Wish::GoToTime(Micros((number("ms").unwrap_or_default() * 1_000.0) as u64))
+        "play" => EmbedCommand::Play(true),
+        "pause" => EmbedCommand::Play(false),
+        "stepOn" => EmbedCommand::StepForward,
+        "stepBack" => EmbedCommand::StepBack,
+        "next" => EmbedCommand::Next,
+        "previous" => EmbedCommand::Previous,
+        "toStart" => EmbedCommand::ToStart,
+        "toEnd" => EmbedCommand::ToEnd,
+        "goTo" if number_field("step").is_some() => {
+            EmbedCommand::GoToStep(integer_field("step", MAX_STEPS)?)
         }
-        "lane" => Wish::Lane(BranchId(whole("lane", u32::MAX.into())? as u32)),
+        "goTo" => {
+            let max = MAX_TIME.0 / 1_000;
+            integer_field("ms", max)?;
+            // Keep the fractional part: events have microsecond timestamps.
+            EmbedCommand::GoToTime(Micros(
+                (number_field("ms").unwrap_or_default() * 1_000.0) as u64,
+            ))
+        }
+        "lane" => {
+            EmbedCommand::SwitchBranch(BranchId(integer_field("lane", u32::MAX.into())? as u32))
+        }
         "speed" => {
-            let at = whole("speed", Speed::ALL.len() as u64 - 1)?;
-            Wish::Speed(Speed::ALL[at as usize])
+            let index = integer_field("speed", Speed::ALL.len() as u64 - 1)?;
+            EmbedCommand::Speed(Speed::ALL[index as usize])
         }
         "speak" => {
-            let tag = word("lang");
+            let tag = string_field("lang");
             let lang = Lang::ALL
                 .into_iter()
-                .find(|l| tag.as_deref() == Some(l.file()));
-            Wish::Speak(lang.ok_or_else(|| say!("embed.lang"))?)
+                .find(|lang| tag.as_deref() == Some(lang.file_stem()));
+            EmbedCommand::SetLanguage(lang.ok_or_else(|| say!("embed.lang"))?)
         }
         "open" => {
-            let address = word("run").and_then(|run| Address::parse(&run));
-            Wish::Open(Box::new(address.ok_or_else(|| say!("embed.run"))?))
+            let fragment = string_field("run").and_then(|run| UrlFragment::parse(&run));
+            EmbedCommand::Open(Box::new(fragment.ok_or_else(|| say!("embed.run"))?))
         }
         _ => return Err(say!("embed.unknown")),
     })
@@ -85,13 +91,16 @@ pub fn wish(
 
 /// Settings of an embedded page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Frame {
+pub struct EmbedConfig {
     /// Clicker keys control the run instead of being forwarded to the embedding page.
-    pub takes_keys: bool,
+    pub captures_keys: bool,
 }
 
 /// Returns `branch` if it is one of `branches`.
-pub(crate) fn check_branch(branch: BranchId, branches: &[Lane]) -> Result<BranchId, Say> {
+pub(crate) fn check_branch(
+    branch: BranchId,
+    branches: &[BranchSummary],
+) -> Result<BranchId, LocalizedMsg> {
     if branches.iter().any(|known| known.id == branch) {
         return Ok(branch);
     }
@@ -102,45 +111,45 @@ pub(crate) fn check_branch(branch: BranchId, branches: &[Lane]) -> Result<Branch
 /// Returns what a key does in an embedded page, given that it would mean `intent` elsewhere. Clicker keys
 /// go to the surrounding slides before the run's start and after its end.
 pub(crate) fn filter_key(
-    frame: Frame,
+    config: EmbedConfig,
     key: &str,
     intent: Option<Intent>,
     narration: Narration,
 ) -> Option<Intent> {
-    let Some(click) = clicked(key) else {
-        return intent.filter(is_for_a_frame);
+    let Some(click) = clicker_intent(key) else {
+        return intent.filter(is_allowed_when_embedded);
     };
     let can_move = match click {
-        LearnIntent::Back => narration.has_less(),
-        _ => narration.has_more(),
+        LearnIntent::Back => narration.can_go_back(),
+        _ => narration.can_go_forward(),
     };
-    (frame.takes_keys && can_move).then_some(Intent::Learn(click))
+    (config.captures_keys && can_move).then_some(Intent::Learn(click))
 }
 
 /// The state last posted to the embedding page, used to post only changes.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Told {
+pub struct LastPostedState {
     pub ready: bool,
-    pub moment: Moment,
-    pub end: Moment,
-    pub lane: u32,
+    pub moment: RunPosition,
+    pub end: RunPosition,
+    pub branch: u32,
     pub playing: bool,
     /// A caption or a question lies ahead.
-    pub more: bool,
+    pub can_go_forward: bool,
     pub ended: bool,
-    pub lanes: usize,
-    pub verdict: String,
+    pub branch_count: usize,
+    pub status: String,
     /// The revision of the run when the status was posted.
     pub revision: Option<u64>,
     pub at_ms: f64,
 }
 
-impl Told {
+impl LastPostedState {
     /// Resets all per-run state after the run has been replaced.
-    pub fn forget_run(&mut self) {
-        *self = Told {
+    pub fn reset_run(&mut self) {
+        *self = LastPostedState {
             ready: self.ready,
-            ..Told::default()
+            ..LastPostedState::default()
         };
     }
 }
@@ -148,24 +157,24 @@ impl Told {
 /// Returns `true` if a key may trigger `intent` in an embedded page. Such a page has no dialogs,
 /// comparison, lectures or partition prompt, and the embedding page controls its language and
 /// theme.
-fn is_for_a_frame(intent: &Intent) -> bool {
+fn is_allowed_when_embedded(intent: &Intent) -> bool {
     matches!(intent, Intent::Learn(LearnIntent::Guess(_)))
         || !matches!(
             intent,
-            Intent::Use(_)
+            Intent::OpenTool(_)
                 | Intent::View(_)
                 | Intent::Panel(_)
                 | Intent::Learn(_)
                 | Intent::Lecture(_)
-                | Intent::Splitting(_)
+                | Intent::PartitionMode(_)
                 | Intent::Language(_)
                 | Intent::Theme(_)
         )
 }
 
 /// Maps clicker and arrow keys to navigation. These keys go to the embedding page, which may be a
-/// slide deck, unless [`Frame::takes_keys`] is set.
-pub fn clicked(key: &str) -> Option<LearnIntent> {
+/// slide deck, unless [`EmbedConfig::captures_keys`] is set.
+pub fn clicker_intent(key: &str) -> Option<LearnIntent> {
     match key {
         "PageDown" | "ArrowRight" => Some(LearnIntent::Forward),
         "PageUp" | "ArrowLeft" => Some(LearnIntent::Back),
@@ -177,17 +186,21 @@ pub fn clicked(key: &str) -> Option<LearnIntent> {
 ///
 /// A parameter without a value means this page's own origin. An invalid or opaque origin yields an
 /// empty string, which matches no sender.
-pub fn origin(query: &str, own: &str, of: impl Fn(&str) -> Option<String>) -> Option<String> {
+pub fn parent_origin(
+    query: &str,
+    own_origin: &str,
+    parse_origin: impl Fn(&str) -> Option<String>,
+) -> Option<String> {
     let parts = query.trim_start_matches('?').split('&');
-    let mut asked = parts.filter_map(|part| match part.split_once('=') {
+    let mut values = parts.filter_map(|part| match part.split_once('=') {
         Some(("embed", value)) => Some(value),
         None if part == "embed" => Some(""),
         _ => None,
     });
-    let value = asked.next()?;
+    let value = values.next()?;
     let origin = match value {
-        "" => Some(own.to_owned()),
-        value => of(value),
+        "" => Some(own_origin.to_owned()),
+        value => parse_origin(value),
     };
     // Sandboxed pages and local files all have the origin "null", so it identifies no particular
     // page.
@@ -200,40 +213,59 @@ mod tests {
     use crate::course::lecture_store::LectureIntent;
     use crate::{Theme, Tool};
 
-    fn asked(name: &str, number: (&str, f64), word: (&str, &str)) -> Result<Wish, Say> {
-        wish(
+    fn parse(
+        name: &str,
+        number: (&str, f64),
+        string: (&str, &str),
+    ) -> Result<EmbedCommand, LocalizedMsg> {
+        parse_command(
             name,
             |field| (field == number.0).then_some(number.1),
-            |field| (field == word.0).then(|| word.1.to_owned()),
+            |field| (field == string.0).then(|| string.1.to_owned()),
         )
     }
 
     #[test]
-    fn wishes_are_understood() {
+    fn valid_commands_parse() {
         let none = ("", "");
-        for (name, number, word, wanted) in [
-            ("play", ("", 0.0), none, Wish::Play(true)),
-            ("pause", ("", 0.0), none, Wish::Play(false)),
+        for (name, number, string, expected) in [
+            ("play", ("", 0.0), none, EmbedCommand::Play(true)),
+            ("pause", ("", 0.0), none, EmbedCommand::Play(false)),
             (
                 "goTo",
                 ("ms", 318.25),
                 none,
-                Wish::GoToTime(Micros(318_250)),
+                EmbedCommand::GoToTime(Micros(318_250)),
             ),
-            ("goTo", ("step", 17.0), none, Wish::GoToStep(17)),
-            ("lane", ("lane", 2.0), none, Wish::Lane(BranchId(2))),
-            ("speed", ("speed", 5.0), none, Wish::Speed(Speed::Max)),
-            ("speak", ("", 0.0), ("lang", "zh"), Wish::Speak(Lang::Zh)),
+            ("goTo", ("step", 17.0), none, EmbedCommand::GoToStep(17)),
+            (
+                "lane",
+                ("lane", 2.0),
+                none,
+                EmbedCommand::SwitchBranch(BranchId(2)),
+            ),
+            (
+                "speed",
+                ("speed", 5.0),
+                none,
+                EmbedCommand::Speed(Speed::Max),
+            ),
+            (
+                "speak",
+                ("", 0.0),
+                ("lang", "zh"),
+                EmbedCommand::SetLanguage(Lang::Zh),
+            ),
         ] {
-            assert_eq!(asked(name, number, word), Ok(wanted), "{name}");
+            assert_eq!(parse(name, number, string), Ok(expected), "{name}");
         }
-        let opened = asked("open", ("", 0.0), ("run", "s=AQ&at=1.2"));
-        assert!(matches!(opened, Ok(Wish::Open(address)) if address.scenario == "AQ"));
+        let opened = parse("open", ("", 0.0), ("run", "s=AQ&at=1.2"));
+        assert!(matches!(opened, Ok(EmbedCommand::Open(fragment)) if fragment.scenario == "AQ"));
     }
 
     #[test]
-    fn odd_wishes_are_refused() {
-        for (name, number, word) in [
+    fn invalid_commands_are_rejected() {
+        for (name, number, string) in [
             ("", ("", 0.0), ("", "")),
             ("<b>", ("", 0.0), ("", "")),
             ("goTo", ("", 0.0), ("", "")),
@@ -246,16 +278,16 @@ mod tests {
             ("speak", ("", 0.0), ("lang", "fr")),
             ("open", ("", 0.0), ("run", "javascript:alert(1)")),
         ] {
-            let refused = asked(name, number, word);
-            assert!(refused.is_err(), "{name} {number:?} {word:?}: {refused:?}");
+            let result = parse(name, number, string);
+            assert!(result.is_err(), "{name} {number:?} {string:?}: {result:?}");
         }
     }
 
     #[test]
-    fn the_query_says_whom_to_talk_to() {
-        let own = "https://quorate.example";
+    fn embed_parameter_sets_parent_origin() {
+        let own_origin = "https://quorate.example";
         let origin = |query| {
-            origin(query, own, |value| {
+            parent_origin(query, own_origin, |value| {
                 value
                     .starts_with("https%3A")
                     .then(|| "https://a.example".to_owned())
@@ -263,8 +295,8 @@ mod tests {
         };
         assert_eq!(origin(""), None);
         assert_eq!(origin("?embedded"), None);
-        assert_eq!(origin("?embed").as_deref(), Some(own));
-        assert_eq!(origin("?x=1&embed=").as_deref(), Some(own));
+        assert_eq!(origin("?embed").as_deref(), Some(own_origin));
+        assert_eq!(origin("?x=1&embed=").as_deref(), Some(own_origin));
         assert_eq!(
             origin("?embed=https%3A%2F%2Fa.example").as_deref(),
             Some("https://a.example")
@@ -273,27 +305,30 @@ mod tests {
     }
 
     #[test]
-    fn keys_without_a_use_are_left_alone() {
-        for (intent, wanted) in [
+    fn unsupported_intents_are_filtered_when_embedded() {
+        for (intent, expected) in [
             (Intent::TogglePlay, true),
-            (Intent::StepOn, true),
+            (Intent::StepForward, true),
             (Intent::Undo, true),
-            (Intent::Use(Tool::Files), false),
-            (Intent::Use(Tool::Help), false),
-            (Intent::Lecture(LectureIntent::Keep), false),
-            (Intent::Splitting(true), false),
+            (Intent::OpenTool(Tool::Files), false),
+            (Intent::OpenTool(Tool::Help), false),
+            (Intent::Lecture(LectureIntent::AddSlide), false),
+            (Intent::PartitionMode(true), false),
             (Intent::Language(Lang::Zh), false),
             (Intent::Theme(Theme::Dark), false),
         ] {
-            assert_eq!(is_for_a_frame(&intent), wanted, "{intent:?}");
+            assert_eq!(is_allowed_when_embedded(&intent), expected, "{intent:?}");
         }
     }
 
     #[test]
-    fn an_origin_that_many_pages_have_is_nobodys() {
+    fn null_origin_is_not_trusted() {
         let null = |_: &str| Some("null".to_owned());
         let https = "https://quorate.example";
-        assert_eq!(origin("?embed=data:,a", https, null).as_deref(), Some(""));
-        assert_eq!(origin("?embed", "null", null).as_deref(), Some(""));
+        assert_eq!(
+            parent_origin("?embed=data:,a", https, null).as_deref(),
+            Some("")
+        );
+        assert_eq!(parent_origin("?embed", "null", null).as_deref(), Some(""));
     }
 }

@@ -5,186 +5,197 @@ pub(crate) mod links;
 pub mod url;
 
 use quorate_core::i18n::Lang;
-use quorate_course::lecture::Moment;
-use quorate_sim::scenario::permalink::{self, LINK_MAX};
+use quorate_course::lecture::Slide;
+use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 
-use crate::active_run::presets::Offers;
+use crate::active_run::presets::Presets;
 use crate::course::lesson::LessonState;
 use crate::playback::narration::Narration;
-use crate::{Effect, View};
+use crate::{BrowserEffect, View};
 use links::PageUrls;
-use url::Address;
+use url::UrlFragment;
 
 /// A user command in the share dialog.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ShareIntent {
     Copy,
     /// Copies the HTML that embeds the run in another page.
-    CopyFrame,
+    CopyEmbedCode,
     /// Reports whether this link was copied to the clipboard.
     Copied(String, bool),
     Close,
-    Branches(bool),
-    Words(bool),
-    Lang(bool),
-    Layout(bool),
+    IncludeBranches(bool),
+    IncludeNarration(bool),
+    IncludeLang(bool),
+    IncludeLayout(bool),
     /// Sets whether the QR code fills the window.
-    Large(bool),
+    EnlargeQrCode(bool),
     /// Sets the public URL of a page that other devices cannot reach, such as a local file.
-    Public(String),
+    SetPublicUrl(String),
 }
 
 /// State of the share dialog.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Sharing {
+pub struct ShareState {
     /// The URL fragment with every optional part included.
-    address: Address,
+    fragment: UrlFragment,
     /// The page URL to use in shared links.
-    page: String,
+    public_page: String,
     /// The URL the page was loaded from, which may be reachable only from this computer.
     pub own_page: String,
     /// The encoded run with only the current branch.
-    alone: String,
-    pub branches: usize,
+    current_branch_only: String,
+    pub branch_count: usize,
     pub with_branches: bool,
-    pub with_words: bool,
+    pub with_narration: bool,
     pub with_lang: bool,
     pub with_layout: bool,
     /// The QR code fills the window.
-    pub large: bool,
+    pub qr_enlarged: bool,
     /// The dialog was opened to embed the run in slides.
-    pub slides: bool,
-    pub copied: Copied,
+    pub for_slides: bool,
+    pub copy_status: CopyStatus,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Copied {
-    NotYet,
-    Done,
-    Refused,
+pub enum CopyStatus {
+    NotCopied,
+    Copied,
+    Failed,
 }
 
-impl Sharing {
+impl ShareState {
     /// Prepares a link to the current position in the run.
     pub(crate) fn new(
         lesson: LessonState,
-        offers: &Offers,
+        presets: &Presets,
         urls: &PageUrls,
         lang: Lang,
         for_slides: bool,
-    ) -> Sharing {
-        let stage = lesson.stage();
-        let mut address = Address {
+    ) -> ShareState {
+        let active = lesson.active();
+        let mut fragment = UrlFragment {
             lang: Some(lang),
-            layout: Some(stage.layout),
-            ..links::current_address(lesson)
+            layout: Some(active.layout),
+            ..links::current_fragment(lesson)
         };
-        if address.story.is_none() && lesson.active_beat().is_some() {
-            let story = stage.learning.of_lecture().and_then(Moment::story);
-            address.story = story.as_ref().and_then(permalink::encode_story);
+        if fragment.narration.is_none() && lesson.active_step().is_some() {
+            let narration = active.position.lecture_slide().and_then(Slide::narration);
+            fragment.narration = narration.as_ref().and_then(permalink::encode_narration);
         }
         // An embedded run that starts at its end would leave nothing to click through.
-        if for_slides && !Narration::new(lesson, offers).has_more() {
-            address.moment = None;
+        if for_slides && !Narration::new(lesson, presets).can_go_forward() {
+            fragment.moment = None;
         }
-        Sharing {
-            address,
-            page: links::with_current_query(urls.public(), lesson),
+        ShareState {
+            fragment,
+            public_page: links::with_current_query(urls.public(), lesson),
             own_page: links::with_current_query(urls.own(), lesson),
-            alone: permalink::encode_run(&stage.run().tree().alone()),
-            branches: stage.run().lanes().len(),
+            current_branch_only: permalink::encode_run(
+                &active.run().to_tree().active_branch_only(),
+            ),
+            branch_count: active.run().branch_summaries().len(),
             with_branches: true,
-            with_words: true,
+            with_narration: true,
             with_lang: true,
             with_layout: true,
-            large: lesson.view() == View::Present,
-            slides: for_slides,
-            copied: Copied::NotYet,
+            qr_enlarged: lesson.view() == View::Present,
+            for_slides: for_slides,
+            copy_status: CopyStatus::NotCopied,
         }
     }
 
     /// Handles the intents that stay within the dialog. `title` names the run in embedding HTML.
-    pub(crate) fn update(&mut self, intent: ShareIntent, title: &str, effects: &mut Vec<Effect>) {
+    pub(crate) fn update(
+        &mut self,
+        intent: ShareIntent,
+        title: &str,
+        effects: &mut Vec<BrowserEffect>,
+    ) {
         let (option, include) = match intent {
-            ShareIntent::Branches(include) => (&mut self.with_branches, include),
-            ShareIntent::Words(include) => (&mut self.with_words, include),
-            ShareIntent::Lang(include) => (&mut self.with_lang, include),
-            ShareIntent::Layout(include) => (&mut self.with_layout, include),
-            ShareIntent::Large(large) => {
-                self.large = large;
+            ShareIntent::IncludeBranches(include) => (&mut self.with_branches, include),
+            ShareIntent::IncludeNarration(include) => (&mut self.with_narration, include),
+            ShareIntent::IncludeLang(include) => (&mut self.with_lang, include),
+            ShareIntent::IncludeLayout(include) => (&mut self.with_layout, include),
+            ShareIntent::EnlargeQrCode(qr_enlarged) => {
+                self.qr_enlarged = qr_enlarged;
                 return;
             }
             ShareIntent::Copy => return effects.extend(self.copy()),
-            ShareIntent::CopyFrame => {
-                let (link, text) = (self.link(), self.frame(title));
-                return effects.push(Effect::Copy { link, text });
+            ShareIntent::CopyEmbedCode => {
+                let (link, text) = (self.link(), self.embed_code(title));
+                return effects.push(BrowserEffect::CopyToClipboard { link, text });
             }
             ShareIntent::Copied(link, done) => {
                 if link == self.link() {
-                    self.copied = if done { Copied::Done } else { Copied::Refused };
+                    self.copy_status = if done {
+                        CopyStatus::Copied
+                    } else {
+                        CopyStatus::Failed
+                    };
                 }
                 return;
             }
-            ShareIntent::Close | ShareIntent::Public(_) => return,
+            ShareIntent::Close | ShareIntent::SetPublicUrl(_) => return,
         };
         *option = include;
         // The clipboard no longer holds the link shown.
-        self.copied = Copied::NotYet;
-        effects.push(Effect::ShowLink(self.own_link()));
+        self.copy_status = CopyStatus::NotCopied;
+        effects.push(BrowserEffect::SetUrl(self.own_link()));
     }
 
     /// Returns the encoded run, with or without its other branches.
-    fn run(&self) -> &str {
+    fn encoded_run(&self) -> &str {
         match self.with_branches {
-            true => &self.address.scenario,
-            false => &self.alone,
+            true => &self.fragment.scenario,
+            false => &self.current_branch_only,
         }
     }
 
     /// Returns `true` if the link can include narration, a question or an exercise.
-    pub fn has_words(&self) -> bool {
-        let address = &self.address;
-        address.story.is_some() || address.ask.is_some() || address.task.is_some()
+    pub fn has_narration(&self) -> bool {
+        let fragment = &self.fragment;
+        fragment.narration.is_some() || fragment.question.is_some() || fragment.task.is_some()
     }
 
     /// Returns `true` if the encoded run is short enough for the app to open.
-    pub fn opens(&self) -> bool {
-        self.run().len() <= LINK_MAX
+    pub fn is_within_limit(&self) -> bool {
+        self.encoded_run().len() <= MAX_LINK_BYTES
     }
 
     /// Returns the link with the selected options.
     pub fn link(&self) -> String {
-        self.chosen().link(&self.page)
+        self.selected_fragment().link(&self.public_page)
     }
 
     /// Returns the same link at the page's own URL, for the address bar.
     fn own_link(&self) -> String {
-        self.chosen().link(&self.own_page)
+        self.selected_fragment().link(&self.own_page)
     }
 
-    fn chosen(&self) -> Address {
-        let mut address = self.address.clone();
-        address.scenario = self.run().to_owned();
-        address.story = address.story.filter(|_| self.with_words);
-        address.ask = address.ask.filter(|_| self.with_words);
-        address.task = address.task.filter(|_| self.with_words);
-        address.lang = address.lang.filter(|_| self.with_lang);
-        address.layout = address.layout.filter(|_| self.with_layout);
-        address
+    fn selected_fragment(&self) -> UrlFragment {
+        let mut fragment = self.fragment.clone();
+        fragment.scenario = self.encoded_run().to_owned();
+        fragment.narration = fragment.narration.filter(|_| self.with_narration);
+        fragment.question = fragment.question.filter(|_| self.with_narration);
+        fragment.task = fragment.task.filter(|_| self.with_narration);
+        fragment.lang = fragment.lang.filter(|_| self.with_lang);
+        fragment.layout = fragment.layout.filter(|_| self.with_layout);
+        fragment
     }
 
     /// Returns the effects that put the link in the address bar and on the clipboard.
-    pub(crate) fn copy(&self) -> [Effect; 2] {
+    pub(crate) fn copy(&self) -> [BrowserEffect; 2] {
         let link = self.link();
         let text = link.clone();
         [
-            Effect::ShowLink(self.own_link()),
-            Effect::Copy { link, text },
+            BrowserEffect::SetUrl(self.own_link()),
+            BrowserEffect::CopyToClipboard { link, text },
         ]
     }
 
     /// Returns the `<iframe>` that embeds the run.
-    fn frame(&self, title: &str) -> String {
+    fn embed_code(&self, title: &str) -> String {
         let title = title.replace('&', "&amp;").replace('"', "&quot;");
         let link = self.link();
         let (page, fragment) = link.split_once('#').unwrap_or((&link, ""));
@@ -198,7 +209,7 @@ impl Sharing {
 
 /// Returns `true` if other devices can probably reach this URL: it uses HTTP, and its host is
 /// neither a loopback address nor an unqualified name.
-pub fn is_for_phones(link: &str) -> bool {
+pub fn is_reachable_url(link: &str) -> bool {
     let Some((_, rest)) = link
         .split_once("://")
         .filter(|(scheme, _)| scheme.starts_with("http"))
@@ -210,57 +221,61 @@ pub fn is_for_phones(link: &str) -> bool {
         return !host.starts_with("[::1]");
     }
     let host = host.split(':').next().unwrap_or_default();
-    let own = host.ends_with(".localhost") || host.starts_with("127.") || host == "0.0.0.0";
-    host.contains('.') && !own
+    let is_loopback = host.ends_with(".localhost") || host.starts_with("127.") || host == "0.0.0.0";
+    host.contains('.') && !is_loopback
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn sharing(all: usize, alone: usize) -> Sharing {
-        let address = Address::parse("s=AQ").expect("the fragment is valid");
-        Sharing {
-            address: Address {
-                scenario: "A".repeat(all),
-                ..address
+    fn share_state(full_len: usize, single_branch_len: usize) -> ShareState {
+        let fragment = UrlFragment::parse("s=AQ").expect("the fragment is valid");
+        ShareState {
+            fragment: UrlFragment {
+                scenario: "A".repeat(full_len),
+                ..fragment
             },
-            page: String::new(),
+            public_page: String::new(),
             own_page: String::new(),
-            alone: "A".repeat(alone),
-            branches: 2,
+            current_branch_only: "A".repeat(single_branch_len),
+            branch_count: 2,
             with_branches: true,
-            with_words: true,
+            with_narration: true,
             with_lang: true,
             with_layout: true,
-            large: false,
-            slides: false,
-            copied: Copied::NotYet,
+            qr_enlarged: false,
+            for_slides: false,
+            copy_status: CopyStatus::NotCopied,
         }
     }
 
     #[test]
-    fn a_link_is_judged_by_what_it_holds() {
-        for (all, alone, opens, opens_alone) in [
+    fn length_limit_applies_to_selected_branches() {
+        for (full_len, single_branch_len, full_fits, single_branch_fits) in [
             (10, 10, true, true),
-            (LINK_MAX + 1, LINK_MAX, false, true),
-            (LINK_MAX + 2, LINK_MAX + 1, false, false),
+            (MAX_LINK_BYTES + 1, MAX_LINK_BYTES, false, true),
+            (MAX_LINK_BYTES + 2, MAX_LINK_BYTES + 1, false, false),
         ] {
-            let mut sharing = sharing(all, alone);
-            assert_eq!(sharing.opens(), opens, "{all}");
+            let mut sharing = share_state(full_len, single_branch_len);
+            assert_eq!(sharing.is_within_limit(), full_fits, "{full_len}");
             sharing.with_branches = false;
-            assert_eq!(sharing.opens(), opens_alone, "{alone}");
+            assert_eq!(
+                sharing.is_within_limit(),
+                single_branch_fits,
+                "{single_branch_len}"
+            );
         }
     }
 
     #[test]
-    fn phones_reach_what_has_an_address_of_its_own() {
+    fn local_urls_are_not_reachable() {
         for link in [
             "https://quorate.example/#s=A",
             "http://192.168.1.7:8080/?view=present",
             "http://[2001:db8::1]/",
         ] {
-            assert!(is_for_phones(link), "{link}");
+            assert!(is_reachable_url(link), "{link}");
         }
         for link in [
             "file:///home/a.b/quorate.html#s=A",
@@ -269,7 +284,7 @@ mod tests {
             "http://[::1]:80/",
             "http://lecturer-pc/page.html",
         ] {
-            assert!(!is_for_phones(link), "{link}");
+            assert!(!is_reachable_url(link), "{link}");
         }
     }
 }

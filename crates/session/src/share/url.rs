@@ -11,66 +11,66 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_run::view_model::Moment;
-use quorate_sim::scenario::file::Layout;
+use quorate_run::view_model::RunPosition;
+use quorate_sim::scenario::file::LayoutName;
 
 /// A parsed URL fragment.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Address {
+pub struct UrlFragment {
     /// An encoded scenario, or an encoded run with its branches.
     pub scenario: String,
     /// The position to show.
-    pub moment: Option<Moment>,
+    pub moment: Option<RunPosition>,
     /// An encoded scenario whose protocol setup is compared with the first.
-    pub beside: Option<String>,
+    pub comparison: Option<String>,
     /// The encoded narration.
-    pub story: Option<String>,
+    pub narration: Option<String>,
     /// A step of a built-in lesson, such as `split/1`.
-    pub ask: Option<String>,
+    pub question: Option<String>,
     /// A coding exercise: the name of a built-in one, or a complete encoded one.
     pub task: Option<String>,
     /// Overrides the user's saved language for this visit.
     pub lang: Option<Lang>,
-    pub layout: Option<Layout>,
+    pub layout: Option<LayoutName>,
     /// Start playing instead of opening paused.
     pub play: bool,
 }
 
-impl Address {
+impl UrlFragment {
     /// Parses a fragment, with or without its `#`. Returns `None` if it has no scenario.
-    pub fn parse(fragment: &str) -> Option<Address> {
-        let mut address = Address::default();
+    pub fn parse(fragment: &str) -> Option<UrlFragment> {
+        let mut parsed = UrlFragment::default();
         for part in fragment.trim_start_matches('#').split('&') {
             match part.split_once('=') {
-                Some(("s", scenario)) => address.scenario = scenario.to_owned(),
-                Some(("at", moment)) => address.moment = parse_moment(moment),
-                Some(("vs", setup)) => address.beside = Some(setup.to_owned()),
-                Some(("say", story)) => address.story = Some(story.to_owned()),
-                Some(("ask", beat)) => address.ask = Some(beat.to_owned()),
-                Some(("task", task)) => address.task = Some(task.to_owned()),
+                Some(("s", scenario)) => parsed.scenario = scenario.to_owned(),
+                Some(("at", moment)) => parsed.moment = parse_moment(moment),
+                Some(("vs", setup)) => parsed.comparison = Some(setup.to_owned()),
+                Some(("say", narration)) => parsed.narration = Some(narration.to_owned()),
+                Some(("ask", step)) => parsed.question = Some(step.to_owned()),
+                Some(("task", task)) => parsed.task = Some(task.to_owned()),
                 Some(("lang", tag)) => {
-                    address.lang = Lang::ALL.into_iter().find(|l| l.file() == tag);
+                    parsed.lang = Lang::ALL.into_iter().find(|lang| lang.file_stem() == tag);
                 }
-                Some(("layout", word)) => {
-                    address.layout = Layout::named(word);
+                Some(("layout", name)) => {
+                    parsed.layout = LayoutName::from_name(name);
                 }
-                None if part == "play" => address.play = true,
+                None if part == "play" => parsed.play = true,
                 _ => {}
             }
         }
-        (!address.scenario.is_empty()).then_some(address)
+        (!parsed.scenario.is_empty()).then_some(parsed)
     }
 
     /// Formats the fragment without its `#`.
-    pub fn fragment(&self) -> String {
+    pub fn encode(&self) -> String {
         let mut fragment = format!("s={}", self.scenario);
-        if let Some(Moment { step, at }) = self.moment {
+        if let Some(RunPosition { step, at }) = self.moment {
             fragment.push_str(&format!("&at={step}.{}", at.0));
         }
         let parts = [
-            ("vs", &self.beside),
-            ("ask", &self.ask),
-            ("say", &self.story),
+            ("vs", &self.comparison),
+            ("ask", &self.question),
+            ("say", &self.narration),
             ("task", &self.task),
         ];
         for (name, part) in parts {
@@ -80,11 +80,11 @@ impl Address {
         }
         if let Some(lang) = self.lang {
             fragment.push_str("&lang=");
-            fragment.push_str(lang.file());
+            fragment.push_str(lang.file_stem());
         }
         if let Some(layout) = self.layout {
             fragment.push_str("&layout=");
-            fragment.push_str(layout.word());
+            fragment.push_str(layout.name());
         }
         if self.play {
             fragment.push_str("&play");
@@ -102,13 +102,13 @@ impl Address {
 
     /// Returns the URL `page` with this fragment appended.
     pub fn link(&self, page: &str) -> String {
-        format!("{page}#{}", self.fragment())
+        format!("{page}#{}", self.encode())
     }
 }
 
-fn parse_moment(text: &str) -> Option<Moment> {
+fn parse_moment(text: &str) -> Option<RunPosition> {
     let (step, at) = text.split_once('.')?;
-    Some(Moment {
+    Some(RunPosition {
         step: step.parse().ok()?,
         at: Micros(at.parse().ok()?),
     })
@@ -119,36 +119,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_comes_back_as_it_was() {
-        let moment = Moment {
+    fn fragment_round_trips() {
+        let moment = RunPosition {
             step: 17,
             at: Micros(318_250),
         };
         for (moment, lang, layout) in [
-            (None, None, Some(Layout::Ring)),
+            (None, None, Some(LayoutName::Ring)),
             (Some(moment), Some(Lang::Zh), None),
-            (Some(moment), Some(Lang::En), Some(Layout::Chart)),
+            (Some(moment), Some(Lang::En), Some(LayoutName::Chart)),
         ] {
-            for beside in [None, Some("x-Y_z".to_owned())] {
-                let address = Address {
+            for comparison in [None, Some("x-Y_z".to_owned())] {
+                let parsed = UrlFragment {
                     scenario: "AbC_-9".to_owned(),
                     moment,
                     lang,
                     layout,
-                    play: beside.is_some(),
-                    story: beside.clone(),
-                    ask: beside.as_ref().map(|_| "split/1".to_owned()),
-                    task: beside.clone(),
-                    beside,
+                    play: comparison.is_some(),
+                    narration: comparison.clone(),
+                    question: comparison.as_ref().map(|_| "split/1".to_owned()),
+                    task: comparison.clone(),
+                    comparison,
                 };
-                assert_eq!(Address::parse(&address.fragment()), Some(address));
+                assert_eq!(UrlFragment::parse(&parsed.encode()), Some(parsed));
             }
         }
     }
 
     #[test]
-    fn a_link_out_of_a_frame_has_no_query() {
-        for (link, out) in [
+    fn without_query_keeps_path_and_fragment() {
+        for (link, expected) in [
             (
                 "https://a.example/q/?embed#s=A?b",
                 "https://a.example/q/#s=A?b",
@@ -158,17 +158,20 @@ mod tests {
                 "https://a.example/#s=A&at=1.2",
             ),
         ] {
-            assert_eq!(Address::without_query(link), out);
+            assert_eq!(UrlFragment::without_query(link), expected);
         }
     }
 
     #[test]
-    fn odd_fragments_ask_for_nothing_or_for_no_moment() {
-        assert_eq!(Address::parse(""), None);
-        assert_eq!(Address::parse("#/old/route"), None);
-        assert_eq!(Address::parse("#s="), None);
-        let odd = "#x&at=-1&s=A&at=99999999999999999999.0&lang=<b>&layout=&lang";
-        let odd = Address::parse(odd).expect("the fragment has a scenario");
-        assert_eq!((odd.moment, odd.lang, odd.layout), (None, None, None));
+    fn malformed_parts_are_ignored() {
+        assert_eq!(UrlFragment::parse(""), None);
+        assert_eq!(UrlFragment::parse("#/old/route"), None);
+        assert_eq!(UrlFragment::parse("#s="), None);
+        let malformed = "#x&at=-1&s=A&at=99999999999999999999.0&lang=<b>&layout=&lang";
+        let malformed = UrlFragment::parse(malformed).expect("the fragment has a scenario");
+        assert_eq!(
+            (malformed.moment, malformed.lang, malformed.layout),
+            (None, None, None)
+        );
     }
 }

@@ -6,33 +6,33 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_course::Content;
-use quorate_course::exercise::coding::{self, ProgramTask};
+use quorate_course::exercise::coding::{self, CodingTask};
 use quorate_course::lecture::Lecture;
-use quorate_course::lesson::{self, Place};
-use quorate_run::{EVENTS_AT_ONCE, Grown};
+use quorate_course::lesson::{self, StepIndex};
+use quorate_run::{MAX_REPLAY_EVENTS, RestoredRun};
 use quorate_sim::scenario::{catalog, permalink};
 
 use crate::course::lesson::open_step;
-use crate::course::position::Learning;
+use crate::course::position::CoursePosition;
 use crate::course::{lecture, progress};
-use crate::files::Opened;
-use crate::share::embed::Frame;
-use crate::share::url::Address;
-use crate::{ActiveRun, Clock, Left, Storage, Theme, View, intro};
+use crate::files::OpenedScenario;
+use crate::share::embed::EmbedConfig;
+use crate::share::url::UrlFragment;
+use crate::{ActiveRun, Clock, SavedState, Storage, Theme, View, intro};
 
 /// The environment in which a session starts.
-pub struct Arrival {
+pub struct StartupParams {
     /// The page's URL without its fragment.
     pub page: String,
     /// The parsed fragment.
-    pub link: Option<Address>,
+    pub link: Option<UrlFragment>,
     pub query: Query,
     /// Set if the page is embedded in another.
-    pub embedded: Option<Frame>,
+    pub embedded: Option<EmbedConfig>,
     /// The state saved before a reload.
-    pub left: Option<Left>,
+    pub saved_state: Option<SavedState>,
     pub lang: Lang,
     pub theme: Theme,
     pub reduced_motion: bool,
@@ -45,41 +45,41 @@ pub struct Arrival {
 pub type Query = BTreeMap<String, String>;
 
 /// The first view and run.
-pub(crate) struct Start {
+pub(crate) struct InitialState {
     pub view: View,
-    pub stage: ActiveRun,
-    /// An error means that the link was invalid and `stage` is the default run.
-    pub link: Result<LinkInfo, Say>,
+    pub active: ActiveRun,
+    /// An error means that the link was invalid and `active` is the default run.
+    pub link: Result<LinkInfo, LocalizedMsg>,
 }
 
-impl Arrival {
-    pub(crate) fn start(&self) -> Start {
-        let saved_place = progress::saved_place(&*self.storage);
-        let learning = Learning::at(saved_place.unwrap_or_default());
+impl StartupParams {
+    pub(crate) fn start(&self) -> InitialState {
+        let saved_step = progress::saved_step(&*self.storage);
+        let position = CoursePosition::at(saved_step.unwrap_or_default());
         let link = self.link.as_ref();
-        let linked = link.map(|link| open_link(link, learning.clone()));
+        let linked = link.map(|link| open_link(link, position.clone()));
         let view = self.view(matches!(linked, Some(Ok(_))));
-        let default_run = || self.default_run(learning, view, saved_place.is_some());
-        let (mut stage, info) = match linked {
-            Some(Ok((stage, info))) => (stage, Ok(info)),
-            Some(Err(why)) => (default_run(), Err(why)),
+        let default_run = || self.default_run(position, view, saved_step.is_some());
+        let (mut active, info) = match linked {
+            Some(Ok((active, info))) => (active, Ok(info)),
+            Some(Err(error)) => (default_run(), Err(error)),
             None => (default_run(), Ok(LinkInfo::default())),
         };
         // The intro only counts upwards, which is acceptable with reduced motion.
-        stage.playing = stage.mode.intro().is_some() || (stage.playing && !self.reduced_motion);
+        active.playing = active.mode.intro().is_some() || (active.playing && !self.reduced_motion);
         // On a slide, nothing moves until the presenter clicks.
-        let is_on_slide = self.embedded.is_some_and(|frame| frame.takes_keys);
-        stage.playing &= !is_on_slide || link.is_some_and(|link| link.play);
-        Start {
+        let is_on_slide = self.embedded.is_some_and(|config| config.captures_keys);
+        active.playing &= !is_on_slide || link.is_some_and(|link| link.play);
+        InitialState {
             view,
-            stage,
+            active,
             link: info,
         }
     }
 
     fn view(&self, has_linked_run: bool) -> View {
         let name = self.query.get("view").map(String::as_str);
-        match View::ALL.into_iter().find(|view| name == Some(view.word())) {
+        match View::ALL.into_iter().find(|view| name == Some(view.id())) {
             _ if self.embedded.is_some() => View::Explore,
             Some(view) => view,
             None if has_linked_run => View::Explore,
@@ -87,24 +87,24 @@ impl Arrival {
         }
     }
 
-    fn default_run(&self, learning: Learning, view: View, has_progress: bool) -> ActiveRun {
+    fn default_run(&self, position: CoursePosition, view: View, has_progress: bool) -> ActiveRun {
         let parameters = ["view", "lesson", "lecture", "open", "task"];
         let has_request = parameters.iter().any(|name| self.query.contains_key(*name));
-        let is_first_visit = !has_progress && self.left.is_none() && self.link.is_none();
+        let is_first_visit = !has_progress && self.saved_state.is_none() && self.link.is_none();
         if is_first_visit && !has_request && self.embedded.is_none() {
-            return intro::open(learning);
+            return intro::open(position);
         }
         let paused = view == View::Present || self.reduced_motion;
         if view != View::Explore
-            && let Some(stage) = open_step(&learning, paused)
+            && let Some(active) = open_step(&position, paused)
         {
-            return stage;
+            return active;
         }
-        let scenario = catalog::opening();
+        let scenario = catalog::default_scenario();
         let run = quorate_run::open(&scenario).expect("the default scenario is valid");
-        let mut stage = ActiveRun::new(Rc::new(scenario), run, learning);
-        stage.playing = !paused;
-        stage
+        let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+        active.playing = !paused;
+        active
     }
 }
 
@@ -113,85 +113,92 @@ impl Arrival {
 pub(crate) struct LinkInfo {
     /// The run was too long to replay in full.
     pub truncated: bool,
-    pub question: Option<Learning>,
+    pub question: Option<CoursePosition>,
     /// The run has user actions or branches, so the question's answer may no longer hold.
     pub modified: bool,
 }
 
 /// Opens the run of a link at the position that the link names.
 pub(crate) fn open_link(
-    address: &Address,
-    learning: Learning,
-) -> Result<(ActiveRun, LinkInfo), Say> {
-    let mut tree = permalink::decode_tree(&address.scenario)?;
-    let Grown { mut run, cut_short } = quorate_run::open_tree(&tree, EVENTS_AT_ONCE)?;
-    if let Some(moment) = address.moment {
-        run.reach(moment);
+    fragment: &UrlFragment,
+    position: CoursePosition,
+) -> Result<(ActiveRun, LinkInfo), LocalizedMsg> {
+    let mut tree = permalink::decode_tree(&fragment.scenario)?;
+    let RestoredRun { mut run, truncated } = quorate_run::restore_run(&tree, MAX_REPLAY_EVENTS)?;
+    if let Some(moment) = fragment.moment {
+        run.seek_or_simulate_position(moment);
     }
     let modified = !tree.is_plain();
-    tree.branches[0].plan.retain(|action| !action.by_hand);
+    tree.branches[0].plan.retain(|action| !action.manual);
     let base = tree.scenario(0);
-    let (question, opened) = match &address.story {
-        Some(story) => {
-            let file = permalink::decode_story(story)?.into_file(base.clone())?;
-            let lesson = lesson::of_question(&file).map(lesson::open).transpose()?;
-            (lesson.map(Learning::start), Some(Opened::unchecked(file)))
+    let (question, opened) = match &fragment.narration {
+        Some(narration) => {
+            let file = permalink::decode_narration(narration)?.into_file(base.clone())?;
+            let lesson = lesson::from_quiz(&file).map(lesson::open).transpose()?;
+            (
+                lesson.map(CoursePosition::start),
+                Some(OpenedScenario::unchecked(file)),
+            )
         }
         None => {
-            let place = address.ask.as_deref().and_then(Place::named);
-            let place = place.filter(|place| place.beat().is_some_and(|beat| beat.run == base));
-            (place.map(Learning::at), None)
+            let step = fragment.question.as_deref().and_then(StepIndex::from_name);
+            let step = step.filter(|step| {
+                step.step()
+                    .is_some_and(|lesson_step| lesson_step.run == base)
+            });
+            (step.map(CoursePosition::at), None)
         }
     };
-    let mut stage = ActiveRun::new(Rc::new(base), run, learning);
-    stage.playing = address.play;
-    stage.opened = opened;
+    let mut active = ActiveRun::new(Rc::new(base), run, position);
+    active.playing = fragment.play;
+    active.source_file = opened;
     let info = LinkInfo {
-        truncated: cut_short,
+        truncated: truncated,
         question,
         modified,
     };
-    Ok((stage, info))
+    Ok((active, info))
 }
 
 /// Content that the URL's query asks for.
-pub(crate) enum Request<'a> {
+pub(crate) enum QueryRequest<'a> {
     Lecture(Lecture, usize),
-    Lesson(Learning),
-    Exercise(Content<ProgramTask>),
+    Lesson(CoursePosition),
+    Exercise(Content<CodingTask>),
     /// A file to fetch, and the step to start at.
     File(&'a str, usize),
 }
 
-impl Request<'_> {
+impl QueryRequest<'_> {
     /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name. `beat=`
     /// counts from 1, and `minutes=` shortens the built-in lecture. `step` overrides `beat=` and counts
     /// from 0.
-    pub fn parse(query: &Query, step: Option<usize>) -> Option<Request<'_>> {
+    pub fn parse(query: &Query, step: Option<usize>) -> Option<QueryRequest<'_>> {
         let get = |name: &str| query.get(name).map(String::as_str);
-        let beat = get("beat").and_then(|beat| beat.parse::<usize>().ok());
-        let step = step.unwrap_or(beat.unwrap_or(1).saturating_sub(1));
+        let step_param = get("beat").and_then(|step_param| step_param.parse::<usize>().ok());
+        let step = step.unwrap_or(step_param.unwrap_or(1).saturating_sub(1));
         Some(match (get("lecture"), get("lesson"), get("open")) {
             (Some("quorums"), ..) => {
                 let minutes = get("minutes").and_then(|minutes| minutes.parse().ok());
-                Request::Lecture(lecture::built_in(minutes), step)
+                QueryRequest::Lecture(lecture::built_in(minutes), step)
             }
-            (Some(file), ..) => Request::File(file, step),
+            (Some(file), ..) => QueryRequest::File(file, step),
             (_, Some(name), _) => match built_in_lesson(name) {
-                Some(first) => Request::Lesson(Learning::at(first).at_moment(step)),
-                None => Request::File(name, step),
+                Some(first) => QueryRequest::Lesson(CoursePosition::at(first).at_slide(step)),
+                None => QueryRequest::File(name, step),
             },
-            (.., Some(file)) => Request::File(file, 0),
+            (.., Some(file)) => QueryRequest::File(file, 0),
             _ => {
                 let name = get("task")?;
-                coding::built_in_named(name).map_or(Request::File(name, 0), Request::Exercise)
+                coding::built_in_by_id(name)
+                    .map_or(QueryRequest::File(name, 0), QueryRequest::Exercise)
             }
         })
     }
 }
 
-fn built_in_lesson(name: &str) -> Option<Place> {
-    Place::named(&format!("{name}/1"))
+fn built_in_lesson(name: &str) -> Option<StepIndex> {
+    StepIndex::from_name(&format!("{name}/1"))
 }
 
 /// Returns `true` if the query asks for a lesson that is not built in.

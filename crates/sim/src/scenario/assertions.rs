@@ -4,34 +4,36 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
 use quorate_core::say;
-use quorate_protocols::view_model::VerdictKind;
+use quorate_protocols::view_model::StatusKind;
 use serde::{Deserialize, Serialize};
 
-use super::parse::shown;
+use super::parse::sanitize;
 #[cfg(feature = "schema")]
 use super::schema;
-use super::validate::{field, span};
+use super::validate::{ensure_field, ensure_time_in_range};
 
 /// The names of the property statuses in files.
-pub const STANDINGS: [&str; 6] = ["holds", "pending", "waits", "reached", "broken", "not_made"];
+pub const PROPERTY_STATUSES: [&str; 6] =
+    ["holds", "pending", "waits", "reached", "broken", "not_made"];
 /// The maximum number of assertion sets for one run.
-pub(super) const FACTS_MAX: usize = 100;
+pub(super) const MAX_ASSERTIONS: usize = 100;
 
 /// What must be true at a moment. Anything left out is not checked.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
-pub struct Facts {
+pub struct Assertions {
     /// The moment to check; by default the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Micros>,
     /// The overall status of the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub verdict: Option<VerdictKind>,
+    #[serde(rename = "verdict")]
+    pub status: Option<StatusKind>,
     /// How many requests of each client have been answered.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answered: BTreeMap<ClientId, u32>,
@@ -41,18 +43,19 @@ pub struct Facts {
         feature = "schema",
         schemars(with = "BTreeMap<String, schema::PropertyStatus>")
     )]
-    pub promises: BTreeMap<String, String>,
+    #[serde(rename = "promises")]
+    pub properties: BTreeMap<String, String>,
     /// Events that have occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub happened: Vec<Event>,
+    pub happened: Vec<ExpectedEvent>,
     /// Events that have not occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub never: Vec<Event>,
+    pub never: Vec<ExpectedEvent>,
     /// Values that nodes must store.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub stored: Vec<Stored>,
+    pub stored: Vec<StoredValue>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub sent: Option<Sent>,
+    pub sent: Option<MessageCount>,
 }
 
 /// The value of a key at a node. Without `value`, the key must be unset.
@@ -60,7 +63,7 @@ pub struct Facts {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
-pub struct Stored {
+pub struct StoredValue {
     pub node: NodeId,
     pub key: Key,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -72,7 +75,7 @@ pub struct Stored {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Sent {
+pub struct MessageCount {
     pub since: Micros,
     pub count: u32,
 }
@@ -82,7 +85,7 @@ pub struct Sent {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields, transform = schema::deny_null))]
-pub enum Event {
+pub enum ExpectedEvent {
     /// A client read this value, or an unset key if `value` is left out.
     Read {
         client: ClientId,
@@ -93,9 +96,10 @@ pub enum Event {
         node: Option<NodeId>,
     },
     /// A client received the outcome of an update.
-    Told {
+    #[serde(rename = "told")]
+    Response {
         client: ClientId,
-        outcome: Outcome,
+        outcome: ExpectedResponse,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
@@ -108,14 +112,16 @@ pub enum Event {
         node: Option<NodeId>,
     },
     /// A node became leader in this term or a later one.
-    Leads {
+    #[serde(rename = "leads")]
+    Elected {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         term: Option<u32>,
     },
     /// A node lost a value that it had decided.
-    TakenBack {
+    #[serde(rename = "taken_back")]
+    Revoked {
         key: Key,
         #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
         value: u32,
@@ -123,7 +129,8 @@ pub enum Event {
         node: Option<NodeId>,
     },
     /// A node truncated its log.
-    Overwritten {
+    #[serde(rename = "overwritten")]
+    Truncated {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
     },
@@ -133,39 +140,49 @@ pub enum Event {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum Outcome {
+pub enum ExpectedResponse {
     Done,
     Failed,
     /// The request may have taken effect, may do so later, or may never.
     Unknown,
 }
 
-impl Facts {
+impl Assertions {
     /// Validates the assertions for a run that ends at `until`. Errors are reported under the JSON
-    /// Pointer `place`.
-    pub fn check(&self, place: &str, until: Micros) -> Result<(), Say> {
+    /// Pointer `path`.
+    pub fn validate(&self, path: &str, until: Micros) -> Result<(), LocalizedMsg> {
         if let Some(at) = self.at {
-            span(&format!("{place}/at"), at, Micros::ZERO, until)?;
+            ensure_time_in_range(&format!("{path}/at"), at, Micros::ZERO, until)?;
         }
-        check_standings(&format!("{place}/promises"), &self.promises)
+        validate_statuses(&format!("{path}/promises"), &self.properties)
     }
 }
 
-pub(super) fn check_standings(place: &str, promises: &BTreeMap<String, String>) -> Result<(), Say> {
-    for (promise, standing) in promises {
-        let name = format!("{place}/{}", shown(promise));
-        field(&name, STANDINGS.contains(&standing.as_str()), || {
-            say!("file.one_of", known = STANDINGS.join(", ").as_str())
-        })?;
+pub(super) fn validate_statuses(
+    path: &str,
+    properties: &BTreeMap<String, String>,
+) -> Result<(), LocalizedMsg> {
+    for (property, status) in properties {
+        let field_path = format!("{path}/{}", sanitize(property));
+        ensure_field(
+            &field_path,
+            PROPERTY_STATUSES.contains(&status.as_str()),
+            || say!("file.one_of", known = PROPERTY_STATUSES.join(", ").as_str()),
+        )?;
     }
     Ok(())
 }
 
 /// Validates a list of assertion sets for a run that ends at `until`.
-pub fn check_all(place: &str, moments: &[Facts], until: Micros) -> Result<(), Say> {
-    field(place, moments.len() <= FACTS_MAX, || {
-        say!("error.too_many", most = FACTS_MAX as u32)
+pub fn validate_assertions(
+    path: &str,
+    moments: &[Assertions],
+    until: Micros,
+) -> Result<(), LocalizedMsg> {
+    ensure_field(path, moments.len() <= MAX_ASSERTIONS, || {
+        say!("error.too_many", most = MAX_ASSERTIONS as u32)
     })?;
     let mut numbered = moments.iter().enumerate();
-    numbered.try_for_each(|(number, facts)| facts.check(&format!("{place}/{number}"), until))
+    numbered
+        .try_for_each(|(index, assertions)| assertions.validate(&format!("{path}/{index}"), until))
 }

@@ -8,12 +8,12 @@ use quorate_core::op::{Command, Key};
 use quorate_protocols::params::{ParamValue, Params};
 
 use super::file::ScenarioFile;
-use super::parse::built_in;
-use super::{Clients, NetworkSettings, Scenario, VERSION};
-use crate::action::{Action, Intervention};
+use super::parse::parse_bundled;
+use super::{ClientSettings, NetworkSettings, Scenario, VERSION};
+use crate::action::{Action, TimedAction};
 
 /// Returns the scenario shown at startup: five nodes, one client and one write.
-pub fn opening() -> Scenario {
+pub fn default_scenario() -> Scenario {
     Scenario {
         plan: vec![write_at(60, 7)],
         ..vote("coordinator", 5)
@@ -23,69 +23,69 @@ pub fn opening() -> Scenario {
 /// Returns a majority vote scenario without requests.
 pub fn vote(mode: &str, nodes: u32) -> Scenario {
     let params = [
-        ("mode".to_owned(), ParamValue::Word(mode.to_owned())),
+        ("mode".to_owned(), ParamValue::Text(mode.to_owned())),
         ("nodes".to_owned(), ParamValue::Number(nodes)),
     ];
     Scenario {
         version: VERSION,
         protocol: "vote".to_owned(),
         params: params.into_iter().collect(),
-        broken_rules: Vec::new(),
+        disabled_rules: Vec::new(),
         seed: 7,
         network: NetworkSettings::default(),
-        clients: Clients::default(),
+        clients: ClientSettings::default(),
         plan: Vec::new(),
     }
 }
 
 /// Returns a fault-free scenario with the protocol's default parameters and one write.
-pub fn plain(protocol: &str) -> Scenario {
+pub fn default_for_protocol(protocol: &str) -> Scenario {
     if protocol == "own" {
-        return first_program();
+        return default_scripted_scenario();
     }
     Scenario {
         protocol: protocol.to_owned(),
         params: Params::new(),
-        ..opening()
+        ..default_scenario()
     }
 }
 
 /// Returns the default scenario for a user's program, in which a second client reads the first
 /// one's write.
-fn first_program() -> Scenario {
+fn default_scripted_scenario() -> Scenario {
     let read = Action::Request {
         client: ClientId(1),
         node: None,
         command: Command::Read { key: Key(0) },
     };
-    let read = Intervention {
+    let read = TimedAction {
         at: Micros::from_millis(400),
         action: read,
     };
     Scenario {
         protocol: "own".to_owned(),
         params: Params::new(),
-        clients: Clients {
+        clients: ClientSettings {
             count: 2,
-            ..Clients::default()
+            ..ClientSettings::default()
         },
         plan: vec![write_at(60, 7), read],
-        ..opening()
+        ..default_scenario()
     }
 }
 
 /// Returns the fault-free presets of a protocol: an id, the message keys of a name and a
 /// description, and the scenario. The vote protocol has one for each of its three modes.
-pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
+pub fn default_presets(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
     if protocol != "vote" {
-        let words = [key!("offer.plain.name"), key!("offer.plain")];
-        return vec![(protocol, words, plain(protocol))];
+        let text_keys = [key!("offer.plain.name"), key!("offer.plain")];
+        return vec![(protocol, text_keys, default_for_protocol(protocol))];
     }
-    let vote = |mode, words| {
-        let plan = opening().plan;
+    let vote = |mode, text_keys| {
+        let plan = default_scenario().plan;
         (
             mode,
-            words,
+            text_keys,
             Scenario {
                 plan,
                 ..vote(mode, 5)
@@ -106,14 +106,14 @@ pub fn plain_offers(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], 
 }
 
 /// Returns an action in which the first client writes `x = value` at the given time.
-pub fn write_at(millis: u64, value: u32) -> Intervention {
+pub fn write_at(millis: u64, value: u32) -> TimedAction {
     let command = Command::Write { key: Key(0), value };
     let action = Action::Request {
         client: ClientId(0),
         node: None,
         command,
     };
-    Intervention {
+    TimedAction {
         at: Micros::from_millis(millis),
         action,
     }
@@ -121,29 +121,30 @@ pub fn write_at(millis: u64, value: u32) -> Intervention {
 
 /// A scenario file embedded in the binary.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Entry {
+pub struct EmbeddedScenario {
     /// The file name without its extension.
     pub id: &'static str,
     text: &'static str,
 }
 
 /// All files in `static/scenarios`, as listed by the build script.
-pub const ENTRIES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
+pub const EMBEDDED_SCENARIOS: &[EmbeddedScenario] =
+    include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
 /// Called by the code that the build script generates.
-const fn embed(id: &'static str, json: &'static str) -> Entry {
-    Entry { id, text: json }
+const fn embed(id: &'static str, json: &'static str) -> EmbeddedScenario {
+    EmbeddedScenario { id, text: json }
 }
 
 /// Returns the embedded scenario with this id.
-pub fn named(id: &str) -> Option<Scenario> {
-    let entry = ENTRIES.iter().find(|entry| entry.id == id)?;
+pub fn by_id(id: &str) -> Option<Scenario> {
+    let entry = EMBEDDED_SCENARIOS.iter().find(|entry| entry.id == id)?;
     Some(entry.scenario())
 }
 
-impl Entry {
+impl EmbeddedScenario {
     pub fn file(&self) -> ScenarioFile {
-        built_in(self.id, self.text)
+        parse_bundled(self.id, self.text)
     }
 
     pub fn scenario(&self) -> Scenario {

@@ -7,28 +7,28 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
-use quorate_core::localized::Words;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::localized::LocalizedString;
 use quorate_core::say;
 use quorate_protocols::params::Params;
 use serde::{Deserialize, Serialize};
 
-use super::assertions::{Facts, check_all, check_standings};
-use super::catalog::ENTRIES;
-use super::quiz::Question;
+use super::assertions::{Assertions, validate_assertions, validate_statuses};
+use super::catalog::EMBEDDED_SCENARIOS;
+use super::quiz::Quiz;
 #[cfg(feature = "schema")]
 use super::schema;
-use super::validate::{TIME_MAX, field, span};
-use super::{Clients, NetworkSettings, Scenario};
-use crate::action::Intervention;
+use super::validate::{MAX_TIME, ensure_field, ensure_time_in_range};
+use super::{ClientSettings, NetworkSettings, Scenario};
+use crate::action::TimedAction;
 
-pub const CAPTIONS_MAX: usize = 500;
+pub const MAX_CAPTIONS: usize = 500;
 /// The maximum length of a title, in characters.
-pub(super) const TITLE_MAX: usize = 120;
+pub(super) const MAX_TITLE_CHARS: usize = 120;
 /// The maximum length of a description or caption, in characters.
-pub(super) const WORDS_MAX: usize = 600;
+pub(super) const MAX_TEXT_CHARS: usize = 600;
 /// The maximum number of parameters, rules or properties; more than any protocol has.
-const NAMES_MAX: usize = 100;
+const MAX_NAMES: usize = 100;
 
 /// A scenario with its description and expected outcome. Omitted fields have their defaults.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -42,27 +42,29 @@ pub struct ScenarioFile {
     /// The name of the run, as menus show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
-    pub title: Option<Words>,
+    pub title: Option<LocalizedString>,
     /// What the run shows, in a sentence or two.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    pub about: Option<Words>,
+    #[serde(rename = "about")]
+    pub description: Option<LocalizedString>,
     /// The run shows a known failure. The page lists such runs separately.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub known_failure: bool,
     /// The initial layout; a ring by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub layout: Option<Layout>,
+    pub layout: Option<LayoutName>,
     /// The id of the protocol to run.
     pub protocol: String,
     /// The protocol's parameters. Those left out have their defaults.
     #[serde(default)]
-    #[cfg_attr(feature = "schema", schemars(extend("maxProperties" = NAMES_MAX)))]
+    #[cfg_attr(feature = "schema", schemars(extend("maxProperties" = MAX_NAMES)))]
     pub params: Params,
     /// The ids of protocol rules to disable, in order to show why they are needed.
     #[serde(default)]
-    #[cfg_attr(feature = "schema", schemars(length(max = NAMES_MAX)))]
-    pub broken_rules: Vec<String>,
+    #[cfg_attr(feature = "schema", schemars(length(max = MAX_NAMES)))]
+    #[serde(rename = "broken_rules")]
+    pub disabled_rules: Vec<String>,
     /// The seed for all random choices. The same seed always produces the same run.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(range(max = u64::MAX)))]
@@ -70,30 +72,31 @@ pub struct ScenarioFile {
     #[serde(default)]
     pub network: NetworkSettings,
     #[serde(default)]
-    pub clients: Clients,
+    pub clients: ClientSettings,
     /// The actions to apply to the cluster, sorted by time.
     #[serde(default)]
-    #[cfg_attr(feature = "schema", schemars(length(max = super::validate::PLAN_MAX)))]
-    pub plan: Vec<Intervention>,
+    #[cfg_attr(feature = "schema", schemars(length(max = super::validate::MAX_ACTIONS)))]
+    pub plan: Vec<TimedAction>,
     /// The id of a built-in scenario to show side by side. Its setup runs this file's actions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub beside: Option<String>,
+    #[serde(rename = "beside")]
+    pub compare_with: Option<String>,
     /// Captions, sorted by time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(feature = "schema", schemars(length(max = CAPTIONS_MAX)))]
+    #[cfg_attr(feature = "schema", schemars(length(max = MAX_CAPTIONS)))]
     pub captions: Vec<Caption>,
     /// A question for which the run pauses. The file then needs a title.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub question: Option<Question>,
+    pub question: Option<Quiz>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub expect: Option<Expect>,
+    pub expect: Option<Expectations>,
 }
 
 /// How the page arranges the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum Layout {
+pub enum LayoutName {
     /// The nodes form a circle.
     #[default]
     Ring,
@@ -103,20 +106,22 @@ pub enum Layout {
     Logs,
 }
 
-impl Layout {
-    pub const ALL: [Layout; 3] = [Layout::Ring, Layout::Chart, Layout::Logs];
+impl LayoutName {
+    pub const ALL: [LayoutName; 3] = [LayoutName::Ring, LayoutName::Chart, LayoutName::Logs];
 
     /// Returns the name used in files, URLs and commands.
-    pub fn word(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
-            Layout::Ring => "ring",
-            Layout::Chart => "chart",
-            Layout::Logs => "logs",
+            LayoutName::Ring => "ring",
+            LayoutName::Chart => "chart",
+            LayoutName::Logs => "logs",
         }
     }
 
-    pub fn named(word: &str) -> Option<Layout> {
-        Layout::ALL.into_iter().find(|layout| layout.word() == word)
+    pub fn from_name(name: &str) -> Option<LayoutName> {
+        LayoutName::ALL
+            .into_iter()
+            .find(|layout| layout.name() == name)
     }
 }
 
@@ -128,10 +133,10 @@ impl Layout {
 pub struct Caption {
     pub at: Micros,
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = WORDS_MAX)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = MAX_TEXT_CHARS)))]
     pub en: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = WORDS_MAX)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 1, max = MAX_TEXT_CHARS)))]
     pub zh: String,
 }
 
@@ -139,7 +144,7 @@ pub struct Caption {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Expect {
+pub struct Expectations {
     /// How long to run.
     pub until: Micros,
     /// The expected status of each property. Safety properties that are left out must hold.
@@ -148,11 +153,12 @@ pub struct Expect {
         feature = "schema",
         schemars(with = "BTreeMap<String, schema::PropertyStatus>")
     )]
-    pub promises: BTreeMap<String, String>,
+    #[serde(rename = "promises")]
+    pub properties: BTreeMap<String, String>,
     /// What must be true at certain moments.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[cfg_attr(feature = "schema", schemars(length(max = super::assertions::FACTS_MAX)))]
-    pub moments: Vec<Facts>,
+    #[cfg_attr(feature = "schema", schemars(length(max = super::assertions::MAX_ASSERTIONS)))]
+    pub moments: Vec<Assertions>,
     /// How many operations must have been answered by the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered: Option<u32>,
@@ -164,21 +170,21 @@ pub struct Expect {
 
 impl ScenarioFile {
     /// Wraps a scenario in a file without description or expectations.
-    pub fn of(scenario: Scenario) -> ScenarioFile {
+    pub fn from_scenario(scenario: Scenario) -> ScenarioFile {
         ScenarioFile {
             version: scenario.version,
             title: None,
-            about: None,
+            description: None,
             known_failure: false,
             layout: None,
             protocol: scenario.protocol,
             params: scenario.params,
-            broken_rules: scenario.broken_rules,
+            disabled_rules: scenario.disabled_rules,
             seed: scenario.seed,
             network: scenario.network,
             clients: scenario.clients,
             plan: scenario.plan,
-            beside: None,
+            compare_with: None,
             captions: Vec::new(),
             question: None,
             expect: None,
@@ -190,7 +196,7 @@ impl ScenarioFile {
             version: self.version,
             protocol: self.protocol.clone(),
             params: self.params.clone(),
-            broken_rules: self.broken_rules.clone(),
+            disabled_rules: self.disabled_rules.clone(),
             seed: self.seed,
             network: self.network,
             clients: self.clients,
@@ -199,50 +205,52 @@ impl ScenarioFile {
     }
 
     /// Validates the texts, the quiz and the expectations. The scenario itself is validated by
-    /// [`Scenario::check`].
-    pub fn check(&self) -> Result<(), Say> {
-        for (name, words, most) in [
-            ("/title", &self.title, TITLE_MAX),
-            ("/about", &self.about, WORDS_MAX),
+    /// [`Scenario::validate`].
+    pub fn validate(&self) -> Result<(), LocalizedMsg> {
+        for (name, text, max) in [
+            ("/title", &self.title, MAX_TITLE_CHARS),
+            ("/about", &self.description, MAX_TEXT_CHARS),
         ] {
-            if let Some(words) = words {
-                check_words(name, &words.en, &words.zh, most)?;
+            if let Some(text) = text {
+                validate_text(name, &text.en, &text.zh, max)?;
             }
         }
-        let few = |name, count, most| {
-            field(name, count <= most, || {
-                say!("error.too_many", most = most as u32)
+        let check_count = |name, count, max| {
+            ensure_field(name, count <= max, || {
+                say!("error.too_many", most = max as u32)
             })
         };
-        few("/params", self.params.len(), NAMES_MAX)?;
-        few("/broken_rules", self.broken_rules.len(), NAMES_MAX)?;
-        let is_known = |id: &String| ENTRIES.iter().any(|entry| entry.id == id);
-        field("/beside", self.beside.as_ref().is_none_or(is_known), || {
-            say!("file.no_run")
-        })?;
-        check_captions(&self.captions)?;
+        check_count("/params", self.params.len(), MAX_NAMES)?;
+        check_count("/broken_rules", self.disabled_rules.len(), MAX_NAMES)?;
+        let is_known = |id: &String| EMBEDDED_SCENARIOS.iter().any(|entry| entry.id == id);
+        ensure_field(
+            "/beside",
+            self.compare_with.as_ref().is_none_or(is_known),
+            || say!("file.no_run"),
+        )?;
+        validate_captions(&self.captions)?;
         if let Some(question) = &self.question {
             // The quiz card displays the title.
-            field("/title", self.title.is_some(), || say!("file.missing"))?;
-            question.check()?;
+            ensure_field("/title", self.title.is_some(), || say!("file.missing"))?;
+            question.validate()?;
         }
-        self.expect.as_ref().map_or(Ok(()), Expect::check)
+        self.expect.as_ref().map_or(Ok(()), Expectations::validate)
     }
 }
 
-impl Expect {
-    fn check(&self) -> Result<(), Say> {
-        span("/expect/until", self.until, Micros::ZERO, TIME_MAX)?;
-        let promises = self.promises.len() <= NAMES_MAX;
-        field("/expect/promises", promises, || {
-            say!("error.too_many", most = NAMES_MAX as u32)
+impl Expectations {
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        ensure_time_in_range("/expect/until", self.until, Micros::ZERO, MAX_TIME)?;
+        let within_limit = self.properties.len() <= MAX_NAMES;
+        ensure_field("/expect/promises", within_limit, || {
+            say!("error.too_many", most = MAX_NAMES as u32)
         })?;
-        check_standings("/expect/promises", &self.promises)?;
-        check_all("/expect/moments", &self.moments, self.until)?;
+        validate_statuses("/expect/promises", &self.properties)?;
+        validate_assertions("/expect/moments", &self.moments, self.until)?;
         let is_hash = |hash: &String| {
             hash.len() == 16 && hash.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
         };
-        field(
+        ensure_field(
             "/expect/hash",
             self.hash.as_ref().is_none_or(is_hash),
             || say!("file.no_hash"),
@@ -251,36 +259,36 @@ impl Expect {
 }
 
 /// Checks that the captions are sorted by time and have valid text.
-pub fn check_captions(captions: &[Caption]) -> Result<(), Say> {
-    field("/captions", captions.len() <= CAPTIONS_MAX, || {
-        say!("error.too_many", most = CAPTIONS_MAX as u32)
+pub fn validate_captions(captions: &[Caption]) -> Result<(), LocalizedMsg> {
+    ensure_field("/captions", captions.len() <= MAX_CAPTIONS, || {
+        say!("error.too_many", most = MAX_CAPTIONS as u32)
     })?;
-    let late = captions.windows(2).position(|two| two[0].at > two[1].at);
-    if let Some(late) = late {
-        return field(&format!("/captions/{}/at", late + 1), false, || {
+    let unsorted = captions.windows(2).position(|pair| pair[0].at > pair[1].at);
+    if let Some(unsorted) = unsorted {
+        return ensure_field(&format!("/captions/{}/at", unsorted + 1), false, || {
             say!("error.not_sorted")
         });
     }
-    for (number, caption) in captions.iter().enumerate() {
-        let name = format!("/captions/{number}");
-        span(&format!("{name}/at"), caption.at, Micros::ZERO, TIME_MAX)?;
-        check_words(&name, &caption.en, &caption.zh, WORDS_MAX)?;
+    for (index, caption) in captions.iter().enumerate() {
+        let name = format!("/captions/{index}");
+        ensure_time_in_range(&format!("{name}/at"), caption.at, Micros::ZERO, MAX_TIME)?;
+        validate_text(&name, &caption.en, &caption.zh, MAX_TEXT_CHARS)?;
     }
     Ok(())
 }
 
 /// Checks that a text exists in at least one language, is short enough and has no control
 /// characters.
-pub fn check_words(name: &str, en: &str, zh: &str, most: usize) -> Result<(), Say> {
-    field(name, !(en.is_empty() && zh.is_empty()), || {
+pub fn validate_text(path: &str, en: &str, zh: &str, max: usize) -> Result<(), LocalizedMsg> {
+    ensure_field(path, !(en.is_empty() && zh.is_empty()), || {
         say!("file.no_words")
     })?;
-    for words in [en, zh] {
-        let found = words.chars().count();
-        field(name, found <= most, || {
-            say!("file.long_words", most = most as u32, found = found as u32)
+    for text in [en, zh] {
+        let length = text.chars().count();
+        ensure_field(path, length <= max, || {
+            say!("file.long_words", most = max as u32, found = length as u32)
         })?;
-        field(name, words.chars().all(|c| !c.is_control()), || {
+        ensure_field(path, text.chars().all(|c| !c.is_control()), || {
             say!("file.control")
         })?;
     }

@@ -16,7 +16,7 @@ use quorate_core::ids::Micros;
 use quorate_protocols::params::Params;
 use serde::{Deserialize, Serialize};
 
-use crate::action::Intervention;
+use crate::action::TimedAction;
 use crate::delay::Delay;
 
 /// The format version that this program writes. Scenarios of older versions keep their original
@@ -25,10 +25,10 @@ pub const VERSION: u16 = 2;
 
 /// Since this version, a client's timeout doubles after each round over all nodes instead of after
 /// each attempt.
-pub const ASKS_ALL_FIRST: u16 = 2;
+pub const BACKOFF_PER_ROUND_SINCE: u16 = 2;
 
 /// Since this version, a protocol's random choice of nodes depends on the seed.
-pub const CHOOSES_BY_SEED: u16 = 2;
+pub const SEEDED_SELECTION_SINCE: u16 = 2;
 
 /// The input of a run. Equal scenarios produce identical runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -44,27 +44,32 @@ pub struct Scenario {
     pub params: Params,
     /// The ids of the protocol rules that are disabled to inject a bug.
     #[serde(default)]
-    pub broken_rules: Vec<String>,
+    #[serde(rename = "broken_rules")]
+    pub disabled_rules: Vec<String>,
     #[serde(default)]
     pub seed: u64,
     #[serde(default)]
     pub network: NetworkSettings,
     #[serde(default)]
-    pub clients: Clients,
+    pub clients: ClientSettings,
     /// The scheduled actions, sorted by time.
     #[serde(default)]
-    pub plan: Vec<Intervention>,
+    pub plan: Vec<TimedAction>,
 }
 
 impl Scenario {
     /// Returns whether both scenarios produce the same run up to and including `time`.
     pub fn is_same_until(&self, time: Micros, other: &Scenario) -> bool {
-        let before = |scenario: &Scenario| scenario.plan.partition_point(|p| p.at <= time);
+        let prefix_len = |scenario: &Scenario| {
+            scenario
+                .plan
+                .partition_point(|timed_action| timed_action.at <= time)
+        };
         let without_plan = |scenario: &Scenario| Scenario {
             plan: Vec::new(),
             ..scenario.clone()
         };
-        self.plan[..before(self)] == other.plan[..before(other)]
+        self.plan[..prefix_len(self)] == other.plan[..prefix_len(other)]
             && without_plan(self) == without_plan(other)
     }
 }
@@ -95,19 +100,21 @@ pub struct NetworkSettings {
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Clients {
+pub struct ClientSettings {
     /// The number of clients.
     #[serde(default = "one")]
-    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = quorate_core::ids::CLIENTS_MAX)))]
+    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = quorate_core::ids::MAX_CLIENTS)))]
     pub count: u8,
     /// How long a client waits before it retries at another node.
     #[serde(default = "default_timeout")]
-    #[cfg_attr(feature = "schema", schemars(extend("minimum" = validate::PATIENCE.0, "maximum" = validate::PATIENCE.1)))]
-    pub patience: Micros,
+    #[cfg_attr(feature = "schema", schemars(extend("minimum" = validate::CLIENT_TIMEOUT_RANGE.0, "maximum" = validate::CLIENT_TIMEOUT_RANGE.1)))]
+    #[serde(rename = "patience")]
+    pub timeout: Micros,
     /// If set, clients generate requests on their own, each this long after the previous response.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = Micros::from_millis(1))))]
-    pub busy_every: Option<Micros>,
+    #[serde(rename = "busy_every")]
+    pub request_interval: Option<Micros>,
     /// The percentage of generated requests that are reads. Those that are not reads, swaps or
     /// appends are writes.
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -133,7 +140,7 @@ impl Scenario {
     pub fn change_protocol(&mut self, protocol: &str) {
         self.protocol = protocol.to_owned();
         self.params.retain(|id, _| id == "nodes");
-        self.broken_rules.clear();
+        self.disabled_rules.clear();
     }
 }
 
@@ -168,12 +175,12 @@ impl Default for NetworkSettings {
     }
 }
 
-impl Default for Clients {
+impl Default for ClientSettings {
     fn default() -> Self {
-        Clients {
+        ClientSettings {
             count: 1,
-            patience: default_timeout(),
-            busy_every: None,
+            timeout: default_timeout(),
+            request_interval: None,
             read_percent: 0,
             swap_percent: 0,
             append_percent: 0,

@@ -2,45 +2,48 @@
 //! separately from it.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::{Say, Words};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::say;
 use serde::{Deserialize, Serialize};
 
 use super::Scenario;
-use super::assertions::Facts;
-use super::file::{Caption, ScenarioFile, check_words};
+use super::assertions::Assertions;
+use super::file::{Caption, ScenarioFile, validate_text};
 #[cfg(feature = "schema")]
 use super::schema;
-use super::validate::{TIME_MAX, field, span};
+use super::validate::{MAX_TIME, ensure_field, ensure_time_in_range};
 
 /// The maximum length of a question or an option, in characters.
-const LINE_MAX: usize = 120;
+const MAX_LINE_CHARS: usize = 120;
 /// The maximum length of an outcome or an explanation, in characters.
-const WORDS_MAX: usize = 400;
+const MAX_EXPLANATION_CHARS: usize = 400;
 /// Options are labeled A to D.
-pub const OPTIONS_MAX: usize = 4;
+pub const MAX_OPTIONS: usize = 4;
 
 /// A multiple-choice question about a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Question {
+pub struct Quiz {
     /// When the run pauses for the question.
     pub ask_at: Micros,
     /// When the answer can be seen.
     pub until: Micros,
     /// The text of the question.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
-    pub ask: Words,
+    #[serde(rename = "ask")]
+    pub prompt: LocalizedString,
     /// The possible answers. Exactly one must be correct.
-    #[cfg_attr(feature = "schema", schemars(length(min = 2, max = OPTIONS_MAX)))]
-    pub options: Vec<Choice>,
+    #[cfg_attr(feature = "schema", schemars(length(min = 2, max = MAX_OPTIONS)))]
+    pub options: Vec<QuizOption>,
     /// The outcome of the run.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    pub happened: Words,
+    #[serde(rename = "happened")]
+    pub outcome: LocalizedString,
     /// The explanation of the outcome.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    pub why: Words,
+    #[serde(rename = "why")]
+    pub explanation: LocalizedString,
 }
 
 /// A possible answer.
@@ -48,87 +51,94 @@ pub struct Question {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
-pub struct Choice {
+pub struct QuizOption {
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
-    pub text: Words,
+    pub text: LocalizedString,
     /// Whether this is the correct answer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub right: bool,
+    #[serde(rename = "right")]
+    pub correct: bool,
     /// What would be true of the run if this answer were correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub holds: Option<Facts>,
+    #[serde(rename = "holds")]
+    pub asserts: Option<Assertions>,
 }
 
-impl Question {
-    pub(super) fn check(&self) -> Result<(), Say> {
-        span("/question/until", self.until, Micros::ZERO, TIME_MAX)?;
-        field("/question/ask_at", self.ask_at < self.until, || {
+impl Quiz {
+    pub(super) fn validate(&self) -> Result<(), LocalizedMsg> {
+        ensure_time_in_range("/question/until", self.until, Micros::ZERO, MAX_TIME)?;
+        ensure_field("/question/ask_at", self.ask_at < self.until, || {
             say!("lesson.asks_late")
         })?;
-        let words = |name: &str, words: &Words, most| {
-            check_words(&format!("/question/{name}"), &words.en, &words.zh, most)
+        let text = |name: &str, text: &LocalizedString, max| {
+            validate_text(&format!("/question/{name}"), &text.en, &text.zh, max)
         };
-        words("ask", &self.ask, LINE_MAX)?;
-        words("happened", &self.happened, WORDS_MAX)?;
-        words("why", &self.why, WORDS_MAX)?;
-        check_options("/question/options", &self.options)?;
-        for (number, option) in self.options.iter().enumerate() {
-            words(&format!("options/{number}/text"), &option.text, LINE_MAX)?;
-            let place = format!("/question/options/{number}/holds");
-            let holds = option.holds.as_ref();
-            holds.map_or(Ok(()), |facts| facts.check(&place, self.until))?;
+        text("ask", &self.prompt, MAX_LINE_CHARS)?;
+        text("happened", &self.outcome, MAX_EXPLANATION_CHARS)?;
+        text("why", &self.explanation, MAX_EXPLANATION_CHARS)?;
+        validate_options("/question/options", &self.options)?;
+        for (index, option) in self.options.iter().enumerate() {
+            text(
+                &format!("options/{index}/text"),
+                &option.text,
+                MAX_LINE_CHARS,
+            )?;
+            let path = format!("/question/options/{index}/holds");
+            let asserts = option.asserts.as_ref();
+            asserts.map_or(Ok(()), |assertions| assertions.validate(&path, self.until))?;
         }
         Ok(())
     }
 }
 
 /// Checks that there are two to four options and that exactly one is correct.
-pub fn check_options(place: &str, options: &[Choice]) -> Result<(), Say> {
-    let right = options.iter().filter(|option| option.right).count();
-    let sound = (2..=OPTIONS_MAX).contains(&options.len()) && right == 1;
-    field(place, sound, || say!("lesson.options"))
+pub fn validate_options(path: &str, options: &[QuizOption]) -> Result<(), LocalizedMsg> {
+    let correct = options.iter().filter(|option| option.correct).count();
+    let is_valid = (2..=MAX_OPTIONS).contains(&options.len()) && correct == 1;
+    ensure_field(path, is_valid, || say!("lesson.options"))
 }
 
 /// The texts of a scenario file, as a permalink carries them.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Story {
+pub struct Narration {
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub title: Option<Words>,
+    pub title: Option<LocalizedString>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub about: Option<Words>,
+    #[serde(rename = "about")]
+    pub description: Option<LocalizedString>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<Caption>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub question: Option<Question>,
+    pub question: Option<Quiz>,
 }
 
-impl Story {
+impl Narration {
     /// Extracts the narration. The options' assertions are dropped, since they only serve to verify
     /// the file.
-    pub fn of(file: &ScenarioFile) -> Story {
+    pub fn from_file(file: &ScenarioFile) -> Narration {
         let mut question = file.question.clone();
-        for option in question.iter_mut().flat_map(|it| &mut it.options) {
-            option.holds = None;
+        for option in question.iter_mut().flat_map(|quiz| &mut quiz.options) {
+            option.asserts = None;
         }
-        Story {
+        Narration {
             title: file.title.clone(),
-            about: file.about.clone(),
+            description: file.description.clone(),
             captions: file.captions.clone(),
             question,
         }
     }
 
     /// Combines the narration with a scenario and validates the result.
-    pub fn into_file(self, scenario: Scenario) -> Result<ScenarioFile, Say> {
+    pub fn into_file(self, scenario: Scenario) -> Result<ScenarioFile, LocalizedMsg> {
         let file = ScenarioFile {
             title: self.title,
-            about: self.about,
+            description: self.description,
             captions: self.captions,
             question: self.question,
-            ..ScenarioFile::of(scenario)
+            ..ScenarioFile::from_scenario(scenario)
         };
-        file.check()?;
+        file.validate()?;
         Ok(file)
     }
 }

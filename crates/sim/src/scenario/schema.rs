@@ -9,9 +9,9 @@ use schemars::transform::{RestrictFormats, transform_subschemas};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
-use super::assertions::STANDINGS;
-use super::file::{ScenarioFile, TITLE_MAX, WORDS_MAX};
-use super::validate::TIME_MAX;
+use super::assertions::PROPERTY_STATUSES;
+use super::file::{MAX_TEXT_CHARS, MAX_TITLE_CHARS, ScenarioFile};
+use super::validate::MAX_TIME;
 
 /// Returns the schema of a scenario file that uses one of `protocols`, as formatted JSON.
 pub fn generate(protocols: &[&str]) -> String {
@@ -23,7 +23,7 @@ pub fn generate(protocols: &[&str]) -> String {
         schema.pointer_mut(pointer).expect("the subschema exists")[keyword] = value;
     };
     constrain("/properties/protocol", "enum", json!(protocols));
-    constrain("/$defs/Micros", "maximum", json!(TIME_MAX));
+    constrain("/$defs/Micros", "maximum", json!(MAX_TIME));
     serde_json::to_string_pretty(&schema).expect("a schema is valid JSON") + "\n"
 }
 
@@ -47,8 +47,8 @@ pub(super) fn deny_null(schema: &mut Schema) {
     transform_subschemas(&mut deny_null, schema);
 }
 
-pub(super) type Title = LocalizedText<TITLE_MAX>;
-pub(super) type Paragraph = LocalizedText<WORDS_MAX>;
+pub(super) type Title = LocalizedText<MAX_TITLE_CHARS>;
+pub(super) type Paragraph = LocalizedText<MAX_TEXT_CHARS>;
 
 /// The schema of a localized string of at most `MAX_LENGTH` characters per language.
 pub(super) struct LocalizedText<const MAX_LENGTH: usize>;
@@ -79,6 +79,6 @@ impl JsonSchema for PropertyStatus {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({ "enum": STANDINGS })
+        json_schema!({ "enum": PROPERTY_STATUSES })
     }
 }

@@ -2,118 +2,118 @@
 //! Each branch has a complete action list, so it can be replayed on its own.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
 use super::Scenario;
-use super::validate::{PLAN_MAX, TIME_MAX, field, span};
-use crate::action::Intervention;
+use super::validate::{MAX_ACTIONS, MAX_TIME, ensure_field, ensure_time_in_range};
+use crate::action::TimedAction;
 
 /// The maximum number of branches. At the limit the user is notified; nothing is discarded
 /// silently.
-pub const BRANCHES_MAX: usize = 24;
+pub const MAX_BRANCHES: usize = 24;
 
 /// The maximum length of a branch name, in characters.
-pub const NAME_MAX: usize = 60;
+pub const MAX_BRANCH_NAME_CHARS: usize = 60;
 
 /// The maximum number of events in a run. Replaying more would take days.
-pub const STEP_MAX: u64 = 1_000_000_000;
+pub const MAX_STEPS: u64 = 1_000_000_000;
 
 /// A position in a run: after `step` events, at time `at`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Moment {
+pub struct RunPosition {
     pub step: u64,
     pub at: Micros,
 }
 
 /// A run as a tree of branches.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Tree {
+pub struct BranchTree {
     /// The settings shared by all branches. Its action list is empty.
     pub setup: Scenario,
     /// The trunk comes first, and parents precede their children.
     pub branches: Vec<BranchPlan>,
     /// The index of the active branch.
-    pub shown: usize,
+    pub active: usize,
 }
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct BranchPlan {
     /// `None` only for the trunk.
-    pub parting: Option<Parting>,
+    pub fork: Option<ForkPoint>,
     /// The name that the user gave the branch.
-    pub words: Option<String>,
+    pub name: Option<String>,
     /// All scheduled and manual actions, sorted by time.
-    pub plan: Vec<Deed>,
+    pub plan: Vec<BranchAction>,
     /// How far the branch has been simulated.
-    pub end: Moment,
+    pub end: RunPosition,
 }
 
 /// An action on a branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Deed {
-    pub what: Intervention,
+pub struct BranchAction {
+    pub timed_action: TimedAction,
     /// The user performed the action. Unlike a scheduled action, it is not inherited by branches
     /// that fork before it.
-    pub by_hand: bool,
+    pub manual: bool,
     /// This and the previous action are both manual and are undone together.
-    pub with_last: bool,
+    pub grouped_with_previous: bool,
 }
 
 /// The point at which a branch diverges from its parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Parting {
+pub struct ForkPoint {
     pub parent: usize,
-    pub moment: Moment,
+    pub position: RunPosition,
     /// The length of the action prefix shared with the parent.
-    pub shared: usize,
-    pub made: Made,
+    pub shared_len: usize,
+    pub cause: ForkCause,
 }
 
 /// How a branch differs from its parent at the first action after the shared prefix.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Made {
+pub enum ForkCause {
     /// The branch has an action that the parent lacks.
     #[default]
-    Did,
+    Added,
     /// The branch omits an action of the parent.
-    Without,
+    Omitted,
 }
 
-impl Tree {
+impl BranchTree {
     /// Creates a tree whose only branch is the scenario.
-    pub fn of(scenario: Scenario) -> Tree {
+    pub fn from_scenario(scenario: Scenario) -> BranchTree {
         let mut setup = scenario;
         let plan = std::mem::take(&mut setup.plan).into_iter();
         let trunk = BranchPlan {
-            parting: None,
-            words: None,
+            fork: None,
+            name: None,
             plan: plan
-                .map(|what| Deed {
-                    what,
-                    by_hand: false,
-                    with_last: false,
+                .map(|timed_action| BranchAction {
+                    timed_action,
+                    manual: false,
+                    grouped_with_previous: false,
                 })
                 .collect(),
-            end: Moment::default(),
+            end: RunPosition::default(),
         };
-        Tree {
+        BranchTree {
             setup,
             branches: vec![trunk],
-            shown: 0,
+            active: 0,
         }
     }
 
     /// Returns a tree that contains only the active branch.
-    pub fn alone(&self) -> Tree {
+    pub fn active_branch_only(&self) -> BranchTree {
         let trunk = BranchPlan {
-            parting: None,
-            ..self.branches[self.shown].clone()
+            fork: None,
+            ..self.branches[self.active].clone()
         };
-        Tree {
+        BranchTree {
             setup: self.setup.clone(),
             branches: vec![trunk],
-            shown: 0,
+            active: 0,
         }
     }
 
@@ -123,93 +123,96 @@ impl Tree {
         let [trunk] = &self.branches[..] else {
             return false;
         };
-        trunk.words.is_none() && !trunk.plan.iter().any(|deed| deed.by_hand)
+        trunk.name.is_none() && !trunk.plan.iter().any(|entry| entry.manual)
     }
 
     /// Returns the scenario that replays a branch.
     pub fn scenario(&self, branch: usize) -> Scenario {
         let plan = self.branches[branch].plan.iter();
         Scenario {
-            plan: plan.map(|deed| deed.what).collect(),
+            plan: plan.map(|entry| entry.timed_action).collect(),
             ..self.setup.clone()
         }
     }
 
     /// Returns the action whose addition or omission created the branch.
-    pub fn maker(&self, parting: &Parting, plan: &[Deed]) -> Option<Intervention> {
-        let of = match parting.made {
-            Made::Did => plan,
-            Made::Without => &self.branches[parting.parent].plan,
+    pub fn forking_action(&self, fork: &ForkPoint, plan: &[BranchAction]) -> Option<TimedAction> {
+        let actions = match fork.cause {
+            ForkCause::Added => plan,
+            ForkCause::Omitted => &self.branches[fork.parent].plan,
         };
-        of.get(parting.shared).map(|deed| deed.what)
+        actions.get(fork.shared_len).map(|entry| entry.timed_action)
     }
 
     /// Validates the limits and the structure of the tree, and the scenario of each branch.
-    pub fn check(&self) -> Result<(), Say> {
-        let most = BRANCHES_MAX as u32;
+    pub fn validate(&self) -> Result<(), LocalizedMsg> {
+        let max = MAX_BRANCHES as u32;
         let count = self.branches.len();
-        field("/branches", (1..=BRANCHES_MAX).contains(&count), || {
-            say!("field.range", min = 1u32, max = most)
+        ensure_field("/branches", (1..=MAX_BRANCHES).contains(&count), || {
+            say!("field.range", min = 1u32, max = max)
         })?;
         let last = count as u32 - 1;
-        field("/shown", self.shown < count, || {
+        ensure_field("/shown", self.active < count, || {
             say!("field.range", min = 0u32, max = last)
         })?;
-        for (number, branch) in self.branches.iter().enumerate() {
-            field("/branches/plan", branch.plan.len() <= PLAN_MAX, || {
-                say!("error.too_many", most = PLAN_MAX as u32)
+        for (index, branch) in self.branches.iter().enumerate() {
+            ensure_field("/branches/plan", branch.plan.len() <= MAX_ACTIONS, || {
+                say!("error.too_many", most = MAX_ACTIONS as u32)
             })?;
             let mut last = false;
-            for deed in &branch.plan {
-                let last = std::mem::replace(&mut last, deed.by_hand);
-                let fits = !deed.with_last || (last && deed.by_hand);
-                field("/branches/plan", fits, broken)?;
+            for entry in &branch.plan {
+                let last = std::mem::replace(&mut last, entry.manual);
+                let is_valid = !entry.grouped_with_previous || (last && entry.manual);
+                ensure_field("/branches/plan", is_valid, invalid_link_error)?;
             }
-            self.scenario(number).check()?;
-            moment("/branches/end", branch.end)?;
-            if let Some(words) = &branch.words {
-                check_words(words)?;
+            self.scenario(index).validate()?;
+            validate_position("/branches/end", branch.end)?;
+            if let Some(name) = &branch.name {
+                validate_branch_name(name)?;
             }
-            match &branch.parting {
-                None => field("/branches/parent", number == 0, broken)?,
-                Some(parting) => self.check_parting(number, parting)?,
+            match &branch.fork {
+                None => ensure_field("/branches/parent", index == 0, invalid_link_error)?,
+                Some(fork) => self.validate_fork(index, fork)?,
             }
         }
         Ok(())
     }
 
-    fn check_parting(&self, number: usize, parting: &Parting) -> Result<(), Say> {
-        field("/branches/parent", parting.parent < number, broken)?;
-        moment("/branches/moment", parting.moment)?;
-        let plan = &self.branches[number].plan;
-        let parent = &self.branches[parting.parent].plan;
-        let start = plan.get(..parting.shared);
-        let same = start.is_some() && start == parent.get(..parting.shared);
-        field("/branches/shared", same, broken)?;
-        let maker = self.maker(parting, plan);
-        let after = maker.is_some_and(|deed| deed.at >= parting.moment.at);
-        field("/branches/made", after, broken)?;
-        let (end, parted) = (self.branches[number].end, parting.moment);
-        let later = end.step >= parted.step && end.at >= parted.at;
-        field("/branches/end", later, broken)
+    fn validate_fork(&self, index: usize, fork: &ForkPoint) -> Result<(), LocalizedMsg> {
+        ensure_field("/branches/parent", fork.parent < index, invalid_link_error)?;
+        validate_position("/branches/moment", fork.position)?;
+        let plan = &self.branches[index].plan;
+        let parent = &self.branches[fork.parent].plan;
+        let start = plan.get(..fork.shared_len);
+        let same = start.is_some() && start == parent.get(..fork.shared_len);
+        ensure_field("/branches/shared", same, invalid_link_error)?;
+        let maker = self.forking_action(fork, plan);
+        let after = maker.is_some_and(|entry| entry.at >= fork.position.at);
+        ensure_field("/branches/made", after, invalid_link_error)?;
+        let (end, forked_at) = (self.branches[index].end, fork.position);
+        let later = end.step >= forked_at.step && end.at >= forked_at.at;
+        ensure_field("/branches/end", later, invalid_link_error)
     }
 }
 
-fn broken() -> Say {
+fn invalid_link_error() -> LocalizedMsg {
     say!("error.link_broken")
 }
 
-fn moment(name: &'static str, moment: Moment) -> Result<(), Say> {
-    span(name, moment.at, Micros::ZERO, TIME_MAX)?;
-    field(name, moment.step <= STEP_MAX, || {
-        say!("field.range", min = 0u32, max = STEP_MAX)
+fn validate_position(path: &'static str, position: RunPosition) -> Result<(), LocalizedMsg> {
+    ensure_time_in_range(path, position.at, Micros::ZERO, MAX_TIME)?;
+    ensure_field(path, position.step <= MAX_STEPS, || {
+        say!("field.range", min = 0u32, max = MAX_STEPS)
     })
 }
 
 /// Checks that a branch name is not blank, is short enough and has no control characters.
-pub fn check_words(words: &str) -> Result<(), Say> {
-    let fits = words.chars().count() <= NAME_MAX && !words.chars().any(char::is_control);
-    field("/branches/name", fits && !words.trim().is_empty(), || {
-        say!("sheet.name_long", most = NAME_MAX as u32)
-    })
+pub fn validate_branch_name(name: &str) -> Result<(), LocalizedMsg> {
+    let is_valid =
+        name.chars().count() <= MAX_BRANCH_NAME_CHARS && !name.chars().any(char::is_control);
+    ensure_field(
+        "/branches/name",
+        is_valid && !name.trim().is_empty(),
+        || say!("sheet.name_long", most = MAX_BRANCH_NAME_CHARS as u32),
+    )
 }

@@ -1,121 +1,123 @@
 //! Range and size validation of scenarios. Files and links are untrusted, so an invalid value is
 //! reported with its path and never clamped.
 
-use quorate_core::ids::{CLIENTS_MAX, Micros};
-use quorate_core::localized::Say;
+use quorate_core::ids::{MAX_CLIENTS, Micros};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::say;
 use quorate_protocols::params::ParamValue;
 
 use super::{Scenario, VERSION};
-use crate::action::{Action, Intervention};
-use crate::delay::{DELAY_MAX, Delay};
+use crate::action::{Action, TimedAction};
+use crate::delay::{Delay, MAX_DELAY};
 
 /// The maximum number of actions in a scenario.
-pub const PLAN_MAX: usize = 5_000;
+pub const MAX_ACTIONS: usize = 5_000;
 
 /// The latest time at which an action may be scheduled: one day.
-pub const TIME_MAX: Micros = Micros::from_millis(24 * 3_600_000);
+pub const MAX_TIME: Micros = Micros::from_millis(24 * 3_600_000);
 
 /// The minimum and maximum client timeout.
-pub const PATIENCE: (Micros, Micros) = (Micros::from_millis(50), Micros::from_millis(60_000));
+pub const CLIENT_TIMEOUT_RANGE: (Micros, Micros) =
+    (Micros::from_millis(50), Micros::from_millis(60_000));
 
 impl Scenario {
     /// Validates everything that does not depend on the protocol.
-    pub fn check(&self) -> Result<(), Say> {
-        check_version(self.version)?;
-        self.check_words()?;
-        number(
+    pub fn validate(&self) -> Result<(), LocalizedMsg> {
+        validate_version(self.version)?;
+        self.validate_ids()?;
+        ensure_in_range(
             "/clients/count",
             self.clients.count.into(),
             1,
-            CLIENTS_MAX.into(),
+            MAX_CLIENTS.into(),
         )?;
-        number(
+        ensure_in_range(
             "/network/loss_permille",
             self.network.loss_permille.into(),
             0,
             1_000,
         )?;
-        number(
+        ensure_in_range(
             "/network/duplicate_permille",
             self.network.duplicate_permille.into(),
             0,
             1_000,
         )?;
-        span(
+        ensure_time_in_range(
             "/clients/patience",
-            self.clients.patience,
-            PATIENCE.0,
-            PATIENCE.1,
+            self.clients.timeout,
+            CLIENT_TIMEOUT_RANGE.0,
+            CLIENT_TIMEOUT_RANGE.1,
         )?;
-        if let Some(every) = self.clients.busy_every {
-            span(
+        if let Some(interval) = self.clients.request_interval {
+            ensure_time_in_range(
                 "/clients/busy_every",
-                every,
+                interval,
                 Micros::from_millis(1),
-                TIME_MAX,
+                MAX_TIME,
             )?;
         }
         let (reads, swaps) = (self.clients.read_percent, self.clients.swap_percent);
         let appends = self.clients.append_percent;
-        let both = u32::from(reads) + u32::from(swaps) + u32::from(appends);
-        number("/clients/read_percent", both, 0, 100)?;
+        let total = u32::from(reads) + u32::from(swaps) + u32::from(appends);
+        ensure_in_range("/clients/read_percent", total, 0, 100)?;
         let keys = self.clients.keys.into();
-        number("/clients/keys", keys, 1, Key::COUNT.into())?;
-        self.check_delay()?;
-        field("/plan", self.plan.len() <= PLAN_MAX, || {
-            say!("error.too_many", most = PLAN_MAX as u32)
+        ensure_in_range("/clients/keys", keys, 1, Key::COUNT.into())?;
+        self.validate_delay()?;
+        ensure_field("/plan", self.plan.len() <= MAX_ACTIONS, || {
+            say!("error.too_many", most = MAX_ACTIONS as u32)
         })?;
-        field(
+        ensure_field(
             "/plan",
-            self.plan.is_sorted_by_key(|planned| planned.at),
+            self.plan.is_sorted_by_key(|timed_action| timed_action.at),
             || say!("error.not_sorted"),
         )?;
-        self.plan.iter().try_for_each(check_planned)
+        self.plan.iter().try_for_each(validate_timed_action)
     }
 
     /// Bounds the protocol, parameter and rule ids, since error messages quote unknown ones.
-    fn check_words(&self) -> Result<(), Say> {
-        const WORD_MAX: usize = 60;
-        let short = |name: &'static str, word: &str| {
-            let plain = word.len() <= WORD_MAX && !word.chars().any(char::is_control);
-            field(name, plain, || {
-                say!("sheet.name_long", most = WORD_MAX as u32)
+    fn validate_ids(&self) -> Result<(), LocalizedMsg> {
+        const MAX_ID_LEN: usize = 60;
+        let check_id = |path: &'static str, word: &str| {
+            let is_valid = word.len() <= MAX_ID_LEN && !word.chars().any(char::is_control);
+            ensure_field(path, is_valid, || {
+                say!("sheet.name_long", most = MAX_ID_LEN as u32)
             })
         };
-        short("/protocol", &self.protocol)?;
-        let most = WORD_MAX as u32;
-        for (name, list) in [
+        check_id("/protocol", &self.protocol)?;
+        let max = MAX_ID_LEN as u32;
+        for (path, count) in [
             ("/params", self.params.len()),
-            ("/broken_rules", self.broken_rules.len()),
+            ("/broken_rules", self.disabled_rules.len()),
         ] {
-            field(name, list <= WORD_MAX, || {
-                say!("error.too_many", most = most)
+            ensure_field(path, count <= MAX_ID_LEN, || {
+                say!("error.too_many", most = max)
             })?;
         }
         for (id, value) in self.params.iter() {
-            short("/params", id)?;
-            if let ParamValue::Word(word) = value {
+            check_id("/params", id)?;
+            if let ParamValue::Text(word) = value {
                 // A multi-line value is a program, which the compiler validates.
                 if word.contains('\n') {
                     continue;
                 }
-                short("/params", word)?;
+                check_id("/params", word)?;
             }
         }
-        let mut rules = self.broken_rules.iter();
-        rules.try_for_each(|rule| short("/broken_rules", rule))
+        let mut rules = self.disabled_rules.iter();
+        rules.try_for_each(|rule| check_id("/broken_rules", rule))
     }
 
-    fn check_delay(&self) -> Result<(), Say> {
-        let within = |micros| span("/network/delay", micros, Micros::ZERO, DELAY_MAX);
+    fn validate_delay(&self) -> Result<(), LocalizedMsg> {
+        let within =
+            |micros| ensure_time_in_range("/network/delay", micros, Micros::ZERO, MAX_DELAY);
         match self.network.delay {
             Delay::Fixed(delay) => within(delay),
             Delay::Uniform { min, max } => {
                 within(min)?;
                 within(max)?;
-                field("/network/delay", min <= max, || say!("error.min_max"))
+                ensure_field("/network/delay", min <= max, || say!("error.min_max"))
             }
             Delay::Exponential { min, mean } => {
                 within(min)?;
@@ -126,32 +128,32 @@ impl Scenario {
                 spread_permille,
             } => {
                 within(median)?;
-                number("/network/delay", spread_permille, 0, 3_000)
+                ensure_in_range("/network/delay", spread_permille, 0, 3_000)
             }
         }
     }
 }
 
 /// Checks that this program supports the format version of a scenario or lesson.
-pub fn check_version(version: u16) -> Result<(), Say> {
-    field("/version", (1..=VERSION).contains(&version), || {
+pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
+    ensure_field("/version", (1..=VERSION).contains(&version), || {
         say!("error.version", known = u32::from(VERSION))
     })
 }
 
 /// Validates the parts of an action that do not depend on the cluster. The simulator checks the
 /// rest when it applies the action.
-pub(super) fn check_planned(planned: &Intervention) -> Result<(), Say> {
-    span("/plan/at", planned.at, Micros::ZERO, TIME_MAX)?;
-    match planned.action {
+pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), LocalizedMsg> {
+    ensure_time_in_range("/plan/at", timed_action.at, Micros::ZERO, MAX_TIME)?;
+    match timed_action.action {
         Action::Request {
             command: Command::Append { digit, .. },
             ..
         } if !(1..=9).contains(&digit) => {
-            number("/plan/action/request/command/append/digit", digit, 1, 9)
+            ensure_in_range("/plan/action/request/command/append/digit", digit, 1, 9)
         }
         Action::Request { command, .. } => match command.key() {
-            Some(key) => number(
+            Some(key) => ensure_in_range(
                 "/plan/action/request/command/key",
                 key.0.into(),
                 0,
@@ -163,35 +165,46 @@ pub(super) fn check_planned(planned: &Intervention) -> Result<(), Say> {
                 why = say!("error.choice")
             )),
         },
-        Action::Delay { by, .. } => span("/plan/action/delay/by", by, Micros::ZERO, DELAY_MAX),
-        Action::Trouble { trouble, .. } => {
-            let slow = trouble.slow_percent.unwrap_or(100);
-            number("/plan/action/trouble/trouble/slow_percent", slow, 1, 10_000)?;
-            let loss = trouble.loss_permille.unwrap_or(0).into();
-            number("/plan/action/trouble/trouble/loss_permille", loss, 0, 1_000)
+        Action::Delay { by, .. } => {
+            ensure_time_in_range("/plan/action/delay/by", by, Micros::ZERO, MAX_DELAY)
+        }
+        Action::Degrade { settings, .. } => {
+            let slow = settings.slow_percent.unwrap_or(100);
+            ensure_in_range("/plan/action/trouble/trouble/slow_percent", slow, 1, 10_000)?;
+            let loss = settings.loss_permille.unwrap_or(0).into();
+            ensure_in_range("/plan/action/trouble/trouble/loss_permille", loss, 0, 1_000)
         }
         _ => Ok(()),
     }
 }
 
 /// Returns an error for the field at the given JSON Pointer unless the condition holds.
-pub fn field(name: &str, holds: bool, why: impl FnOnce() -> Say) -> Result<(), Say> {
-    if holds {
+pub fn ensure_field(
+    path: &str,
+    condition: bool,
+    reason: impl FnOnce() -> LocalizedMsg,
+) -> Result<(), LocalizedMsg> {
+    if condition {
         Ok(())
     } else {
-        Err(say!("error.param", field = name, why = why()))
+        Err(say!("error.param", field = path, why = reason()))
     }
 }
 
-fn number(name: &str, value: u32, min: u32, max: u32) -> Result<(), Say> {
-    field(name, (min..=max).contains(&value), || {
+fn ensure_in_range(path: &str, value: u32, min: u32, max: u32) -> Result<(), LocalizedMsg> {
+    ensure_field(path, (min..=max).contains(&value), || {
         say!("field.range", min = min, max = max)
     })
 }
 
 /// Checks that a time is within `min..=max`.
-pub fn span(name: &str, value: Micros, min: Micros, max: Micros) -> Result<(), Say> {
-    field(name, value >= min && value <= max, || {
+pub fn ensure_time_in_range(
+    path: &str,
+    value: Micros,
+    min: Micros,
+    max: Micros,
+) -> Result<(), LocalizedMsg> {
+    ensure_field(path, value >= min && value <= max, || {
         say!("error.span", min = min, max = max)
     })
 }
@@ -200,41 +213,44 @@ pub fn span(name: &str, value: Micros, min: Micros, max: Micros) -> Result<(), S
 mod tests {
     use super::*;
 
-    fn refused(change: impl FnOnce(&mut Scenario)) -> String {
-        let mut scenario = crate::scenario::catalog::opening();
+    fn rejected_path(change: impl FnOnce(&mut Scenario)) -> String {
+        let mut scenario = crate::scenario::catalog::default_scenario();
         change(&mut scenario);
-        let say = scenario.check().expect_err("the scenario is invalid");
-        format!("{:?}", say.args[0].1)
+        let error = scenario.validate().expect_err("the scenario is invalid");
+        format!("{:?}", error.args[0].1)
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
-        crate::scenario::catalog::opening()
-            .check()
+    fn error_names_invalid_field() {
+        crate::scenario::catalog::default_scenario()
+            .validate()
             .expect("the default scenario is valid");
-        assert_eq!(refused(|s| s.version = 9), "Word(\"/version\")");
-        assert_eq!(refused(|s| s.clients.count = 0), "Word(\"/clients/count\")");
+        assert_eq!(rejected_path(|s| s.version = 9), "Word(\"/version\")");
         assert_eq!(
-            refused(|s| s.network.loss_permille = 1_001),
+            rejected_path(|s| s.clients.count = 0),
+            "Word(\"/clients/count\")"
+        );
+        assert_eq!(
+            rejected_path(|s| s.network.loss_permille = 1_001),
             "Word(\"/network/loss_permille\")"
         );
-        let late = Intervention {
+        let late = TimedAction {
             at: Micros(u64::MAX),
             action: Action::HealAll,
         };
-        assert_eq!(refused(|s| s.plan.push(late)), "Word(\"/plan/at\")");
+        assert_eq!(rejected_path(|s| s.plan.push(late)), "Word(\"/plan/at\")");
         let long = "x".repeat(61);
         assert_eq!(
-            refused(|s| s.protocol = long.clone()),
+            rejected_path(|s| s.protocol = long.clone()),
             "Word(\"/protocol\")"
         );
         assert_eq!(
-            refused(|s| s.broken_rules.push("\n".to_owned())),
+            rejected_path(|s| s.disabled_rules.push("\n".to_owned())),
             "Word(\"/broken_rules\")"
         );
-        let word = ParamValue::Word(long);
+        let word = ParamValue::Text(long);
         assert_eq!(
-            refused(|s| drop(s.params.insert("mode".to_owned(), word))),
+            rejected_path(|s| drop(s.params.insert("mode".to_owned(), word))),
             "Word(\"/params\")"
         );
         let delay = Delay::Uniform {
@@ -242,7 +258,7 @@ mod tests {
             max: Micros(1),
         };
         assert_eq!(
-            refused(|s| s.network.delay = delay),
+            rejected_path(|s| s.network.delay = delay),
             "Word(\"/network/delay\")"
         );
     }

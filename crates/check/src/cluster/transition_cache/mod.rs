@@ -2,170 +2,177 @@
 
 pub mod node;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, Peer, Peers};
-use quorate_core::op::{Order, Response};
-use quorate_protocols::{Body, Protocol};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId};
+use quorate_core::op::{AdminCommand, Response};
+use quorate_protocols::{MessageBody, Protocol};
 
-use super::byzantine::halves;
-use super::clients::{Answer, Clientele, Said};
+use super::byzantine::twin_peer_sets;
+use super::clients::{ClientModel, ClientOutput, Reply};
 use super::history_vars::HistoryEvent;
-use super::local::{Local, Seat};
-use super::{Envelope, Step, Tracked};
+use super::local::{ActorState, LocalState};
+use super::{Envelope, Step, TrackedHistory};
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
-use crate::model_checker::interner::{Interner, Memo};
+use crate::model_checker::interner::{Interner, PairMap};
 
 // An event id below `KILL` is the id of a message to deliver. The other events follow.
 pub(super) const KILL: u32 = 1 << 31;
 pub(super) const RESTART: u32 = KILL + 1;
 pub(super) const PAUSE: u32 = KILL + 2;
 pub(super) const RESUME: u32 = KILL + 3;
-pub(super) const BEGIN: u32 = KILL + 4;
+pub(super) const INVOKE: u32 = KILL + 4;
 pub(super) const RETRY: u32 = KILL + 5;
 /// One unit of time passes.
 pub(super) const TICK: u32 = KILL + 6;
 pub(super) const LOSE_DISK: u32 = KILL + 7;
-/// The base id of timer events; see [`ring`].
-pub(super) const RING: u32 = KILL + 16;
+/// The base id of timer events; see [`timer_event`].
+pub(super) const FIRE_TIMER: u32 = KILL + 16;
 /// The bit offset of the twin index within a timer event.
-const PERSONA: u32 = 24;
+const TWIN_SHIFT: u32 = 24;
 /// The base id of the events that make a node Byzantine, one for each peer set.
-pub(super) const LIE: u32 = KILL + (1 << 29);
+pub(super) const EQUIVOCATE: u32 = KILL + (1 << 29);
 /// The base id of admin commands.
-pub(super) const ORDER: u32 = KILL + (1 << 30);
+pub(super) const ADMIN: u32 = KILL + (1 << 30);
 
 /// The result of applying one event to one actor state.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Effect {
+pub(super) struct CachedTransition {
     /// The id of the resulting actor state.
-    pub seat: u32,
-    /// The start of the range of sent messages in `Effects::sends`.
-    sends_from: u32,
-    sends_to: u32,
+    pub next_state: u32,
+    /// The start of the range of sent messages in `TransitionCache::sends`.
+    sends_start: u32,
+    sends_end: u32,
     /// The id of the list of history events, if there are any.
-    pub facts: Option<u32>,
+    pub events: Option<u32>,
     /// The change to the global fingerprint from the actor's state and the consumed and sent
     /// messages.
-    pub change: Fingerprint,
+    pub fingerprint_delta: Fingerprint,
     /// The event changes nothing and produces no successor.
-    pub idle: bool,
+    pub is_no_op: bool,
 }
 
 /// The interned actor states and messages, and the transitions computed so far.
 #[derive(Clone, Debug)]
-pub(super) struct Effects<P: Protocol, C: Clientele> {
+pub(super) struct TransitionCache<P: Protocol, C: ClientModel> {
     pub protocol: P,
     pub clients: C,
-    pub printer: Fingerprinter,
-    pub seats: Interner<Seat<P, C>>,
+    pub fingerprinter: Fingerprinter,
+    pub actor_states: Interner<ActorState<P, C>>,
     pub envelopes: Interner<Envelope<P>>,
     /// The receiving actor of each message, by message id.
     pub receivers: Vec<u8>,
     /// Whether each message is a response that carries a value, by message id.
-    pub tells_value: Vec<bool>,
+    pub carries_value: Vec<bool>,
     pub timers: Interner<P::Timer>,
-    pub facts: Interner<Vec<HistoryEvent>>,
+    pub event_lists: Interner<Vec<HistoryEvent>>,
     /// The admin commands that may be issued, with their target nodes.
-    pub orders: Vec<(NodeId, Order)>,
+    pub admin_commands: Vec<(NodeId, AdminCommand)>,
     /// For each node, the peer sets that a twin of it may talk to.
-    pub halves: Vec<Vec<Peers>>,
+    pub twin_peer_sets: Vec<Vec<EndpointSet>>,
     /// The protocol variant that Byzantine nodes run.
-    lying: P,
+    byzantine_protocol: P,
     /// The duration of a tick, for protocols that rely on clocks.
-    pub unit: Option<Micros>,
-    pub tracked: Tracked,
-    effects: Vec<Effect>,
+    pub tick: Option<Micros>,
+    pub tracked: TrackedHistory,
+    transitions: Vec<CachedTransition>,
     sends: Vec<u32>,
-    /// Maps a state id and an event id to an index into `effects`.
-    known: Memo,
+    /// Maps a state id and an event id to an index into `transitions`.
+    lookup: PairMap,
 }
 
 /// The message ids and history events produced by a step.
 #[derive(Default)]
-struct Outcome {
+struct StepOutput {
     sends: Vec<u32>,
-    facts: Vec<HistoryEvent>,
+    events: Vec<HistoryEvent>,
 }
 
 /// Decodes a timer event into its timer id and twin index.
-fn timer_and_persona(event: u32) -> (u32, u8) {
-    let timer = event - RING;
-    (timer & ((1 << PERSONA) - 1), (timer >> PERSONA) as u8)
+fn decode_timer_event(event: u32) -> (u32, u8) {
+    let timer = event - FIRE_TIMER;
+    (timer & ((1 << TWIN_SHIFT) - 1), (timer >> TWIN_SHIFT) as u8)
 }
 
 /// Encodes a timer id and twin index as an event id.
-pub(super) fn ring(timer: u32, persona: usize) -> u32 {
-    RING + timer + ((persona as u32) << PERSONA)
+pub(super) fn timer_event(timer: u32, twin_index: usize) -> u32 {
+    FIRE_TIMER + timer + ((twin_index as u32) << TWIN_SHIFT)
 }
 
-impl<P: Protocol, C: Clientele> Effects<P, C> {
-    pub fn new(protocol: P, clients: C, tracked: Tracked, printer: Fingerprinter) -> Effects<P, C> {
+impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
+    pub fn new(
+        protocol: P,
+        clients: C,
+        tracked: TrackedHistory,
+        fingerprinter: Fingerprinter,
+    ) -> TransitionCache<P, C> {
         assert!(
             usize::from(protocol.size()) + usize::from(clients.count()) <= 128,
             "at most 128 actors are supported"
         );
-        Effects {
-            orders: Vec::new(),
-            unit: protocol.capabilities().time_unit,
-            halves: (0..protocol.size())
-                .map(|node| halves(NodeId(node), protocol.size(), clients.count()))
+        TransitionCache {
+            admin_commands: Vec::new(),
+            tick: protocol.capabilities().time_unit,
+            twin_peer_sets: (0..protocol.size())
+                .map(|node| twin_peer_sets(NodeId(node), protocol.size(), clients.count()))
                 .collect(),
-            lying: protocol.lying(),
+            byzantine_protocol: protocol.byzantine_variant(),
             protocol,
             clients,
-            printer,
-            seats: Interner::default(),
+            fingerprinter,
+            actor_states: Interner::default(),
             envelopes: Interner::default(),
             receivers: Vec::new(),
-            tells_value: Vec::new(),
+            carries_value: Vec::new(),
             timers: Interner::default(),
-            facts: Interner::default(),
+            event_lists: Interner::default(),
             tracked,
-            effects: Vec::new(),
+            transitions: Vec::new(),
             sends: Vec::new(),
-            known: Memo::default(),
+            lookup: PairMap::default(),
         }
     }
 
     /// Returns the number of nodes plus clients.
-    pub fn actors(&self) -> u8 {
+    pub fn actor_count(&self) -> u8 {
         self.protocol.size() + self.clients.count()
     }
 
     /// Starts all actors. Returns their state ids, the ids of the messages sent, and the history
     /// events.
     pub fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
-        let (mut seats, mut outcome) = (Vec::new(), Outcome::default());
+        let (mut actor_states, mut outcome) = (Vec::new(), StepOutput::default());
         for node in (0..self.protocol.size()).map(NodeId) {
-            let durable = self.protocol.blank();
+            let durable = self.protocol.initial_durable();
             let local = self.start_node(node, durable, None, &mut outcome);
-            seats.push(self.seat(node.0, Local::Node(local)));
+            actor_states.push(self.intern_actor(node.0, LocalState::Node(local)));
         }
         for client in (0..self.clients.count()).map(ClientId) {
-            let mut said = Said::default();
-            let local = self.clients.start(client, &mut said);
-            self.say(client, said, &mut outcome);
+            let mut output = ClientOutput::default();
+            let local = self.clients.start(client, &mut output);
+            self.apply_client_output(client, output, &mut outcome);
             let actor = self.protocol.size() + client.0;
-            seats.push(self.seat(actor, Local::Client(local)));
+            actor_states.push(self.intern_actor(actor, LocalState::Client(local)));
         }
         let tracked = self.tracked;
-        outcome.facts.retain(|fact| fact.is_tracked(tracked));
-        (seats, outcome.sends, outcome.facts)
+        outcome
+            .events
+            .retain(|history_event| history_event.is_tracked(tracked));
+        (actor_states, outcome.sends, outcome.events)
     }
 
     /// Returns the transition for an actor state and an event, computing it on first use.
-    pub fn of(&mut self, seat: u32, event: u32) -> Effect {
-        if let Some(number) = self.known.get(seat, event) {
-            return self.effects[number as usize];
+    pub fn get(&mut self, state_id: u32, event: u32) -> CachedTransition {
+        if let Some(id) = self.lookup.get(state_id, event) {
+            return self.transitions[id as usize];
         }
-        let effect = self.work_out(seat, event);
-        let number = self.effects.len() as u32;
-        self.effects.push(effect);
-        self.known.put(seat, event, number);
-        effect
+        let transition = self.compute(state_id, event);
+        let id = self.transitions.len() as u32;
+        self.transitions.push(transition);
+        self.lookup.insert(state_id, event, id);
+        transition
     }
 
-    pub fn sends(&self, effect: &Effect) -> &[u32] {
-        &self.sends[effect.sends_from as usize..effect.sends_to as usize]
+    pub fn sends(&self, transition: &CachedTransition) -> &[u32] {
+        &self.sends[transition.sends_start as usize..transition.sends_end as usize]
     }
 
     /// Decodes an event id.
@@ -178,111 +185,133 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
             LOSE_DISK => Step::LoseDisk(node),
             PAUSE => Step::Pause(node),
             RESUME => Step::Resume(node),
-            BEGIN => Step::Begin(client()),
+            INVOKE => Step::Invoke(client()),
             RETRY => Step::Retry(client()),
-            order if order >= ORDER => Step::Order(node, self.orders[(order - ORDER) as usize].1),
-            lie if lie >= LIE => Step::Lie(node, self.halves[node.index()][(lie - LIE) as usize]),
-            timer if timer >= RING => {
-                let (timer, persona) = timer_and_persona(timer);
-                Step::Ring(node, *self.timers.thing(timer), persona)
+            admin_event if admin_event >= ADMIN => {
+                Step::Admin(node, self.admin_commands[(admin_event - ADMIN) as usize].1)
             }
-            message => Step::Deliver(self.envelopes.thing(message).clone()),
+            twin_event if twin_event >= EQUIVOCATE => Step::Equivocate(
+                node,
+                self.twin_peer_sets[node.index()][(twin_event - EQUIVOCATE) as usize],
+            ),
+            timer if timer >= FIRE_TIMER => {
+                let (timer, twin_index) = decode_timer_event(timer);
+                Step::FireTimer(node, *self.timers.resolve(timer), twin_index)
+            }
+            message => Step::Deliver(self.envelopes.resolve(message).clone()),
         }
     }
 
-    pub fn seat(&mut self, actor: u8, local: Local<P, C>) -> u32 {
-        self.seats.number(Seat { actor, local }, &self.printer)
+    pub fn intern_actor(&mut self, actor: u8, local: LocalState<P, C>) -> u32 {
+        self.actor_states
+            .intern(ActorState { actor, local }, &self.fingerprinter)
     }
 
-    pub fn envelope(&mut self, from: Peer, to: Peer, body: Body<P>) -> u32 {
+    pub fn intern_message(&mut self, from: Endpoint, to: Endpoint, body: MessageBody<P>) -> u32 {
         let receiver = match to {
-            Peer::Node(node) => node.0,
-            Peer::Client(client) => self.protocol.size() + client.0,
+            Endpoint::Node(node) => node.0,
+            Endpoint::Client(client) => self.protocol.size() + client.0,
         };
-        let tells_value = matches!(
+        let carries_value = matches!(
             body,
-            Body::Response {
+            MessageBody::Response {
                 response: Response::Done { value: Some(_) },
                 ..
             }
         );
-        let number = self
+        let id = self
             .envelopes
-            .number(Envelope { from, to, body }, &self.printer);
-        if number as usize == self.receivers.len() {
+            .intern(Envelope { from, to, body }, &self.fingerprinter);
+        if id as usize == self.receivers.len() {
             self.receivers.push(receiver);
-            self.tells_value.push(tells_value);
+            self.carries_value.push(carries_value);
         }
-        number
+        id
     }
 
-    fn work_out(&mut self, seat: u32, event: u32) -> Effect {
-        let Seat { actor, mut local } = self.seats.thing(seat).clone();
-        let mut outcome = Outcome::default();
+    fn compute(&mut self, state_id: u32, event: u32) -> CachedTransition {
+        let ActorState { actor, mut local } = self.actor_states.resolve(state_id).clone();
+        let mut outcome = StepOutput::default();
         match &mut local {
-            Local::Node(node) => self.step_node(NodeId(actor), node, event, &mut outcome),
-            Local::Client(client) => {
+            LocalState::Node(node) => self.step_node(NodeId(actor), node, event, &mut outcome),
+            LocalState::Client(client) => {
                 let me = ClientId(actor - self.protocol.size());
                 self.step_client(me, client, event, &mut outcome);
             }
         }
         let tracked = self.tracked;
-        outcome.facts.retain(|fact| fact.is_tracked(tracked));
-        let after = self.seat(actor, local);
-        let idle = after == seat && outcome.sends.is_empty() && outcome.facts.is_empty();
-        let mut change = self.seats.print(after).minus(self.seats.print(seat));
+        outcome
+            .events
+            .retain(|history_event| history_event.is_tracked(tracked));
+        let after = self.intern_actor(actor, local);
+        let is_no_op = after == state_id && outcome.sends.is_empty() && outcome.events.is_empty();
+        let mut fingerprint_delta = self
+            .actor_states
+            .fingerprint(after)
+            .wrapping_sub(self.actor_states.fingerprint(state_id));
         if event < KILL {
-            change = change.minus(self.envelopes.print(event));
+            fingerprint_delta = fingerprint_delta.wrapping_sub(self.envelopes.fingerprint(event));
         }
         for &sent in &outcome.sends {
-            change = change.plus(self.envelopes.print(sent));
+            fingerprint_delta = fingerprint_delta.wrapping_add(self.envelopes.fingerprint(sent));
         }
-        let facts = match outcome.facts.is_empty() {
+        let events = match outcome.events.is_empty() {
             true => None,
-            false => Some(self.facts.number(outcome.facts, &self.printer)),
+            false => Some(self.event_lists.intern(outcome.events, &self.fingerprinter)),
         };
-        let sends_from = self.sends.len() as u32;
+        let sends_start = self.sends.len() as u32;
         self.sends.extend(outcome.sends);
-        Effect {
-            seat: after,
-            sends_from,
-            sends_to: self.sends.len() as u32,
-            facts,
-            change,
-            idle,
+        CachedTransition {
+            next_state: after,
+            sends_start,
+            sends_end: self.sends.len() as u32,
+            events,
+            fingerprint_delta,
+            is_no_op,
         }
     }
 
-    fn step_client(&mut self, me: ClientId, client: &mut C::Client, event: u32, to: &mut Outcome) {
-        let mut said = Said::default();
+    fn step_client(
+        &mut self,
+        me: ClientId,
+        client: &mut C::Client,
+        event: u32,
+        outcome: &mut StepOutput,
+    ) {
+        let mut output = ClientOutput::default();
         match event {
-            BEGIN => self.clients.begin(client, &mut said),
+            INVOKE => self.clients.invoke(client, &mut output),
             RETRY => {
-                let may_repeat = |command| self.protocol.may_repeat(command);
-                self.clients.retry(client, may_repeat, &mut said);
+                let is_retryable = |command| self.protocol.is_retryable(command);
+                self.clients.retry(client, is_retryable, &mut output);
             }
             message => {
-                let envelope = self.envelopes.thing(message);
-                let (Peer::Node(from), Body::Response { id, response }) =
+                let envelope = self.envelopes.resolve(message);
+                let (Endpoint::Node(from), MessageBody::Response { id, response }) =
                     (envelope.from, &envelope.body)
                 else {
                     unreachable!("nodes only send responses to clients")
                 };
                 let (id, response) = (*id, *response);
                 self.clients
-                    .hear(client, from, Answer { id, response }, &mut said);
+                    .on_response(client, from, Reply { id, response }, &mut output);
             }
         }
-        self.say(me, said, to);
+        self.apply_client_output(me, output, outcome);
     }
 
-    fn say(&mut self, me: ClientId, said: Said, outcome: &mut Outcome) {
-        for (node, id, command) in said.asks {
-            let body = Body::Request { id, command };
+    fn apply_client_output(
+        &mut self,
+        me: ClientId,
+        output: ClientOutput,
+        outcome: &mut StepOutput,
+    ) {
+        for (node, id, command) in output.requests {
+            let body = MessageBody::Request { id, command };
             outcome
                 .sends
-                .push(self.envelope(me.into(), node.into(), body));
+                .push(self.intern_message(me.into(), node.into(), body));
         }
-        outcome.facts.extend(said.facts);
+        outcome.events.extend(output.events);
     }
 }

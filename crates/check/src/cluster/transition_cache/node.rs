@@ -1,124 +1,128 @@
 //! Computes the transition of a node for one event.
 
-use quorate_core::ids::{Micros, NodeId, Peer, Peers};
+use quorate_core::ids::{Endpoint, EndpointSet, Micros, NodeId};
 use quorate_protocols::host::Host;
-use quorate_protocols::{Body, Input, Note, Outbox, Protocol, State, Wait};
+use quorate_protocols::{
+    Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
+};
 use smallvec::SmallVec;
 
 use super::{
-    Effects, KILL, LIE, LOSE_DISK, ORDER, Outcome, PAUSE, RESTART, RESUME, RING, TICK,
-    timer_and_persona,
+    ADMIN, EQUIVOCATE, FIRE_TIMER, KILL, LOSE_DISK, PAUSE, RESTART, RESUME, StepOutput, TICK,
+    TransitionCache, decode_timer_event,
 };
-use crate::cluster::byzantine::Voice;
-use crate::cluster::clients::Clientele;
+use crate::cluster::byzantine::TwinRouting;
+use crate::cluster::clients::ClientModel;
 use crate::cluster::history_vars::HistoryEvent;
-use crate::cluster::local::{Armed, NodeLocal, Running};
+use crate::cluster::local::{ArmedTimer, NodeLocalState, RunningNode};
 
-impl<P: Protocol, C: Clientele> Effects<P, C> {
+impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
     pub(super) fn step_node(
         &mut self,
         me: NodeId,
-        node: &mut NodeLocal<P>,
+        node: &mut NodeLocalState<P>,
         event: u32,
-        outcome: &mut Outcome,
+        outcome: &mut StepOutput,
     ) {
-        let twins: Vec<Peers> = node.twins.iter().map(|twin| twin.0).collect();
-        let all = 0..node.personas();
-        let (personas, input) = match event {
-            KILL => return all.for_each(|persona| node.persona_mut(persona).running = None),
+        let twins: Vec<EndpointSet> = node.twins.iter().map(|twin| twin.0).collect();
+        let all_twins = 0..node.twin_count();
+        let (targets, input) = match event {
+            KILL => {
+                return all_twins.for_each(|twin_index| node.twin_mut(twin_index).running = None);
+            }
             LOSE_DISK => {
-                return all.for_each(|persona| {
-                    let one = node.persona_mut(persona);
-                    (one.durable, one.running) = (self.protocol.blank(), None);
+                return all_twins.for_each(|twin_index| {
+                    let instance = node.twin_mut(twin_index);
+                    (instance.durable, instance.running) = (self.protocol.initial_durable(), None);
                 });
             }
             RESTART => {
-                for persona in all {
-                    let voice = Voice {
+                for twin_index in all_twins {
+                    let routing = TwinRouting {
                         twins: &twins,
-                        persona,
+                        twin_index,
                     };
-                    let one = node.persona_mut(persona);
-                    debug_assert!(one.running.is_none(), "only a crashed node restarts");
-                    let durable = one.durable.clone();
-                    let again = self.start_node(me, durable, Some(voice), outcome);
-                    (one.durable, one.running) = (again.durable, again.running);
+                    let instance = node.twin_mut(twin_index);
+                    debug_assert!(instance.running.is_none(), "only a crashed node restarts");
+                    let durable = instance.durable.clone();
+                    let restarted = self.start_node(me, durable, Some(routing), outcome);
+                    (instance.durable, instance.running) = (restarted.durable, restarted.running);
                 }
                 return;
             }
             PAUSE | RESUME => {
-                return all.for_each(|persona| {
-                    let running = node.persona_mut(persona).running.as_mut();
+                return all_twins.for_each(|twin_index| {
+                    let running = node.twin_mut(twin_index).running.as_mut();
                     running
                         .expect("only a running node is paused or resumed")
                         .paused = event == PAUSE;
                 });
             }
             TICK => {
-                for persona in all {
-                    let Some(running) = &mut node.persona_mut(persona).running else {
+                for twin_index in all_twins {
+                    let Some(running) = &mut node.twin_mut(twin_index).running else {
                         continue;
                     };
                     running.clock += 1;
                     for armed in &mut running.timers {
-                        armed.units = armed.units.saturating_sub(1);
+                        armed.ticks_left = armed.ticks_left.saturating_sub(1);
                     }
                 }
                 return;
             }
-            order if order >= ORDER => {
-                let order = self.orders[(order - ORDER) as usize].1;
-                (all, Input::Order(order))
+            command if command >= ADMIN => {
+                let command = self.admin_commands[(command - ADMIN) as usize].1;
+                (all_twins, Input::Admin(command))
             }
-            lie if lie >= LIE => {
-                let to = self.halves[me.index()][(lie - LIE) as usize];
+            twin_event if twin_event >= EQUIVOCATE => {
+                let to = self.twin_peer_sets[me.index()][(twin_event - EQUIVOCATE) as usize];
                 let twin = node.clone();
                 return node.twins.push((to, twin));
             }
-            timer if timer >= RING => {
-                let (timer, persona) = timer_and_persona(timer);
-                let persona = usize::from(persona);
-                let timer = *self.timers.thing(timer);
-                let running = node.persona_mut(persona).running.as_mut();
+            timer if timer >= FIRE_TIMER => {
+                let (timer, twin_index) = decode_timer_event(timer);
+                let twin_index = usize::from(twin_index);
+                let timer = *self.timers.resolve(timer);
+                let running = node.twin_mut(twin_index).running.as_mut();
                 running
                     .expect("a node with timers is running")
-                    .cancel(timer);
-                (persona..persona + 1, Input::Timeout(timer))
+                    .cancel_timer(timer);
+                (twin_index..twin_index + 1, Input::Timeout(timer))
             }
             message => {
-                let envelope = self.envelopes.thing(message).clone();
-                let persona = node.persona_for(envelope.from);
+                let envelope = self.envelopes.resolve(message).clone();
+                let twin_index = node.twin_for(envelope.from);
                 (
-                    persona..persona + 1,
-                    Input::heard(envelope.from, envelope.body),
+                    twin_index..twin_index + 1,
+                    Input::from_delivery(envelope.from, envelope.body),
                 )
             }
         };
-        for persona in personas {
-            let one = node.persona_mut(persona);
+        for twin_index in targets {
+            let instance = node.twin_mut(twin_index);
             // A crashed or paused node ignores the event, so a message stays in flight.
-            let Some(running) = one.running.as_mut().filter(|running| !running.paused) else {
+            let Some(running) = instance.running.as_mut().filter(|running| !running.paused) else {
                 return;
             };
             let mut out = Outbox::default();
             let state = State {
-                durable: &mut one.durable,
+                durable: &mut instance.durable,
                 volatile: &mut running.volatile,
                 // Clocks stay at zero in an untimed model.
-                clock: self.unit.map_or(Micros::ZERO, |unit| {
-                    Micros(unit.0 * u64::from(running.clock))
+                clock: self.tick.map_or(Micros::ZERO, |tick| {
+                    Micros(tick.0 * u64::from(running.clock))
                 }),
             };
             let protocol = match twins.is_empty() {
                 true => &self.protocol,
-                false => &self.lying,
+                false => &self.byzantine_protocol,
             };
             protocol.step(me, state, input.clone(), &mut out);
             self.apply_outputs(
                 me,
-                Voice {
+                TwinRouting {
                     twins: &twins,
-                    persona,
+                    twin_index,
                 },
                 running,
                 out,
@@ -132,29 +136,32 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
         &mut self,
         me: NodeId,
         mut durable: P::Durable,
-        again: Option<Voice<'_>>,
-        outcome: &mut Outcome,
-    ) -> NodeLocal<P> {
+        restart: Option<TwinRouting<'_>>,
+        outcome: &mut StepOutput,
+    ) -> NodeLocalState<P> {
         let mut out = Outbox::default();
         let volatile = self
             .protocol
-            .start(me, &mut durable, again.is_some(), &mut out);
-        let mut running = Running {
+            .start(me, &mut durable, restart.is_some(), &mut out);
+        let mut running = RunningNode {
             volatile,
             timers: SmallVec::new(),
             paused: false,
             clock: 0,
         };
-        let first = Voice {
+        let honest = TwinRouting {
             twins: &[],
-            persona: 0,
+            twin_index: 0,
         };
-        self.apply_outputs(me, again.unwrap_or(first), &mut running, out, outcome);
-        if again.is_none() {
+        self.apply_outputs(me, restart.unwrap_or(honest), &mut running, out, outcome);
+        if restart.is_none() {
             // Assume that the cluster has been up for a while, so initial timers may fire at once.
-            running.timers.iter_mut().for_each(|armed| armed.units = 0);
+            running
+                .timers
+                .iter_mut()
+                .for_each(|armed| armed.ticks_left = 0);
         }
-        NodeLocal {
+        NodeLocalState {
             durable,
             running: Some(running),
             twins: Vec::new(),
@@ -164,68 +171,72 @@ impl<P: Protocol, C: Clientele> Effects<P, C> {
     fn apply_outputs(
         &mut self,
         me: NodeId,
-        voice: Voice<'_>,
-        running: &mut Running<P>,
+        routing: TwinRouting<'_>,
+        running: &mut RunningNode<P>,
         mut out: Outbox<P>,
-        outcome: &mut Outcome,
+        outcome: &mut StepOutput,
     ) {
-        out.apply(&mut Stepped {
-            effects: self,
+        out.apply(&mut CacheHost {
+            cache: self,
             me,
-            voice,
+            routing,
             running,
             outcome,
         });
         for armed in &running.timers {
-            self.timers.number(armed.timer, &self.printer);
+            self.timers.intern(armed.timer, &self.fingerprinter);
         }
     }
 
     /// Returns the minimum number of ticks before a timer can fire.
-    fn units(&self, wait: Wait) -> u16 {
-        let least = match wait {
-            Wait::Exactly(least) | Wait::Between(least, _) => least,
-            Wait::Exponential(_) => Micros::ZERO,
+    fn min_ticks(&self, wait: TimerDuration) -> u16 {
+        let min = match wait {
+            TimerDuration::Exactly(min) | TimerDuration::Uniform(min, _) => min,
+            TimerDuration::Exponential(_) => Micros::ZERO,
         };
-        self.unit.map_or(0, |unit| (least.0 / unit.0) as u16)
+        self.tick.map_or(0, |tick| (min.0 / tick.0) as u16)
     }
 }
 
 /// Collects the outputs of one step of a node or twin.
-struct Stepped<'a, P: Protocol, C: Clientele> {
-    effects: &'a mut Effects<P, C>,
+struct CacheHost<'a, P: Protocol, C: ClientModel> {
+    cache: &'a mut TransitionCache<P, C>,
     me: NodeId,
-    voice: Voice<'a>,
-    running: &'a mut Running<P>,
-    outcome: &'a mut Outcome,
+    routing: TwinRouting<'a>,
+    running: &'a mut RunningNode<P>,
+    outcome: &'a mut StepOutput,
 }
 
-impl<P: Protocol, C: Clientele> Host<P> for Stepped<'_, P, C> {
-    fn send(&mut self, to: Peer, body: Body<P>) {
-        let number = self.effects.envelope(self.me.into(), to, body);
-        self.outcome.sends.push(number);
+impl<P: Protocol, C: ClientModel> Host<P> for CacheHost<'_, P, C> {
+    fn send(&mut self, to: Endpoint, body: MessageBody<P>) {
+        let id = self.cache.intern_message(self.me.into(), to, body);
+        self.outcome.sends.push(id);
     }
 
-    fn set_timer(&mut self, timer: P::Timer, wait: Wait) {
-        let units = self.effects.units(wait);
-        self.running.set(Armed { timer, wait, units });
+    fn set_timer(&mut self, timer: P::Timer, wait: TimerDuration) {
+        let ticks_left = self.cache.min_ticks(wait);
+        self.running.set_timer(ArmedTimer {
+            timer,
+            wait,
+            ticks_left,
+        });
     }
 
     fn cancel_timer(&mut self, timer: P::Timer) {
-        self.running.cancel(timer);
+        self.running.cancel_timer(timer);
     }
 
-    fn note(&mut self, note: Note) {
+    fn on_event(&mut self, note: ProtocolEvent) {
         self.outcome
-            .facts
-            .extend(HistoryEvent::noted(self.me, note));
+            .events
+            .extend(HistoryEvent::from_protocol_event(self.me, note));
     }
 
-    fn lies(&self) -> bool {
-        !self.voice.twins.is_empty()
+    fn is_byzantine(&self) -> bool {
+        !self.routing.twins.is_empty()
     }
 
-    fn speaks_with(&self, to: Peer) -> bool {
-        self.voice.speaks_with(to)
+    fn can_send_to(&self, to: Endpoint) -> bool {
+        self.routing.talks_to(to)
     }
 }

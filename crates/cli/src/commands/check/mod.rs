@@ -105,7 +105,7 @@ impl FileReport {
                 };
             }
         };
-        let lints = parse::slips(bytes);
+        let lints = parse::lint(bytes);
         let mut lints: Vec<String> = lints.iter().map(|lint| render(lint, lang)).collect();
         lints.extend(unsupported_markup(&String::from_utf8_lossy(bytes)));
         FileReport {

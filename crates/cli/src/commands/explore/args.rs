@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use anyhow::{Context, Result};
 use bytesize::ByteSize;
 use clap::value_parser;
-use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_check::model_checker::search::{Limits, Order};
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::model_checker::search::{Limits, SearchStrategy};
 use quorate_core::ids::Micros;
 
 use crate::args::{key_value, millis, unknown_name};
@@ -52,7 +52,7 @@ pub struct Args {
     pub set: Vec<(String, String)>,
     /// Limit how often a kind of fault occurs, such as kills=2 (repeatable)
     #[arg(long = "budget", value_name = "NAME=N", value_parser = parse_budget)]
-    budgets: Vec<(Cost, u8)>,
+    budgets: Vec<(BudgetKind, u8)>,
     /// Print the report as JSON
     #[arg(long)]
     pub json: bool,
@@ -123,16 +123,16 @@ enum Strategy {
 }
 
 impl Args {
-    pub fn order(&self) -> Order {
+    pub fn order(&self) -> SearchStrategy {
         match self.order {
-            Strategy::Breadth => Order::Breadth,
-            Strategy::Depth => Order::Depth,
-            Strategy::Walks => Order::Walks {
+            Strategy::Breadth => SearchStrategy::BreadthFirst,
+            Strategy::Depth => SearchStrategy::DepthFirst,
+            Strategy::Walks => SearchStrategy::RandomWalks {
                 seed: self.seed,
                 walks: WALK_COUNT,
                 length: self.depth.unwrap_or(DEFAULT_WALK_LENGTH),
             },
-            Strategy::Beam => Order::Beam {
+            Strategy::Beam => SearchStrategy::Beam {
                 seed: self.seed,
                 width: self.width,
             },
@@ -143,7 +143,7 @@ impl Args {
         Limits {
             states: self.states.unwrap_or(default_states),
             depth: self.depth.unwrap_or(u32::MAX),
-            first: self.first,
+            stop_at_first: self.first,
         }
     }
 
@@ -160,10 +160,10 @@ impl Args {
     }
 }
 
-fn parse_budget(text: &str) -> Result<(Cost, u8)> {
+fn parse_budget(text: &str) -> Result<(BudgetKind, u8)> {
     let (name, limit) = text.split_once('=').context("expected NAME=N")?;
-    let cost =
-        Cost::named(name).ok_or_else(|| unknown_name("budget", name, Cost::ALL.map(Cost::name)))?;
+    let cost = BudgetKind::from_name(name)
+        .ok_or_else(|| unknown_name("budget", name, BudgetKind::ALL.map(BudgetKind::name)))?;
     let limit = limit.parse().context("expected a number from 0 to 255")?;
     Ok((cost, limit))
 }

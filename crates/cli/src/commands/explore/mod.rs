@@ -16,7 +16,7 @@ use quorate_check::cluster::scenario;
 use quorate_core::i18n::Lang;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
-use quorate_run::protocol_of;
+use quorate_run::build_protocol;
 
 pub use self::args::Args;
 use self::report::Report;
@@ -42,13 +42,13 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
 fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let mut scenario = args.target.read_scenario(Lang::En)?.scenario();
     for (key, value) in &args.set {
-        let value = ParamValue::typed(value);
+        let value = ParamValue::from_input(value);
         scenario.params.insert(key.clone(), value);
     }
     let protocol =
-        protocol_of(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;
+        build_protocol(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;
 
-    let available = scenario::askable(&protocol);
+    let available = scenario::checkable_properties(&protocol);
     let parse_property = |name: &String| {
         let id = name.parse().ok().filter(|id| available.contains(id));
         id.ok_or_else(|| unknown_name("property", name, available.iter().map(|id| id.as_str())))
@@ -60,14 +60,16 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         .collect::<Result<_>>()?;
     let properties = (!properties.is_empty()).then_some(&properties[..]);
 
-    let budgets = args.budgets(scenario::usual_budgets());
+    let budgets = args.budgets(scenario::default_budgets());
     let mut model = match (args.from, properties) {
         (Some(from), _) => scenario::model_from(protocol, &scenario, from, budgets, properties),
-        (None, Some(properties)) => scenario::model_about(protocol, &scenario, budgets, properties),
+        (None, Some(properties)) => {
+            scenario::model_for_properties(protocol, &scenario, budgets, properties)
+        }
         (None, None) => scenario::model(protocol, &scenario, budgets),
     };
     if args.ahead {
-        model = model.looking_ahead();
+        model = model.with_liveness_in_all_states();
     }
     let (report, mut checker) =
         search::check_cluster(model, args, DEFAULT_SCENARIO_STATES, &DisplayLabels)?;

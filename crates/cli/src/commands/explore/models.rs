@@ -5,15 +5,15 @@ use std::ops::RangeInclusive;
 use anyhow::{Context, Result};
 use quorate_check::cluster::budgets::Budgets;
 use quorate_check::model_checker::Model;
-use quorate_check::model_checker::symmetry::Folded;
+use quorate_check::model_checker::symmetry::SymmetryReduced;
 use quorate_check::models::abd::Abd;
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::single_copy::SingleCopy;
-use quorate_check::models::two_phase::{RMS_MAX, TwoPhase};
+use quorate_check::models::two_phase::{MAX_RMS, TwoPhase};
 use quorate_check::models::{broadcast, register};
 use quorate_core::ids::NodeId;
 use quorate_protocols::Protocol;
-use quorate_protocols::bracha::Broken;
+use quorate_protocols::bracha::DisabledRules;
 
 use super::report::Report;
 use super::trace::{DebugLabels, DisplayLabels, TraceStep};
@@ -32,9 +32,9 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
     match name {
         "2pc" => {
             let [managers, symmetry] =
-                read_parameters(args, [("rms", 1..=RMS_MAX, 3), ("symmetry", 0..=1, 0)])?;
+                read_parameters(args, [("rms", 1..=MAX_RMS, 3), ("symmetry", 0..=1, 0)])?;
             if symmetry == 1 {
-                check_plain(Folded(TwoPhase::new(managers)), args)
+                check_plain(SymmetryReduced(TwoPhase::new(managers)), args)
             } else {
                 check_plain(TwoPhase::new(managers), args)
             }
@@ -45,9 +45,9 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
         "broadcast" => {
             let [nodes, byzantine] =
                 read_parameters(args, [("nodes", 3..=4, 4), ("liar", 1..=3, 1)])?;
-            let disabled_rules = Broken {
-                too_few: nodes == 3,
-                ..Broken::default()
+            let disabled_rules = DisabledRules {
+                too_few_nodes: nodes == 3,
+                ..DisabledRules::default()
             };
             let model = broadcast::model(disabled_rules, NodeId(byzantine - 1));
             Ok(search::check_cluster(model, args, DEFAULT_STATES, &DisplayLabels)?.0)

@@ -4,14 +4,14 @@ use std::fmt;
 use std::io::{self, Write};
 
 use indicatif::HumanBytes;
-use quorate_check::model_checker::search::Stats;
+use quorate_check::model_checker::search::SearchStats;
 use quorate_protocols::{PropertyId, PropertyKind};
 use serde_json::{Value, json};
 
 use super::trace::TraceStep;
 
 pub struct Report {
-    pub stats: Stats,
+    pub stats: SearchStats,
     /// `None` if the whole state space was covered.
     pub stop_reason: Option<StopReason>,
     /// States that were discovered but not checked. For random walks, the walks not started.

@@ -5,16 +5,16 @@ use std::path::Path;
 
 use anyhow::{Result, bail};
 use quorate_check::cluster::Cluster;
-use quorate_check::cluster::schedule::lay_out_so_that;
-use quorate_check::cluster::scripted_clients::Planned;
-use quorate_check::model_checker::search::Explorer;
+use quorate_check::cluster::schedule::schedule_trace_with;
+use quorate_check::cluster::scripted_clients::ScriptedClients;
+use quorate_check::model_checker::search::ModelChecker;
 use quorate_core::ids::Micros;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::{PropertyId, PropertyKind};
 use quorate_run::open;
-use quorate_run::view_model::Standing;
+use quorate_run::view_model::PropertyStatus;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::file::{Expect, ScenarioFile};
+use quorate_sim::scenario::file::{Expectations, ScenarioFile};
 
 use crate::output;
 
@@ -24,27 +24,28 @@ const TRAILING_TIME: Micros = Micros::from_millis(1);
 /// Saves the first safety counterexample that also violates its property in the simulator.
 pub fn save_counterexample(
     path: &Path,
-    checker: &mut Explorer<Cluster<AnyProtocol, Planned>>,
+    checker: &mut ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
     scenario: &Scenario,
     from: Option<Micros>,
 ) -> Result<()> {
     let name = path.display();
-    let mut findings = checker.findings().to_vec();
-    findings.retain(|finding| finding.promise.kind() == PropertyKind::Always);
+    let mut findings = checker.violations().to_vec();
+    findings.retain(|finding| finding.property.kind() == PropertyKind::Always);
     if findings.is_empty() {
         output::note(format_args!("{name}: not written: no safety violation"));
         return Ok(());
     }
     for finding in findings {
-        let Some(choices) = checker.way_of(finding) else {
+        let Some(choices) = checker.counterexample(finding) else {
             continue;
         };
         let model = checker.model();
         let steps: Vec<_> = choices.into_iter().map(|it| model.step(it)).collect();
-        let property = finding.promise;
+        let property = finding.property;
         let (protocol, clients) = (model.protocol(), model.clients());
         let confirm = |candidate: &Scenario| confirm_violation(candidate, property);
-        if let Some((_, file)) = lay_out_so_that(protocol, clients, scenario, from, &steps, confirm)
+        if let Some((_, file)) =
+            schedule_trace_with(protocol, clients, scenario, from, &steps, confirm)
         {
             output::write_file(path, &(serde_json::to_string_pretty(&file)? + "\n"))?;
             output::note(format_args!("{name}: saved a counterexample to {property}"));
@@ -57,19 +58,19 @@ pub fn save_counterexample(
 /// Simulates a scenario. If it violates `property`, returns it as a file that expects the violation.
 fn confirm_violation(scenario: &Scenario, property: PropertyId) -> Option<ScenarioFile> {
     let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
-    let until = last_action.plus(TRAILING_TIME);
+    let until = last_action.saturating_add(TRAILING_TIME);
     let mut run = open(scenario).ok()?;
     run.advance_to(until);
     let is_violated = run
-        .promises()
+        .properties()
         .iter()
-        .any(|state| state.promise.id == property && state.standing == Standing::Broken);
+        .any(|state| state.property.id == property && state.status == PropertyStatus::Violated);
     is_violated.then(|| ScenarioFile {
-        expect: Some(Expect {
+        expect: Some(Expectations {
             until,
-            promises: BTreeMap::from([(property.to_string(), "broken".to_owned())]),
-            ..Expect::default()
+            properties: BTreeMap::from([(property.to_string(), "broken".to_owned())]),
+            ..Expectations::default()
         }),
-        ..ScenarioFile::of(scenario.clone())
+        ..ScenarioFile::from_scenario(scenario.clone())
     })
 }

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 use anyhow::Result;
 use indicatif::{HumanBytes, HumanCount};
 use quorate_check::cluster::Cluster;
-use quorate_check::cluster::clients::Clientele;
+use quorate_check::cluster::clients::ClientModel;
 use quorate_check::model_checker::Model;
-use quorate_check::model_checker::search::{Covered, Explorer, Order};
+use quorate_check::model_checker::search::{ModelChecker, SearchCoverage, SearchStrategy};
 use quorate_protocols::Protocol;
 
 use super::report::{BudgetUsage, MemoryUsage, Report, StopReason, Violation};
@@ -22,19 +22,19 @@ const STATES_PER_SLICE: u64 = 128;
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Checks a model of a cluster, and adds its fault budgets to the report.
-pub fn check_cluster<P: Protocol, C: Clientele>(
+pub fn check_cluster<P: Protocol, C: ClientModel>(
     model: Cluster<P, C>,
     args: &Args,
     default_states: u32,
     labels: &impl Labels<P>,
-) -> Result<(Report, Explorer<Cluster<P, C>>)> {
+) -> Result<(Report, ModelChecker<Cluster<P, C>>)> {
     let (mut report, checker) = check(model, args, default_states, |model, choice| {
         TraceStep::from_cluster(model.protocol(), &model.step(choice), labels)
     })?;
     let model = checker.model();
     report.budgets = Some(BudgetUsage {
         limits: model.budgets().to_string(),
-        exhausted: model.ran_out().map(|cost| cost.name()).collect(),
+        exhausted: model.exhausted_budgets().map(|cost| cost.name()).collect(),
     });
     Ok((report, checker))
 }
@@ -44,37 +44,37 @@ pub fn check<M: Model>(
     model: M,
     args: &Args,
     default_states: u32,
-    describe: impl Fn(&M, M::Choice) -> TraceStep,
-) -> Result<(Report, Explorer<M>)> {
+    describe: impl Fn(&M, M::Transition) -> TraceStep,
+) -> Result<(Report, ModelChecker<M>)> {
     interrupt::install_handler()?;
     let memory_limit = args
         .max_memory
         .map_or_else(memory::default_limit, |size| size.as_u64());
     let resident_before = memory::resident();
     let started = Instant::now();
-    let mut checker = Explorer::new(model, args.order(), args.limits(default_states));
+    let mut checker = ModelChecker::new(model, args.order(), args.limits(default_states));
     let stop_reason = search(&mut checker, memory_limit);
     let seconds = started.elapsed().as_secs_f64();
     let memory = match (resident_before, memory::peak_resident()) {
         (Some(before), Some(peak)) => MemoryUsage::Measured(peak.saturating_sub(before)),
-        _ => MemoryUsage::Estimated(checker.bytes() as u64),
+        _ => MemoryUsage::Estimated(checker.peak_bytes() as u64),
     };
 
     let mut violations = Vec::new();
-    for finding in checker.findings().to_vec() {
-        let choices = checker.way_of(finding);
+    for finding in checker.violations().to_vec() {
+        let choices = checker.counterexample(finding);
         let describe = |choice| describe(checker.model(), choice);
         violations.push(Violation {
-            property: finding.promise,
+            property: finding.property,
             trace: choices.map(|choices| choices.into_iter().map(describe).collect()),
         });
     }
     let stats = checker.stats();
-    let is_partial_bfs = stop_reason.is_some() && args.order() == Order::Breadth;
+    let is_partial_bfs = stop_reason.is_some() && args.order() == SearchStrategy::BreadthFirst;
     let report = Report {
         stats,
         stop_reason,
-        frontier: checker.waiting(),
+        frontier: checker.frontier_len(),
         // Breadth-first search finishes each level before it starts the next.
         exhaustive_depth: is_partial_bfs.then(|| stats.depth.saturating_sub(1)),
         violations,
@@ -87,7 +87,7 @@ pub fn check<M: Model>(
 }
 
 /// Runs the search, and returns why it stopped unless it covered the whole state space.
-fn search<M: Model>(checker: &mut Explorer<M>, memory_limit: u64) -> Option<StopReason> {
+fn search<M: Model>(checker: &mut ModelChecker<M>, memory_limit: u64) -> Option<StopReason> {
     // The hash tables grow by doubling, so memory use rises in jumps. The last quarter of the limit
     // is headroom for one more jump.
     let stop_threshold = memory_limit / 4 * 3;
@@ -95,13 +95,13 @@ fn search<M: Model>(checker: &mut Explorer<M>, memory_limit: u64) -> Option<Stop
     let mut next_sample = Instant::now();
     loop {
         let stats = checker.run(STATES_PER_SLICE);
-        if let Some(covered) = checker.covered() {
+        if let Some(covered) = checker.coverage() {
             return match covered {
-                Covered::All => None,
-                Covered::ToFirst => Some(StopReason::FirstViolation),
-                Covered::States => Some(StopReason::StateLimit),
-                Covered::Depth => Some(StopReason::DepthLimit),
-                Covered::Chance => Some(StopReason::Sampling),
+                SearchCoverage::Exhaustive => None,
+                SearchCoverage::FirstViolation => Some(StopReason::FirstViolation),
+                SearchCoverage::StateLimit => Some(StopReason::StateLimit),
+                SearchCoverage::DepthLimit => Some(StopReason::DepthLimit),
+                SearchCoverage::Sampled => Some(StopReason::Sampling),
             };
         }
         if interrupt::is_requested() {
@@ -112,16 +112,16 @@ fn search<M: Model>(checker: &mut Explorer<M>, memory_limit: u64) -> Option<Stop
             continue;
         }
         next_sample = now + SAMPLE_INTERVAL;
-        let used = memory::resident().unwrap_or_else(|| checker.bytes() as u64);
+        let used = memory::resident().unwrap_or_else(|| checker.peak_bytes() as u64);
         if used >= stop_threshold {
             return Some(StopReason::MemoryLimit(memory_limit));
         }
         spinner.set_message(format!(
             "{} states, {} queued, depth {}, {} violations, {} of {}",
             HumanCount(stats.unique.into()),
-            HumanCount(checker.waiting() as u64),
+            HumanCount(checker.frontier_len() as u64),
             stats.depth,
-            checker.findings().len(),
+            checker.violations().len(),
             HumanBytes(used),
             HumanBytes(memory_limit),
         ));

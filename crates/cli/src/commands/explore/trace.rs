@@ -4,10 +4,10 @@ use std::fmt::Debug;
 
 use quorate_check::cluster::{Envelope, Step};
 use quorate_core::i18n::{self, Lang, render};
-use quorate_core::ids::{ClientId, NodeId, Peer};
+use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_core::op::Response;
-use quorate_protocols::inspect::Teach;
-use quorate_protocols::{Body, Protocol};
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::{MessageBody, Protocol};
 use serde_json::{Value, json};
 
 /// Names the messages and timers of a protocol.
@@ -19,13 +19,13 @@ pub trait Labels<P: Protocol> {
 /// The labels that the web app displays.
 pub struct DisplayLabels;
 
-impl<P: Teach> Labels<P> for DisplayLabels {
+impl<P: Inspect> Labels<P> for DisplayLabels {
     fn message(&self, protocol: &P, message: &P::Message) -> String {
-        render(&protocol.message(message).text, Lang::En)
+        render(&protocol.describe_message(message).text, Lang::En)
     }
 
     fn timer(&self, protocol: &P, timer: P::Timer) -> String {
-        render(&protocol.timer(timer), Lang::En)
+        render(&protocol.timer_label(timer), Lang::En)
     }
 }
 
@@ -81,18 +81,18 @@ impl TraceStep {
             Step::LoseDisk(node) => node_step("lose the disk of", *node, "loses its disk"),
             Step::Pause(node) => node_step("pause", *node, "pauses"),
             Step::Resume(node) => node_step("resume", *node, "resumes"),
-            Step::Begin(client) => client_step("ask", *client, "sends a request"),
+            Step::Invoke(client) => client_step("ask", *client, "sends a request"),
             Step::Retry(client) => client_step("ask again", *client, "retries"),
-            Step::Ring(node, timer, _) => {
+            Step::FireTimer(node, timer, _) => {
                 let timer = labels.timer(protocol, *timer);
                 node_step("ring", *node, &format!("fires a timer: {timer}")).with("timer", timer)
             }
-            Step::Order(node, command) => {
+            Step::Admin(node, command) => {
                 let command = json!(command).to_string();
                 let event = format!("receives the admin command {command}");
                 node_step("order", *node, &event).with("timer", command)
             }
-            Step::Lie(node, peers) => {
+            Step::Equivocate(node, peers) => {
                 let names: Vec<String> = peers.iter().map(name).collect();
                 let event = format!("equivocates toward {}", names.join(", "));
                 node_step("lie", *node, &event).with("to", Value::from_iter(peers.iter().map(id)))
@@ -136,33 +136,37 @@ fn client_step(action: &str, client: ClientId, event: &str) -> TraceStep {
     }
 }
 
-fn id(peer: Peer) -> Value {
+fn id(peer: Endpoint) -> Value {
     match peer {
-        Peer::Node(node) => json!(node.label()),
-        Peer::Client(client) => json!(client.letter()),
+        Endpoint::Node(node) => json!(node.label()),
+        Endpoint::Client(client) => json!(client.letter()),
     }
 }
 
-fn name(peer: Peer) -> String {
+fn name(peer: Endpoint) -> String {
     match peer {
-        Peer::Node(node) => format!("node {}", node.label()),
-        Peer::Client(client) => format!("client {}", client.letter()),
+        Endpoint::Node(node) => format!("node {}", node.label()),
+        Endpoint::Client(client) => format!("client {}", client.letter()),
     }
 }
 
-fn describe_body<P: Protocol>(protocol: &P, body: &Body<P>, labels: &impl Labels<P>) -> String {
+fn describe_body<P: Protocol>(
+    protocol: &P,
+    body: &MessageBody<P>,
+    labels: &impl Labels<P>,
+) -> String {
     match body {
-        Body::Between(message) => labels.message(protocol, message),
-        Body::Request { command, .. } => i18n::command(*command, Lang::En),
-        Body::Response { response, .. } => match response {
+        MessageBody::Protocol(message) => labels.message(protocol, message),
+        MessageBody::Request { command, .. } => i18n::format_command(*command, Lang::En),
+        MessageBody::Response { response, .. } => match response {
             Response::Done { value: Some(value) } => format!("done: {value}"),
             Response::Done { value: None } => "done".to_owned(),
             Response::Redirect(node) => format!("redirect to node {}", node.label()),
             Response::Busy => "busy".to_owned(),
-            Response::Swapped { worked: true } => "swapped".to_owned(),
-            Response::Swapped { worked: false } => "not swapped".to_owned(),
+            Response::Swapped { succeeded: true } => "swapped".to_owned(),
+            Response::Swapped { succeeded: false } => "not swapped".to_owned(),
             Response::Failed => "failed".to_owned(),
-            Response::Unsure => "outcome unknown".to_owned(),
+            Response::Indeterminate => "outcome unknown".to_owned(),
         },
     }
 }

@@ -56,7 +56,7 @@ pub struct Args {
 
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let bytes = args.history.read_up_to(MAX_FILE_BYTES)?;
-    let mut file = jsonl::read(&bytes, args.model).with_context(|| args.history.to_string())?;
+    let mut file = jsonl::parse(&bytes, args.model).with_context(|| args.history.to_string())?;
     drop(bytes);
     interrupt::install_handler()?;
 
@@ -77,7 +77,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     }
     Ok(match result {
         CheckResult::Linearizable { .. } => Status::Success,
-        CheckResult::Broken(_) => Status::Failure,
+        CheckResult::NotLinearizable(_) => Status::Failure,
         CheckResult::Undecided { .. } => Status::Inconclusive,
     })
 }

@@ -3,7 +3,7 @@
 use std::io::{self, Write};
 
 use quorate_linearizability::jsonl::HistoryFile;
-use quorate_linearizability::{Action, Broken, CheckResult, Clash, Model, Value};
+use quorate_linearizability::{Action, CheckResult, Conflict, Model, Value, Violation};
 use serde_json::{Value as Json, json};
 
 pub struct Report<'a> {
@@ -22,13 +22,13 @@ impl Report<'_> {
                 "linearizable": true,
                 "order": Json::from_iter(order.iter().map(|&index| file.lines[index])),
             }),
-            CheckResult::Broken(violation) => json!({
+            CheckResult::NotLinearizable(violation) => json!({
                 "linearizable": false,
                 "key": file.keys[violation.key as usize],
                 "longest": Json::from_iter(
-                    violation.longest.iter().map(|&index| self.operation_json(index))
+                    violation.partial_order.iter().map(|&index| self.operation_json(index))
                 ),
-                "blocked": self.operation_json(violation.blocked),
+                "blocked": self.operation_json(violation.failed_op),
                 "why": self.explain_violation(violation),
             }),
             CheckResult::Undecided { key } => json!({
@@ -52,13 +52,13 @@ impl Report<'_> {
             CheckResult::Undecided { key } => {
                 writeln!(out, "undecided: {}", self.explain_undecided(*key))?;
             }
-            CheckResult::Broken(violation) => {
+            CheckResult::NotLinearizable(violation) => {
                 let explanation = self.explain_violation(violation);
                 writeln!(out, "not linearizable: {explanation}")?;
                 writeln!(out, "\noperation that cannot be linearized:")?;
-                self.write_operation(out, violation.blocked)?;
+                self.write_operation(out, violation.failed_op)?;
                 writeln!(out, "\nlongest valid order before it:")?;
-                for &index in &violation.longest {
+                for &index in &violation.partial_order {
                     self.write_operation(out, index)?;
                 }
             }
@@ -83,9 +83,13 @@ impl Report<'_> {
             Action::Read(value) => ("read", None, value.map(|value| self.value(value))),
             Action::Write(value) => ("write", Some(self.value(value)), None),
             Action::Append(suffix) => ("append", Some(self.value(suffix)), None),
-            Action::Cas { from, to, worked } => {
+            Action::Cas {
+                from,
+                to,
+                succeeded,
+            } => {
                 let argument = json!([self.value(from), self.value(to)]);
-                ("cas", Some(argument), worked.map(Json::from))
+                ("cas", Some(argument), succeeded.map(Json::from))
             }
         };
         json["op"] = name.into();
@@ -106,8 +110,12 @@ impl Report<'_> {
             Action::Read(None) => "read".to_owned(),
             Action::Write(value) => format!("write {}", self.value(value)),
             Action::Append(suffix) => format!("append {}", self.value(suffix)),
-            Action::Cas { from, to, worked } => {
-                let outcome = match worked {
+            Action::Cas {
+                from,
+                to,
+                succeeded,
+            } => {
+                let outcome = match succeeded {
                     Some(true) => "succeeded",
                     Some(false) => "failed",
                     None => "unknown",
@@ -124,32 +132,34 @@ impl Report<'_> {
         )
     }
 
-    fn explain_violation(&self, violation: &Broken) -> String {
+    fn explain_violation(&self, violation: &Violation) -> String {
         let line = |index: usize| format!("line {}", self.file.lines[index]);
-        let blocked = line(violation.blocked);
+        let blocked = line(violation.failed_op);
         let key = self.key_name(violation.key);
-        match violation.clash {
-            Clash::NeverWritten { value } => format!(
+        match violation.conflict {
+            Conflict::NeverWritten { value } => format!(
                 "{blocked} saw {} in {key}, which no operation wrote",
                 self.value(value)
             ),
-            Clash::NotYetWritten { value, write } => format!(
+            Conflict::NotYetWritten { value, write } => format!(
                 "{blocked} saw {} in {key} before {}, which wrote it, was called",
                 self.value(value),
                 line(write)
             ),
-            Clash::Stale { old, new, seen, .. } => format!(
+            Conflict::StaleRead {
+                old, new, newer_op, ..
+            } => format!(
                 "{blocked} saw {} in {key}, but {} had already completed with the newer value {}",
                 self.value(old),
-                line(seen),
+                line(newer_op),
                 self.value(new)
             ),
-            Clash::TakenTwice { value, other } => format!(
+            Conflict::SwappedTwice { value, other } => format!(
                 "{blocked} and {} both swapped {key} from {}, which was written only once",
                 line(other),
                 self.value(value)
             ),
-            Clash::NoOrder => {
+            Conflict::NoValidOrder => {
                 format!("the operations on {key} up to {blocked} have no valid order")
             }
         }
@@ -177,7 +187,7 @@ impl Report<'_> {
 
     fn value(&self, value: Value) -> Json {
         let history = &self.file.history;
-        let text = history.values.spelling(value);
+        let text = history.values.text(value);
         match history.model {
             Model::Kv => text.into(),
             Model::Register | Model::Cas => {

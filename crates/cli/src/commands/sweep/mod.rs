@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 use anyhow::{Context, Result, ensure};
 use indicatif::ProgressBar;
 use quorate_core::i18n::Lang;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::params::ParamValue;
 use quorate_run::sweep::{Sweep, Totals};
 use rayon::prelude::{ParallelBridge, ParallelIterator};
@@ -62,7 +62,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let until = args.until.until.unwrap_or_else(|| default_end(&file));
     let mut sweep = Sweep::new(file.scenario(), until);
     sweep.up_permille = args.up_permille;
-    let definition = sweep.sent();
+    let definition = sweep.encode();
     let (sweep_count, assignments) = assignments(args.vary.as_ref());
     let pool = args.jobs.thread_pool()?;
     interrupt::install_handler()?;
@@ -117,7 +117,7 @@ fn assignments(
 ///
 /// Seeds are started in order and none is started after Ctrl-C, so the totals always cover a prefix
 /// of the range.
-fn run_seeds(sweep: &Sweep, seeds: SeedRange, bar: &ProgressBar) -> Result<Totals, Say> {
+fn run_seeds(sweep: &Sweep, seeds: SeedRange, bar: &ProgressBar) -> Result<Totals, LocalizedMsg> {
     (seeds.first()..=seeds.last())
         .take_while(|_| !interrupt::is_requested())
         .par_bridge()

@@ -4,7 +4,7 @@ use std::fmt;
 use std::io::{self, Write};
 
 use quorate_core::ids::Micros;
-use quorate_run::sweep::{Sent, Totals};
+use quorate_run::sweep::{EncodedSweep, Totals};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -27,7 +27,7 @@ impl fmt::Display for Assignment {
 #[derive(Serialize, Deserialize)]
 pub struct Shard {
     /// The scenario and options, without `assignment`. Only shards that agree on this can be merged.
-    pub sweep: Sent,
+    pub sweep: EncodedSweep,
     pub assignment: Option<Assignment>,
     pub seeds: SeedRange,
     pub totals: Totals,
@@ -68,7 +68,7 @@ impl Shard {
             "requests:    {:.2}% of {} succeeded; all succeeded in {:.2}% of runs",
             percent(summary.answered, summary.requests),
             summary.requests,
-            percent(summary.served, summary.runs),
+            percent(summary.fully_served_runs, summary.runs),
         )?;
         if summary.answered > 0 {
             writeln!(
@@ -76,19 +76,19 @@ impl Shard {
                 "latency:     mean {:.1} ms, median {:.1} ms, p99 {:.1} ms",
                 millis(summary.mean),
                 millis(summary.median),
-                millis(summary.slowest_hundredth),
+                millis(summary.p99),
             )?;
         }
         if summary.reads > 0 {
-            let stale = percent(summary.stale, summary.reads);
+            let stale = percent(summary.stale_reads, summary.reads);
             writeln!(out, "stale reads: {stale:.2}% of {}", summary.reads)?;
         }
         writeln!(out, "messages:    {:.1} per run", summary.messages)?;
-        writeln!(out, "violations:  {} runs", summary.broken)?;
+        writeln!(out, "violations:  {} runs", summary.violating_runs)?;
         for (seed, description) in [
             (summary.slowest_seed, "highest latency"),
-            (summary.broken_seed, "first safety violation"),
-            (summary.restless_seed, "most leader changes"),
+            (summary.violating_seed, "first safety violation"),
+            (summary.most_leaders_seed, "most leader changes"),
         ] {
             if let Some(seed) = seed {
                 writeln!(out, "seed {seed}: {description}")?;

@@ -1,160 +1,162 @@
 //! Grades a program against a coding task: compiles it, simulates it, then model checks it.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
-use quorate_python::bytecode::place;
+use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
-use quorate_run::expect::unmet;
-use quorate_run::search::{Finding, Hunt, Job, MEGABYTE, Only};
-use quorate_run::{first_broken, open};
+use quorate_run::expect::check_expectations;
+use quorate_run::search::{Counterexample, CounterexampleSearch, MEGABYTE, SearchJob, SinglePass};
+use quorate_run::{first_new_violation, open};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::validate::PATIENCE;
+use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use quorate_sim::scenario::{Scenario, permalink};
 
-use super::{Attempt, ProgramTask, Search};
+use super::{CodingTask, FailingProgram, SearchSpec};
 
 /// The state limit per search, which takes a few seconds to reach.
-const STATES: u32 = 300_000;
-const BYTES: u64 = 300 * MEGABYTE;
+const MAX_STATES: u32 = 300_000;
+const MAX_BYTES: u64 = 300 * MEGABYTE;
 
 /// The amount of search work done between checks for a counterexample.
-const SLICE: u64 = 1_000;
+const WORK_PER_SLICE: u64 = 1_000;
 
 /// The interval at which pending timers are sampled.
-const STRIDE: Micros = Micros::from_millis(50);
+const SAMPLE_INTERVAL: Micros = Micros::from_millis(50);
 
 /// The scenario parameter that makes clients retry.
-const REPEAT: &str = "repeat";
+const RETRY_PARAM: &str = "repeat";
 
 /// The result of grading a program.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Outcome {
+pub enum Grade {
     /// The scenario met its expectations and no search found a counterexample.
     Solved,
     /// The program cannot be compiled or started.
-    Mistake { line: u32, why: Say },
-    /// The scenario violated a property or, if `promise` is `None`, missed the task's expectations.
-    Fails {
-        promise: Option<PropertyId>,
-        why: Say,
+    Invalid { line: u32, reason: LocalizedMsg },
+    /// The scenario violated a property or, if `property` is `None`, missed the task's expectations.
+    ScenarioFailed {
+        property: Option<PropertyId>,
+        reason: LocalizedMsg,
         /// The source line responsible for the failure.
         line: Option<u32>,
         /// The message delay, if the failure appears only on a slower network than the task's.
         delay: Option<Micros>,
     },
     /// The search with this zero-based index found a counterexample.
-    Breaks {
+    CounterexampleFound {
         search: usize,
-        finding: Finding,
-        why: Say,
+        counterexample: Counterexample,
+        reason: LocalizedMsg,
     },
 }
 
-impl ProgramTask {
+impl CodingTask {
     /// Grades a program, which takes a few seconds. Callers that cannot block should call
-    /// `judge_run` and, if that passes, run the `jobs` incrementally.
-    pub fn judge(&self, program: &str) -> Outcome {
-        if let Some(wrong) = self.judge_run(program) {
-            return wrong;
+    /// `grade_scenario` and, if that passes, run the `search_jobs` incrementally.
+    pub fn grade(&self, program: &str) -> Grade {
+        if let Some(failure) = self.grade_scenario(program) {
+            return failure;
         }
-        for (search, job) in self.jobs(program).into_iter().enumerate() {
-            match found(job) {
+        for (search, job) in self.search_jobs(program).into_iter().enumerate() {
+            match find_counterexample(job) {
                 Ok(None) => {}
-                Ok(Some((finding, why))) => {
-                    return Outcome::Breaks {
+                Ok(Some((counterexample, reason))) => {
+                    return Grade::CounterexampleFound {
                         search,
-                        finding,
-                        why,
+                        counterexample,
+                        reason,
                     };
                 }
-                Err(why) => return Outcome::Mistake { line: 1, why },
+                Err(reason) => return Grade::Invalid { line: 1, reason },
             }
         }
-        Outcome::Solved
+        Grade::Solved
     }
 
     /// Compiles and simulates a program without model checking it. Returns `None` if it passes.
-    pub fn judge_run(&self, program: &str) -> Option<Outcome> {
+    pub fn grade_scenario(&self, program: &str) -> Option<Grade> {
         let compiled = match compile(program) {
             Ok(compiled) => compiled,
-            Err(wrong) => {
-                let (line, _) = place(program, wrong.at.0);
-                let (line, why) = (line as u32, wrong.why);
-                return Some(Outcome::Mistake { line, why });
+            Err(error) => {
+                let (line, _) = line_column(program, error.offset.0);
+                let (line, reason) = (line as u32, error.message);
+                return Some(Grade::Invalid { line, reason });
             }
         };
-        let fails = |why| Outcome::Fails {
-            promise: None,
-            why,
+        let failure = |reason| Grade::ScenarioFailed {
+            property: None,
+            reason,
             line: None,
             delay: None,
         };
         // A program that never decides would satisfy agreement vacuously.
         if self
             .expect
-            .promises
+            .properties
             .contains_key(PropertyId::Agreement.as_str())
-            && !compiled.uses("decide")
+            && !compiled.uses_builtin("decide")
         {
-            return Some(fails(say!("task.undecided")));
+            return Some(failure(say!("task.undecided")));
         }
         let mut run = match open(&self.scenario(program)) {
             Ok(run) => run,
-            Err(why) => return Some(Outcome::Mistake { line: 1, why }),
+            Err(reason) => return Some(Grade::Invalid { line: 1, reason }),
         };
-        if !run.run_on(self.expect.until) {
-            return Some(fails(say!("task.too_much")));
+        if !run.advance_bounded(self.expect.until) {
+            return Some(failure(say!("task.too_much")));
         }
-        let unmet = unmet(&mut run, &self.expect).into_iter().next();
-        let promises = run.promises();
-        if let Some(state) = first_broken(&[], &promises) {
-            return Some(Outcome::Fails {
-                promise: Some(state.promise.id),
-                why: state.why.clone(),
-                line: state.broken_at.and_then(|at| run.line_to_mend(at)),
+        let unmet = check_expectations(&mut run, &self.expect)
+            .into_iter()
+            .next();
+        let properties = run.properties();
+        if let Some(status) = first_new_violation(&[], &properties) {
+            return Some(Grade::ScenarioFailed {
+                property: Some(status.property.id),
+                reason: status.reason.clone(),
+                line: status.violated_at.and_then(|at| run.blame_line(at)),
                 delay: None,
             });
         }
         // Randomized protocols are exempt from the slow network check, because they may need many
         // rounds.
-        if unmet.is_some() || !self.slower || compiled.uses("random") {
-            return unmet.map(fails);
+        if unmet.is_some() || !self.tolerates_slow_network || compiled.uses_builtin("random") {
+            return unmet.map(failure);
         }
-        self.judge_slower(program)
+        self.grade_slow_network(program)
     }
 
     /// Reruns the scenario with a message delay longer than any of the program's timeouts. A
     /// program that relies on timing for liveness then answers no request.
-    fn judge_slower(&self, program: &str) -> Option<Outcome> {
-        let pause = longest_pause(&self.scenario(program), self.expect.until)?;
-        let delay = pause.plus(STRIDE);
-        let mut run = open(&self.slowed(program, delay)).ok()?;
-        run.run_on(PATIENCE.1);
+    fn grade_slow_network(&self, program: &str) -> Option<Grade> {
+        let timeout = longest_timeout(&self.scenario(program), self.expect.until)?;
+        let delay = timeout.saturating_add(SAMPLE_INTERVAL);
+        let mut run = open(&self.scenario_with_delay(program, delay)).ok()?;
+        run.advance_bounded(CLIENT_TIMEOUT_RANGE.1);
         let is_answered = run
             .history(usize::MAX)
             .iter()
-            .any(|seen| seen.answered.is_some());
-        (!is_answered).then(|| Outcome::Fails {
-            promise: None,
-            why: say!("task.slower", delay = delay),
+            .any(|op| op.answered.is_some());
+        (!is_answered).then(|| Grade::ScenarioFailed {
+            property: None,
+            reason: say!("task.slower", delay = delay),
             line: None,
             delay: Some(delay),
         })
     }
 
     /// Returns the task's scenario with a fixed message delay and the maximum client timeout.
-    pub fn slowed(&self, program: &str, delay: Micros) -> Scenario {
+    pub fn scenario_with_delay(&self, program: &str, delay: Micros) -> Scenario {
         let mut scenario = self.scenario(program);
         scenario.network.delay = Delay::Fixed(delay);
-        scenario.clients.patience = PATIENCE.1;
+        scenario.clients.timeout = CLIENT_TIMEOUT_RANGE.1;
         scenario
     }
 
     /// Returns the counterexample searches for a program.
-    pub fn jobs(&self, program: &str) -> Vec<Job> {
+    pub fn search_jobs(&self, program: &str) -> Vec<SearchJob> {
         let searches = self.searches.iter();
         searches
             .map(|search| search.job(self.scenario(program)))
@@ -163,162 +165,179 @@ impl ProgramTask {
 
     /// Grades the task's own programs and returns a message for each whose grade differs from what
     /// the file declares.
-    pub fn unproven(&self) -> Vec<Say> {
+    pub fn verify(&self) -> Vec<LocalizedMsg> {
         let mut programs = vec![
             ("/solution".to_owned(), &self.solution, "solved".to_owned()),
-            ("/begin".to_owned(), &self.begin.program, self.begin.shown()),
+            (
+                "/begin".to_owned(),
+                &self.starter.program,
+                self.starter.summary(),
+            ),
         ];
-        for (at, wrong) in self.wrong.iter().enumerate() {
-            programs.push((format!("/wrong/{at}"), &wrong.program, wrong.shown()));
+        for (index, wrong) in self.wrong.iter().enumerate() {
+            programs.push((format!("/wrong/{index}"), &wrong.program, wrong.summary()));
         }
-        let mut unproven = Vec::new();
-        for (what, program, expected) in programs {
-            let outcome = self.judge(program);
-            let found = outcome.shown();
-            if found == expected {
+        let mut errors = Vec::new();
+        for (path, program, expected) in programs {
+            let grade = self.grade(program);
+            let actual = grade.summary();
+            if actual == expected {
                 continue;
             }
-            let is_good = expected == "solved";
-            unproven.push(match outcome.why() {
-                None => say!("error.param", field = what, why = say!("task.already")),
-                Some(why) if is_good || matches!(outcome, Outcome::Mistake { .. }) => {
-                    say!("error.param", field = what, why = why)
+            let is_solution = expected == "solved";
+            errors.push(match grade.reason() {
+                None => say!("error.param", field = path, why = say!("task.already")),
+                Some(reason) if is_solution || matches!(grade, Grade::Invalid { .. }) => {
+                    say!("error.param", field = path, why = reason)
                 }
                 Some(_) => say!(
                     "file.unmet.other",
-                    what = what,
+                    what = path,
                     expected = expected,
-                    found = found
+                    found = actual
                 ),
             });
         }
-        unproven
+        errors
     }
 }
 
 /// Returns the longest remaining time of any node's timer, or `None` if no timer is ever pending.
 /// Timers longer than the whole run are ignored.
-fn longest_pause(scenario: &Scenario, until: Micros) -> Option<Micros> {
+fn longest_timeout(scenario: &Scenario, until: Micros) -> Option<Micros> {
     let mut run = open(scenario).ok()?;
     let mut longest = None;
     let mut now = Micros::ZERO;
     while now < until {
-        now = now.plus(STRIDE);
+        now = now.saturating_add(SAMPLE_INTERVAL);
         run.advance_to(now);
-        let nodes = run.stage().nodes;
-        let due = nodes
+        let nodes = run.cluster_view().nodes;
+        let remaining = nodes
             .iter()
             .flat_map(|node| &node.timers)
-            .map(|timer| timer.1.minus(now))
+            .map(|timer| timer.1.saturating_sub(now))
             .filter(|wait| *wait < until);
-        longest = longest.max(due.max());
+        longest = longest.max(remaining.max());
     }
     longest
 }
 
-impl Attempt {
-    fn shown(&self) -> String {
-        shown(self.search, self.promise.as_deref())
+impl FailingProgram {
+    fn summary(&self) -> String {
+        summary(self.search, self.property.as_deref())
     }
 }
 
-impl Outcome {
+impl Grade {
     /// Returns the source line responsible for the failure, if known.
     pub fn line(&self) -> Option<u32> {
         match self {
-            Outcome::Mistake { line, .. } => Some(*line),
-            Outcome::Fails { line, .. } => *line,
-            Outcome::Solved | Outcome::Breaks { .. } => None,
+            Grade::Invalid { line, .. } => Some(*line),
+            Grade::ScenarioFailed { line, .. } => *line,
+            Grade::Solved | Grade::CounterexampleFound { .. } => None,
         }
     }
 
     /// Returns the message delay needed to reproduce the failure, if it differs from the task's.
     pub fn delay(&self) -> Option<Micros> {
         match self {
-            Outcome::Fails { delay, .. } => *delay,
+            Grade::ScenarioFailed { delay, .. } => *delay,
             _ => None,
         }
     }
 
     /// Returns a description of the failure, or `None` if the task is solved.
-    pub fn why(&self) -> Option<Say> {
+    pub fn reason(&self) -> Option<LocalizedMsg> {
         match self {
-            Outcome::Solved => None,
-            Outcome::Mistake { line, why } => {
-                Some(say!("own.fault", line = *line, why = why.clone()))
+            Grade::Solved => None,
+            Grade::Invalid { line, reason } => {
+                Some(say!("own.fault", line = *line, why = reason.clone()))
             }
-            Outcome::Fails { why, .. } | Outcome::Breaks { why, .. } => Some(why.clone()),
+            Grade::ScenarioFailed { reason, .. } | Grade::CounterexampleFound { reason, .. } => {
+                Some(reason.clone())
+            }
         }
     }
 
-    fn shown(&self) -> String {
+    fn summary(&self) -> String {
         match self {
-            Outcome::Solved => "solved".to_owned(),
-            Outcome::Mistake { line, .. } => format!("line {line}"),
-            Outcome::Fails { promise, .. } => shown(None, promise.map(PropertyId::as_str)),
-            Outcome::Breaks {
-                search, finding, ..
-            } => shown(Some(search + 1), Some(finding.promise.as_str())),
+            Grade::Solved => "solved".to_owned(),
+            Grade::Invalid { line, .. } => format!("line {line}"),
+            Grade::ScenarioFailed { property, .. } => {
+                summary(None, property.map(PropertyId::as_str))
+            }
+            Grade::CounterexampleFound {
+                search,
+                counterexample,
+                ..
+            } => summary(Some(search + 1), Some(counterexample.property.as_str())),
         }
     }
 }
 
 /// Describes how a program fails in the terms of the task file, so that expected and actual
 /// failures can be compared.
-fn shown(search: Option<usize>, promise: Option<&str>) -> String {
-    let promise = promise.unwrap_or("expect");
+fn summary(search: Option<usize>, property: Option<&str>) -> String {
+    let property = property.unwrap_or("expect");
     match search {
-        Some(search) => format!("search {search}, {promise}"),
-        None => promise.to_owned(),
+        Some(search) => format!("search {search}, {property}"),
+        None => property.to_owned(),
     }
 }
 
 /// Runs a search until its first counterexample, and returns that with a description of the
 /// violation.
-fn found(job: Job) -> Result<Option<(Finding, Say)>, Say> {
+fn find_counterexample(
+    job: SearchJob,
+) -> Result<Option<(Counterexample, LocalizedMsg)>, LocalizedMsg> {
     let scenario = job.scenario()?;
-    let mut hunt = Hunt::new(job)?;
-    while !hunt.is_done() {
-        if let Some(finding) = hunt.run_for(SLICE).into_iter().next() {
-            let broken = finding.played(scenario);
-            let why = broken.map_or_else(
-                || say!("hunt.found.said", promise = finding.promise.as_str()),
-                |broken| broken.why,
+    let mut search = CounterexampleSearch::new(job)?;
+    while !search.is_done() {
+        if let Some(counterexample) = search.run_for(WORK_PER_SLICE).into_iter().next() {
+            let violation = counterexample.replay(scenario);
+            let reason = violation.map_or_else(
+                || {
+                    say!(
+                        "hunt.found.said",
+                        promise = counterexample.property.as_str()
+                    )
+                },
+                |violation| violation.reason,
             );
-            return Ok(Some((finding, why)));
+            return Ok(Some((counterexample, reason)));
         }
     }
     Ok(None)
 }
 
-impl Search {
-    fn job(&self, mut scenario: Scenario) -> Job {
+impl SearchSpec {
+    fn job(&self, mut scenario: Scenario) -> SearchJob {
         if let Some(plan) = &self.plan {
             scenario.plan.clone_from(plan);
         }
         // Unknown names are reported when the task is validated.
-        let about: Vec<PropertyId> = self
-            .about
+        let properties: Vec<PropertyId> = self
+            .properties
             .iter()
             .filter_map(|name| name.parse().ok())
             .collect();
         // Liveness violations are visible only to clients that retry.
-        let ahead = about.contains(&PropertyId::Answered);
-        if ahead {
-            let again = ParamValue::switch(true);
-            scenario.params.insert(REPEAT.to_owned(), again);
+        let check_liveness = properties.contains(&PropertyId::Answered);
+        if check_liveness {
+            let enabled = ParamValue::switch(true);
+            scenario.params.insert(RETRY_PARAM.to_owned(), enabled);
         }
-        Job {
+        SearchJob {
             link: permalink::encode(&scenario),
             from: Micros::ZERO,
             budgets: self.budgets(),
-            requests: 0,
-            ahead,
-            states: STATES,
-            bytes: BYTES,
-            only: Some(Only {
-                about,
-                way: self.way,
+            extra_requests: 0,
+            check_liveness,
+            max_states: MAX_STATES,
+            max_bytes: MAX_BYTES,
+            single_pass: Some(SinglePass {
+                properties,
+                strategy: self.strategy,
             }),
         }
     }

@@ -10,70 +10,74 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::LazyLock;
 
-use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_core::localized::{Say, Words};
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::say;
 use quorate_protocols::params::ParamValue;
-use quorate_run::search::Way;
-use quorate_run::spec_of;
-use quorate_sim::action::Intervention;
-use quorate_sim::scenario::file::{Expect, ScenarioFile};
-use quorate_sim::scenario::validate::{check_version, field};
+use quorate_run::protocol_info;
+use quorate_run::search::PassStrategy;
+use quorate_sim::action::TimedAction;
+use quorate_sim::scenario::file::{Expectations, ScenarioFile};
+use quorate_sim::scenario::validate::{ensure_field, validate_version};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use serde::{Deserialize, Deserializer};
 
 use crate::Content;
 use crate::lesson::Entry;
-use crate::lesson::validate::{CARD_MAX, check_id, check_run, line, marked, within};
-pub use grader::Outcome;
+use crate::lesson::validate::{
+    MAX_CARD_LEN, check_id, check_markup, check_plain_line, check_scenario, prefix_path,
+};
+pub use grader::Grade;
 
 /// The scenario parameter that holds the program's source.
-const PROGRAM: &str = "program";
+const PROGRAM_PARAM: &str = "program";
 
 /// The contents of a task file.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct ProgramTask {
+pub struct CodingTask {
     pub version: u16,
     /// The identifier used in URLs.
     pub id: String,
-    pub title: Words,
+    pub title: LocalizedString,
     /// The motivation: what goes wrong with the starter program.
-    pub story: Words,
+    pub story: LocalizedString,
     /// The assignment.
-    pub text: Words,
+    pub text: LocalizedString,
     /// The lesson to be learned. It reveals the solution.
-    pub idea: Words,
+    pub idea: LocalizedString,
     /// The scenario in which a submission is simulated first.
     pub run: Scenario,
     /// The expected outcome of that scenario.
-    pub expect: Expect,
+    pub expect: Expectations,
     /// Also requires that some request is answered when messages take longer than the program's
     /// timeouts.
     #[serde(default)]
-    pub slower: bool,
+    #[serde(rename = "slower")]
+    pub tolerates_slow_network: bool,
     /// The counterexample searches to run, in order, once the scenario passes.
-    pub searches: Vec<Search>,
+    pub searches: Vec<SearchSpec>,
     /// The starter program, which must fail.
-    pub begin: Attempt,
+    #[serde(rename = "begin")]
+    pub starter: FailingProgram,
     /// Hints, from the gentlest to the most revealing.
-    pub hints: Vec<Words>,
+    pub hints: Vec<LocalizedString>,
     /// The reference solution. Omitted from links.
-    #[serde(default, deserialize_with = "lines")]
+    #[serde(default, deserialize_with = "deserialize_lines")]
     pub solution: String,
     /// Typical incorrect programs. The grader must reject each one.
     #[serde(default)]
-    pub wrong: Vec<Attempt>,
+    pub wrong: Vec<FailingProgram>,
     /// For a task loaded from a file, its link encoding, which excludes the answers.
     #[serde(skip)]
-    packed: Option<String>,
+    link_payload: Option<String>,
 }
 
 /// An incorrect program and the way in which it is expected to fail.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Attempt {
-    #[serde(deserialize_with = "lines")]
+pub struct FailingProgram {
+    #[serde(deserialize_with = "deserialize_lines")]
     pub program: String,
     /// The one-based index of the search that finds the bug, or `None` if the scenario itself
     /// exposes it.
@@ -81,107 +85,111 @@ pub struct Attempt {
     pub search: Option<usize>,
     /// The violated property, or `None` if the scenario merely misses its expectations.
     #[serde(default)]
-    pub promise: Option<String>,
-    pub why: Words,
+    #[serde(rename = "promise")]
+    pub property: Option<String>,
+    #[serde(rename = "why")]
+    pub explanation: LocalizedString,
 }
 
 /// A counterexample search.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Search {
+pub struct SearchSpec {
     /// The ids of the properties to check.
-    pub about: Vec<String>,
+    #[serde(rename = "about")]
+    pub properties: Vec<String>,
     /// The maximum number of faults of each kind, keyed by the budget names of `quorate explore`.
     #[serde(default)]
     pub budgets: BTreeMap<String, u8>,
     #[serde(default)]
-    pub way: Way,
+    #[serde(rename = "way")]
+    pub strategy: PassStrategy,
     /// Client requests that replace the scenario's schedule.
     #[serde(default)]
-    pub plan: Option<Vec<Intervention>>,
+    pub plan: Option<Vec<TimedAction>>,
 }
 
 /// Deserializes a program from a list of lines.
-fn lines<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
-    let lines = Vec::<String>::deserialize(from)?;
+fn deserialize_lines<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    let lines = Vec::<String>::deserialize(deserializer)?;
     Ok(lines.join("\n") + "\n")
 }
 
 /// Returns the built-in tasks in course order.
-pub fn all() -> &'static [ProgramTask] {
+pub fn all() -> &'static [CodingTask] {
     &BUILT_IN
 }
 
-pub fn named(id: &str) -> Option<&'static ProgramTask> {
+pub fn find(id: &str) -> Option<&'static CodingTask> {
     all().iter().find(|task| task.id == id)
 }
 
 /// Returns the built-in task at `index`.
-pub fn built_in(index: usize) -> Option<Content<ProgramTask>> {
+pub fn built_in(index: usize) -> Option<Content<CodingTask>> {
     Some(Content::BuiltIn(index, all().get(index)?))
 }
 
 /// Parses a task file and checks that its starter program runs.
-pub fn open(file: &[u8]) -> Result<Content<ProgramTask>, Say> {
+pub fn open(file: &[u8]) -> Result<Content<CodingTask>, LocalizedMsg> {
     let mut task = parse(file)?;
-    quorate_run::open(&task.scenario(&task.begin.program))?;
-    task.packed = packed(file);
+    quorate_run::open(&task.scenario(&task.starter.program))?;
+    task.link_payload = encode_without_answers(file);
     Ok(Content::Loaded(Rc::new(task)))
 }
 
 /// Returns the built-in task with the given id.
-pub fn built_in_named(id: &str) -> Option<Content<ProgramTask>> {
+pub fn built_in_by_id(id: &str) -> Option<Content<CodingTask>> {
     built_in(all().iter().position(|task| task.id == id)?)
 }
 
 /// Encodes a task for a link: the id of a built-in task, or a whole loaded task without its answers.
-pub fn in_link(task: &Content<ProgramTask>) -> Option<String> {
+pub fn to_link(task: &Content<CodingTask>) -> Option<String> {
     match task {
         Content::BuiltIn(_, task) => Some(task.id.clone()),
-        Content::Loaded(task) => task.packed.clone(),
+        Content::Loaded(task) => task.link_payload.clone(),
     }
 }
 
-/// Decodes the output of [`in_link`].
-pub fn of_link(text: &str) -> Result<Content<ProgramTask>, Say> {
-    match built_in_named(text) {
+/// Decodes the output of [`to_link`].
+pub fn from_link(text: &str) -> Result<Content<CodingTask>, LocalizedMsg> {
+    match built_in_by_id(text) {
         Some(task) => Ok(task),
-        None => open(&permalink::decode_words(text)?),
+        None => open(&permalink::decode_json(text)?),
     }
 }
 
 /// The files of `static/tasks`, sorted by name.
 const FILES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/tasks.rs"));
 
-static BUILT_IN: LazyLock<Vec<ProgramTask>> = LazyLock::new(|| {
+static BUILT_IN: LazyLock<Vec<CodingTask>> = LazyLock::new(|| {
     let tasks = FILES.iter().map(|entry| {
-        let task: ProgramTask = parse::built_in(entry.id, entry.text);
-        task.with_version()
+        let task: CodingTask = parse::parse_bundled(entry.id, entry.text);
+        task.with_inherited_version()
     });
     tasks.collect()
 });
 
 /// Parses and validates an untrusted task file. Errors include the JSON path of the invalid field.
-pub fn parse(file: &[u8]) -> Result<ProgramTask, Say> {
-    let task: ProgramTask = parse::fields_of(file)?;
-    let task = task.with_version();
-    task.check()?;
+pub fn parse(file: &[u8]) -> Result<CodingTask, LocalizedMsg> {
+    let task: CodingTask = parse::deserialize(file)?;
+    let task = task.with_inherited_version();
+    task.validate()?;
     Ok(task)
 }
 
 /// Encodes a task file for a link to students, without the solution and the known incorrect
 /// programs.
-fn packed(file: &[u8]) -> Option<String> {
+fn encode_without_answers(file: &[u8]) -> Option<String> {
     let mut json: serde_json::Value = serde_json::from_slice(file).ok()?;
-    for answers in ["solution", "wrong"] {
-        json.as_object_mut()?.remove(answers);
+    for key in ["solution", "wrong"] {
+        json.as_object_mut()?.remove(key);
     }
-    permalink::encode_words(json.to_string().into_bytes())
+    permalink::encode_json(json.to_string().into_bytes())
 }
 
-impl ProgramTask {
+impl CodingTask {
     /// Assigns the task's format version to its scenario if that does not specify one.
-    fn with_version(mut self) -> ProgramTask {
+    fn with_inherited_version(mut self) -> CodingTask {
         if self.run.version == 0 {
             self.run.version = self.version;
         }
@@ -191,94 +199,106 @@ impl ProgramTask {
     /// Returns the task's scenario with `program` installed.
     pub fn scenario(&self, program: &str) -> Scenario {
         let mut scenario = self.run.clone();
-        let program = ParamValue::Word(program.to_owned());
-        scenario.params.insert(PROGRAM.to_owned(), program);
+        let program = ParamValue::Text(program.to_owned());
+        scenario.params.insert(PROGRAM_PARAM.to_owned(), program);
         scenario
     }
 
-    fn check(&self) -> Result<(), Say> {
-        check_version(self.version)?;
+    fn validate(&self) -> Result<(), LocalizedMsg> {
+        validate_version(self.version)?;
         check_id(&self.id)?;
-        line("/title", &self.title)?;
-        marked("/story", &self.story, CARD_MAX)?;
-        marked("/text", &self.text, CARD_MAX)?;
-        marked("/idea", &self.idea, CARD_MAX)?;
-        for (at, hint) in self.hints.iter().enumerate() {
-            marked(&format!("/hints/{at}"), hint, CARD_MAX)?;
+        check_plain_line("/title", &self.title)?;
+        check_markup("/story", &self.story, MAX_CARD_LEN)?;
+        check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        check_markup("/idea", &self.idea, MAX_CARD_LEN)?;
+        for (index, hint) in self.hints.iter().enumerate() {
+            check_markup(&format!("/hints/{index}"), hint, MAX_CARD_LEN)?;
         }
-        check_run(&self.run)?;
-        let expects = ScenarioFile {
+        check_scenario(&self.run)?;
+        let scenario_file = ScenarioFile {
             expect: Some(self.expect.clone()),
-            ..ScenarioFile::of(self.run.clone())
+            ..ScenarioFile::from_scenario(self.run.clone())
         };
-        expects.check()?;
-        let good = match self.solution.is_empty() {
-            true => &self.begin.program,
+        scenario_file.validate()?;
+        let reference = match self.solution.is_empty() {
+            true => &self.starter.program,
             false => &self.solution,
         };
-        let spec = spec_of(&self.scenario(good)).map_err(|bad| match &*bad.id {
-            PROGRAM => say!("error.param", field = "/solution", why = bad.why),
-            _ => within(bad.say(), "/run"),
+        let spec = protocol_info(&self.scenario(reference)).map_err(|error| match &*error.id {
+            PROGRAM_PARAM => say!("error.param", field = "/solution", why = error.reason),
+            _ => prefix_path(error.into_message(), "/run"),
         })?;
         let known: Vec<&str> = spec
-            .promises
+            .properties
             .iter()
-            .map(|promise| promise.id.as_str())
+            .map(|property| property.id.as_str())
             .collect();
-        for (at, search) in self.searches.iter().enumerate() {
-            let place = format!("/searches/{at}");
+        for (index, search) in self.searches.iter().enumerate() {
+            let path = format!("/searches/{index}");
             // A program's properties depend on the built-ins it uses, so only the solution gives
             // the full list.
             let known = (!self.solution.is_empty()).then_some(&known[..]);
-            search.check(known).map_err(|why| within(why, &place))?;
+            search
+                .validate(known)
+                .map_err(|error| prefix_path(error, &path))?;
         }
-        check_attempt(&self.begin, self.searches.len()).map_err(|why| within(why, "/begin"))?;
-        for (at, attempt) in self.wrong.iter().enumerate() {
-            let place = format!("/wrong/{at}");
-            check_attempt(attempt, self.searches.len()).map_err(|why| within(why, &place))?;
+        validate_failing_program(&self.starter, self.searches.len())
+            .map_err(|error| prefix_path(error, "/begin"))?;
+        for (index, failing) in self.wrong.iter().enumerate() {
+            let path = format!("/wrong/{index}");
+            validate_failing_program(failing, self.searches.len())
+                .map_err(|error| prefix_path(error, &path))?;
         }
         Ok(())
     }
 }
 
-impl Search {
+impl SearchSpec {
     fn budgets(&self) -> Budgets {
         let limits = self.budgets.iter();
-        let limits = limits.filter_map(|(name, most)| Some((Cost::named(name)?, *most)));
-        limits.fold(Budgets::NONE, |budgets, (cost, most)| {
-            budgets.with(cost, most)
+        let limits =
+            limits.filter_map(|(name, limit)| Some((BudgetKind::from_name(name)?, *limit)));
+        limits.fold(Budgets::NONE, |budgets, (kind, limit)| {
+            budgets.with(kind, limit)
         })
     }
 
     /// Checks the budget names and, if the available properties are known, the property ids.
-    fn check(&self, promises: Option<&[&str]>) -> Result<(), Say> {
-        let costs = Cost::ALL.map(Cost::name);
+    fn validate(&self, promises: Option<&[&str]>) -> Result<(), LocalizedMsg> {
+        let budget_names = BudgetKind::ALL.map(BudgetKind::name);
         let budgets: Vec<&String> = self.budgets.keys().collect();
-        all_known("/budgets", &budgets, &costs)?;
-        field("/about", !self.about.is_empty(), || say!("file.missing"))?;
-        let about: Vec<&String> = self.about.iter().collect();
-        promises.map_or(Ok(()), |known| all_known("/about", &about, known))
+        check_known_names("/budgets", &budgets, &budget_names)?;
+        ensure_field("/about", !self.properties.is_empty(), || {
+            say!("file.missing")
+        })?;
+        let properties: Vec<&String> = self.properties.iter().collect();
+        promises.map_or(Ok(()), |known| {
+            check_known_names("/about", &properties, known)
+        })
     }
 }
 
 /// Fails on the first name that is not in `known`.
-fn all_known(place: &str, words: &[&String], known: &[&str]) -> Result<(), Say> {
-    let unknown = words.iter().find(|word| !known.contains(&word.as_str()));
+fn check_known_names(path: &str, names: &[&String], known: &[&str]) -> Result<(), LocalizedMsg> {
+    let unknown = names.iter().find(|name| !known.contains(&name.as_str()));
     let Some(unknown) = unknown else {
         return Ok(());
     };
-    let (found, known) = (parse::shown(unknown), known.join(", "));
-    let why = say!("file.unknown_word", found = found, known = known);
-    Err(say!("error.param", field = place, why = why))
+    let (found, known) = (parse::sanitize(unknown), known.join(", "));
+    let error = say!("file.unknown_word", found = found, known = known);
+    Err(say!("error.param", field = path, why = error))
 }
 
-fn check_attempt(attempt: &Attempt, searches: usize) -> Result<(), Say> {
-    marked("/why", &attempt.why, CARD_MAX)?;
-    let known = attempt
+fn validate_failing_program(
+    failing: &FailingProgram,
+    search_count: usize,
+) -> Result<(), LocalizedMsg> {
+    check_markup("/why", &failing.explanation, MAX_CARD_LEN)?;
+    let in_range = failing
         .search
-        .is_none_or(|search| (1..=searches).contains(&search));
-    let most = searches as u32;
-    field("/search", known, || {
-        say!("field.range", min = 1_u32, max = most)
+        .is_none_or(|search| (1..=search_count).contains(&search));
+    let max = search_count as u32;
+    ensure_field("/search", in_range, || {
+        say!("field.range", min = 1_u32, max = max)
     })
 }

@@ -1,26 +1,28 @@
 //! Introspection of Multi-Paxos for the UI.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, say};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
-use crate::inspect::{CONVERGES, Face, Label, ShownLog, Teach, number, who};
-use crate::paxos::SILENCE_MAX;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, LEAD, Question, in_ballot};
-use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::inspect::{
+    CONVERGES, Inspect, LogView, MessageReport, NodeReport, node_field, number_field,
+};
+use crate::paxos::MAX_ELECTION_PERCENT;
+use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, PaxosVote, accepted_label};
+use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase};
 
-impl Teach for MultiPaxos {
-    type Question = Question;
+impl Inspect for MultiPaxos {
+    type VoteSubject = PaxosVote;
 
-    fn spec(&self) -> Spec {
-        let common = self.0.spec(key!("paxos.essay.multi"));
-        let mut promises = common.promises;
-        promises.extend(self.0.back_off.then_some(CONVERGES));
-        Spec {
-            promises,
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        let common = self.0.info(key!("paxos.essay.multi"));
+        let mut properties = common.properties;
+        properties.extend(self.0.back_off.then_some(CONVERGES));
+        ProtocolInfo {
+            properties,
+            simplifications: &[
                 key!("paxos.simplified.roles"),
                 key!("paxos.simplified.reads"),
                 key!("paxos.simplified.folding"),
@@ -34,108 +36,133 @@ impl Teach for MultiPaxos {
                 phase!(paxos, chosen),
                 Phase::ANSWER,
             ],
-            swaps: true,
-            appends: true,
+            supports_swap: true,
+            supports_append: true,
             ..common
         }
     }
 
-    fn node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
-        let mut fields = vec![Field {
+    fn describe_node(
+        &self,
+        _: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<PaxosVote> {
+        let mut fields = vec![InspectorField {
             name: say!("paxos.field.promised"),
-            value: durable.promised.say(),
+            value: durable.promised.label(),
         }];
         let mut counts = Vec::new();
         let (role, tone, ballot) = match volatile {
             Volatile::Follower { leader } => {
-                fields.extend(leader.map(|node| who(say!("field.primary"), node)));
-                (say!("paxos.role.acceptor"), Tone::Plain, None)
+                fields.extend(leader.map(|node| node_field(say!("field.primary"), node)));
+                (say!("paxos.role.acceptor"), SemanticColor::Neutral, None)
             }
             Volatile::Candidate {
-                ballot, yes, no, ..
+                ballot,
+                promised_by,
+                rejected_by,
+                ..
             } => {
-                let question = Question(LEAD, *ballot, 0);
-                counts.push(self.0.count(question, None, None, (*yes, *no)));
-                (say!("role.candidate"), Tone::Wait, Some(*ballot))
+                let subject = PaxosVote(ELECT, *ballot, 0);
+                counts.push(
+                    self.0
+                        .vote_count(subject, None, None, (*promised_by, *rejected_by)),
+                );
+                (say!("role.candidate"), SemanticColor::Wait, Some(*ballot))
             }
             Volatile::Leader {
                 ballot, proposals, ..
             } => {
                 // Show only the oldest proposal, since later slots cannot be applied before it.
                 counts.extend(proposals.first_key_value().map(|(&slot, proposal)| {
-                    let question = Question(ACCEPT, *ballot, slot);
-                    let answers = (proposal.yes, NodeSet::EMPTY);
+                    let subject = PaxosVote(ACCEPT, *ballot, slot);
+                    let votes = (proposal.accepted_by, NodeSet::EMPTY);
                     let decree = proposal.decree;
                     self.0
-                        .count(question, Some(decree), decree.request, answers)
+                        .vote_count(subject, Some(decree), decree.request, votes)
                 }));
-                (say!("raft.role.leader"), Tone::Accent, Some(*ballot))
+                (
+                    say!("raft.role.leader"),
+                    SemanticColor::Accent,
+                    Some(*ballot),
+                )
             }
         };
-        Face {
+        NodeReport {
             role,
             tone,
-            caption: ballot.map(|ballot| say!("paxos.caption.ballot", ballot = ballot.say())),
+            caption: ballot.map(|ballot| say!("paxos.caption.ballot", ballot = ballot.label())),
             counts,
             fields,
         }
     }
 
-    fn log(&self, durable: &Durable, _: &Volatile) -> Option<ShownLog> {
-        Some(durable.log.shown(
+    fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
+        Some(durable.log.to_view(
             |ballot| ballot.round,
             |round| say!("log.ballot", round = round),
         ))
     }
 
-    fn message(&self, message: &Message) -> Label {
-        let place = |slot: &Slot| vec![number(say!("field.slot"), slot + 1)];
+    fn describe_message(&self, message: &Message) -> MessageReport {
+        let slot_field = |slot: &Slot| vec![number_field(say!("field.slot"), slot + 1)];
         let (text, tone, phase, fields) = match message {
             Message::Prepare { ballot, .. } => {
-                let text = say!("paxos.message.prepare", ballot = ballot.say());
-                (text, Tone::Wait, Some(LEAD), Vec::new())
+                let text = say!("paxos.message.prepare", ballot = ballot.label());
+                (text, SemanticColor::Wait, Some(ELECT), Vec::new())
             }
             Message::Promise {
                 ballot, entries, ..
             } => {
-                let text = say!("paxos.message.promise", ballot = ballot.say());
-                let entries = entries.iter().take(3).map(|(slot, entry)| Field {
+                let text = say!("paxos.message.promise", ballot = ballot.label());
+                let entries = entries.iter().take(3).map(|(slot, entry)| InspectorField {
                     name: say!("paxos.field.slot", slot = slot + 1),
-                    value: in_ballot((entry.ballot, entry.decree)),
+                    value: accepted_label((entry.ballot, entry.decree)),
                 });
-                (text, Tone::Yes, Some(LEAD), entries.collect())
+                (text, SemanticColor::Yes, Some(ELECT), entries.collect())
             }
             Message::Accept {
                 ballot,
                 slot,
                 decree,
             } => {
-                let what = in_ballot((*ballot, *decree));
-                let text = say!("paxos.message.accept", what = what);
-                (text, Tone::Accent, Some(ACCEPT), place(slot))
+                let label = accepted_label((*ballot, *decree));
+                let text = say!("paxos.message.accept", what = label);
+                (text, SemanticColor::Accent, Some(ACCEPT), slot_field(slot))
             }
             Message::Accepted { ballot, slot } => {
-                let text = say!("paxos.message.accepted", ballot = ballot.say());
-                (text, Tone::Yes, Some(ACCEPT), place(slot))
+                let text = say!("paxos.message.accepted", ballot = ballot.label());
+                (text, SemanticColor::Yes, Some(ACCEPT), slot_field(slot))
             }
             Message::Rejected { promised, .. } => {
-                let text = say!("paxos.message.rejected", promised = promised.say());
-                (text, Tone::No, Some(LEAD), Vec::new())
+                let text = say!("paxos.message.rejected", promised = promised.label());
+                (text, SemanticColor::No, Some(ELECT), Vec::new())
             }
             Message::Chosen { slot, .. } => {
                 let text = say!("paxos.message.chosen_slot", slot = slot + 1);
-                (text, Tone::Plain, Some(CHOSEN), Vec::new())
+                (text, SemanticColor::Neutral, Some(CHOSEN), Vec::new())
             }
-            Message::Heartbeat { .. } => (say!("message.heartbeat"), Tone::Plain, None, Vec::new()),
-            Message::CatchUp { from } => (say!("message.catch_up"), Tone::Plain, None, place(from)),
+            Message::Heartbeat { .. } => (
+                say!("message.heartbeat"),
+                SemanticColor::Neutral,
+                None,
+                Vec::new(),
+            ),
+            Message::CatchUp { from_slot } => (
+                say!("message.catch_up"),
+                SemanticColor::Neutral,
+                None,
+                slot_field(from_slot),
+            ),
             Message::Decided { .. } => (
                 say!("message.decided"),
-                Tone::Plain,
+                SemanticColor::Neutral,
                 Some(CHOSEN),
                 Vec::new(),
             ),
         };
-        Label {
+        MessageReport {
             text,
             tone,
             phase,
@@ -143,29 +170,29 @@ impl Teach for MultiPaxos {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
-        let is = |phase, ballot, slot| *question == Question(phase, ballot, slot);
+    fn vote_in(&self, message: &Message, subject: &PaxosVote) -> Option<bool> {
+        let is_subject = |phase, ballot, slot| *subject == PaxosVote(phase, ballot, slot);
         match *message {
-            Message::Promise { ballot, .. } => is(LEAD, ballot, 0).then_some(true),
-            Message::Accepted { ballot, slot } => is(ACCEPT, ballot, slot).then_some(true),
-            Message::Rejected { ballot, .. } => (question.1 == ballot).then_some(false),
+            Message::Promise { ballot, .. } => is_subject(ELECT, ballot, 0).then_some(true),
+            Message::Accepted { ballot, slot } => is_subject(ACCEPT, ballot, slot).then_some(true),
+            Message::Rejected { ballot, .. } => (subject.1 == ballot).then_some(false),
             _ => None,
         }
     }
 
-    fn groups(&self, question: &Question) -> Vec<NodeSet> {
-        self.0.groups(question)
+    fn explicit_quorums(&self, subject: &PaxosVote) -> Vec<NodeSet> {
+        self.0.explicit_quorums(subject)
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Silence => say!("paxos.timer.silence"),
+            Timer::Election => say!("paxos.timer.silence"),
             Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::Again => say!("paxos.timer.again"),
+            Timer::Retransmit => say!("paxos.timer.again"),
         }
     }
 
-    fn election(&self, timer: Timer) -> Option<Micros> {
-        (timer == Timer::Silence).then(|| self.0.percent(SILENCE_MAX))
+    fn max_election_timeout(&self, timer: Timer) -> Option<Micros> {
+        (timer == Timer::Election).then(|| self.0.scaled_timeout(MAX_ELECTION_PERCENT))
     }
 }

@@ -23,11 +23,11 @@ pub mod phase2;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Decree, Key};
+use quorate_core::op::{Key, LogCommand};
 
-use super::{Accepted, Ballot, Config};
-use crate::common::slots::{Entry, Slots, Snapshot};
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
+use super::{AcceptedValue, Ballot, Config};
+use crate::common::slots::{Entry, SlotLog, Snapshot};
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 
 /// The Multi-Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -37,11 +37,11 @@ pub struct MultiPaxos(pub Config);
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
     /// The highest round seen. The node's next ballot uses a higher one.
-    pub round: u32,
+    pub max_round: u32,
     /// The node rejects lower ballots in every slot.
     pub promised: Ballot,
     /// Accepted and decided values. No value is accepted in a ballot above `promised`.
-    pub log: Slots<Ballot>,
+    pub log: SlotLog<Ballot>,
 }
 
 /// The node's role, which is lost on a restart.
@@ -53,15 +53,15 @@ pub enum Volatile {
     /// The node is running phase 1.
     Candidate {
         ballot: Ballot,
-        yes: NodeSet,
-        no: NodeSet,
+        promised_by: NodeSet,
+        rejected_by: NodeSet,
         /// For each unapplied slot, the reported value with the highest ballot.
-        told: BTreeMap<Slot, Accepted>,
+        highest_accepted: BTreeMap<Slot, AcceptedValue>,
     },
     Leader {
         ballot: Ballot,
         /// The slot for the next request.
-        next: Slot,
+        next_slot: Slot,
         /// The slots that are in phase 2.
         proposals: BTreeMap<Slot, Proposal>,
     },
@@ -70,14 +70,14 @@ pub enum Volatile {
 /// A value that the leader has proposed for a slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
-    pub decree: Decree,
-    pub yes: NodeSet,
+    pub decree: LogCommand,
+    pub accepted_by: NodeSet,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// Phase 1a, for all slots. The sender has applied all slots below `from`.
-    Prepare { ballot: Ballot, from: Slot },
+    Prepare { ballot: Ballot, from_slot: Slot },
     /// Phase 1b, with the sender's entries from the requested slot on, and a snapshot if some of
     /// them are compacted.
     Promise {
@@ -89,7 +89,7 @@ pub enum Message {
     Accept {
         ballot: Ballot,
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// Phase 2b.
     Accepted { ballot: Ballot, slot: Slot },
@@ -97,10 +97,10 @@ pub enum Message {
     Rejected { ballot: Ballot, promised: Ballot },
     /// The value accepted in this slot and ballot is chosen.
     Chosen { ballot: Ballot, slot: Slot },
-    /// The leader is alive and has applied all slots below `applied`.
-    Heartbeat { ballot: Ballot, applied: Slot },
+    /// The leader is alive and has applied all slots below `applied_end`.
+    Heartbeat { ballot: Ballot, applied_end: Slot },
     /// Requests the decided slots starting at `from`.
-    CatchUp { from: Slot },
+    CatchUp { from_slot: Slot },
     /// The reply to `CatchUp`.
     Decided {
         snapshot: Option<Box<Snapshot>>,
@@ -111,10 +111,10 @@ pub enum Message {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// Starts phase 1 if no leader has been heard from.
-    Silence,
+    Election,
     Heartbeat,
     /// Resends unanswered `Accept` messages.
-    Again,
+    Retransmit,
 }
 
 impl Protocol for MultiPaxos {
@@ -127,11 +127,11 @@ impl Protocol for MultiPaxos {
         self.0.nodes()
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable {
-            round: 0,
+            max_round: 0,
             promised: Ballot::NONE,
-            log: Slots::default(),
+            log: SlotLog::default(),
         }
     }
 
@@ -141,10 +141,10 @@ impl Protocol for MultiPaxos {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if again && self.0.broken.forget_promise {
+        if is_restart && self.0.disabled.forget_promise {
             durable.promised = Ballot::NONE;
             durable.log.forget_undecided();
         }
@@ -154,53 +154,56 @@ impl Protocol for MultiPaxos {
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        let mut turn = Turn::new(self, me, state, out);
-        if me == NodeId(0) && !again {
-            turn.prepare();
+        let mut cx = StepContext::new(self, me, state, out);
+        if me == NodeId(0) && !is_restart {
+            cx.prepare();
         } else {
-            turn.wait_for_leader();
+            cx.reset_election_timer();
         }
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Timeout(Timer::Silence) => turn.on_silence(),
-            Input::Timeout(Timer::Heartbeat) => turn.on_heartbeat_due(),
-            Input::Timeout(Timer::Again) => turn.on_acceptances_late(),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Order(_) => {} // no membership changes or leadership transfer
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Timeout(Timer::Election) => cx.on_election_timeout(),
+            Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),
+            Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Admin(_) => {} // no membership changes or leadership transfer
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.size()).difference(keepers);
-        self.0.promised(rest).then_some(rest)
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.size()).difference(holders);
+        self.0.is_phase1_quorum(rest).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        self.0.promised(group) && self.0.accepted(group)
+        self.0.is_phase1_quorum(group) && self.0.is_phase2_quorum(group)
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
-        durable.log.store().value(key)
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+        durable.log.state_machine().value(key)
     }
 }
 
-impl Turn<'_, MultiPaxos> {
+impl StepContext<'_, MultiPaxos> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Prepare { ballot, from: slot } => self.on_prepare(from, ballot, slot),
+            Message::Prepare {
+                ballot,
+                from_slot: slot,
+            } => self.on_prepare(from, ballot, slot),
             Message::Promise {
                 ballot,
                 snapshot,
@@ -214,8 +217,11 @@ impl Turn<'_, MultiPaxos> {
             Message::Accepted { ballot, slot } => self.on_accepted(from, ballot, slot),
             Message::Rejected { ballot, promised } => self.on_rejected(from, ballot, promised),
             Message::Chosen { ballot, slot } => self.on_chosen(from, ballot, slot),
-            Message::Heartbeat { ballot, applied } => self.on_heartbeat(from, ballot, applied),
-            Message::CatchUp { from: slot } => self.on_catch_up(from, slot),
+            Message::Heartbeat {
+                ballot,
+                applied_end,
+            } => self.on_heartbeat(from, ballot, applied_end),
+            Message::CatchUp { from_slot: slot } => self.on_catch_up(from, slot),
             Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
         }
     }

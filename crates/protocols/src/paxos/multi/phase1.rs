@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Decree;
+use quorate_core::op::LogCommand;
 
-use super::{Message, MultiPaxos, Timer, Turn, Volatile};
+use super::{Message, MultiPaxos, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, Snapshot};
-use crate::paxos::{Ballot, SILENCE_MAX, later};
-use crate::{Note, Slot, Wait};
+use crate::paxos::{Ballot, MAX_ELECTION_PERCENT, highest_accepted};
+use crate::{ProtocolEvent, Slot, TimerDuration};
 
-impl Turn<'_, MultiPaxos> {
-    pub(super) fn on_silence(&mut self) {
+impl StepContext<'_, MultiPaxos> {
+    pub(super) fn on_election_timeout(&mut self) {
         if !matches!(self.volatile, Volatile::Leader { .. }) {
             self.prepare();
         }
@@ -20,47 +20,47 @@ impl Turn<'_, MultiPaxos> {
     /// Phase 1a: becomes a candidate with a ballot above all ballots seen so far.
     pub(super) fn prepare(&mut self) {
         let ballot = Ballot {
-            round: self.durable.round + 1,
+            round: self.durable.max_round + 1,
             node: self.me,
         };
-        let promised = self.promise(ballot);
+        let promised = self.try_promise(ballot);
         assert!(promised, "a new ballot exceeds every promised ballot");
-        let from = self.durable.log.applied();
-        let known = self.durable.log.from(from);
-        let told = known.map(|(slot, entry)| (slot, (entry.ballot, entry.decree)));
+        let from_slot = self.durable.log.applied_end();
+        let entries = self.durable.log.entries_from(from_slot);
+        let told = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.decree)));
         *self.volatile = Volatile::Candidate {
             ballot,
-            yes: NodeSet::EMPTY.with(self.me),
-            no: NodeSet::EMPTY,
-            told: told.collect(),
+            promised_by: NodeSet::EMPTY.with(self.me),
+            rejected_by: NodeSet::EMPTY,
+            highest_accepted: told.collect(),
         };
         self.out.cancel_timer(Timer::Heartbeat);
-        self.out.cancel_timer(Timer::Again);
-        let message = Message::Prepare { ballot, from };
+        self.out.cancel_timer(Timer::Retransmit);
+        let message = Message::Prepare { ballot, from_slot };
         self.out.broadcast(self.me, self.config.0.nodes(), &message);
-        self.wait_for_leader();
-        self.lead_if_promised();
+        self.reset_election_timer();
+        self.maybe_become_leader();
     }
 
     /// Phase 1b: replies with a promise, unless a higher ballot has been promised.
-    pub(super) fn on_prepare(&mut self, from: NodeId, ballot: Ballot, slot: Slot) {
-        let known = self.durable.promised;
-        if !self.promise(ballot) {
+    pub(super) fn on_prepare(&mut self, from: NodeId, ballot: Ballot, from_slot: Slot) {
+        let previous_promise = self.durable.promised;
+        if !self.try_promise(ballot) {
             return self.reject(from, ballot);
         }
-        let had_plans = !matches!(self.volatile, Volatile::Follower { .. });
-        if ballot > known {
+        let was_proposer = !matches!(self.volatile, Volatile::Follower { .. });
+        if ballot > previous_promise {
             // The new promise deposes any leader with a lower ballot.
-            self.follow_nobody();
+            self.become_follower();
         }
         let log = &self.durable.log;
         let message = Message::Promise {
             ballot,
-            snapshot: log.snapshot_for(slot),
-            entries: log.from(slot).collect(),
+            snapshot: log.snapshot_for(from_slot),
+            entries: log.entries_from(from_slot).collect(),
         };
         self.out.send(from, message);
-        if ballot > known && had_plans && !self.config.0.back_off {
+        if ballot > previous_promise && was_proposer && !self.config.0.back_off {
             self.prepare();
         }
     }
@@ -69,52 +69,58 @@ impl Turn<'_, MultiPaxos> {
     pub(super) fn on_promise(
         &mut self,
         from: NodeId,
-        in_ballot: Ballot,
+        reply_ballot: Ballot,
         snapshot: Option<&Snapshot>,
         entries: &[(Slot, Entry<Ballot>)],
     ) {
         let Volatile::Candidate {
-            ballot, yes, told, ..
+            ballot,
+            promised_by,
+            highest_accepted: told,
+            ..
         } = &mut *self.volatile
         else {
             return;
         };
-        if *ballot != in_ballot || !yes.insert(from) {
+        if *ballot != reply_ballot || !promised_by.insert(from) {
             return;
         }
         for &(slot, entry) in entries {
-            let known = told.get(&slot).copied();
-            let best = later(known, Some((entry.ballot, entry.decree)));
-            told.extend(best.map(|best| (slot, best)));
+            let current = told.get(&slot).copied();
+            let highest = highest_accepted(current, Some((entry.ballot, entry.decree)));
+            told.extend(highest.map(|highest| (slot, highest)));
         }
         self.learn(snapshot, entries);
-        self.lead_if_promised();
+        self.maybe_become_leader();
     }
 
-    fn lead_if_promised(&mut self) {
+    fn maybe_become_leader(&mut self) {
         let Volatile::Candidate {
-            ballot, yes, told, ..
+            ballot,
+            promised_by,
+            highest_accepted,
+            ..
         } = &mut *self.volatile
         else {
             return;
         };
-        if !self.config.0.promised(*yes) {
+        if !self.config.0.is_phase1_quorum(*promised_by) {
             return;
         }
-        let (ballot, mut told) = (*ballot, std::mem::take(told));
-        if self.config.0.broken.ignore_learnt {
+        let (ballot, mut told) = (*ballot, std::mem::take(highest_accepted));
+        if self.config.0.disabled.ignore_accepted {
             told.clear();
         }
-        let applied = self.durable.log.applied();
+        let applied = self.durable.log.applied_end();
         *self.volatile = Volatile::Leader {
             ballot,
-            next: applied,
+            next_slot: applied,
             proposals: BTreeMap::new(),
         };
-        self.out.cancel_timer(Timer::Silence);
+        self.out.cancel_timer(Timer::Election);
         let term = ballot.round;
-        self.out.note(Note::Leads { term });
-        self.on_heartbeat_due();
+        self.out.emit(ProtocolEvent::BecameLeader { term });
+        self.send_heartbeat();
         // Propose again every value that may have been chosen, and fill gaps with no-ops.
         let end = told.keys().next_back().map_or(applied, |last| last + 1);
         for slot in applied..end {
@@ -123,15 +129,17 @@ impl Turn<'_, MultiPaxos> {
                 log.is_open(slot) || log.is_decided(slot),
                 "reported entries lie within the window once their senders' decisions are learned"
             );
-            let decree = told.get(&slot).map_or(Decree::GAP, |&(_, decree)| decree);
+            let decree = told
+                .get(&slot)
+                .map_or(LogCommand::NOOP, |&(_, decree)| decree);
             self.propose(slot, decree);
         }
     }
 
     /// Promises `ballot` durably. Returns `false` if a higher ballot has been promised.
-    pub(super) fn promise(&mut self, ballot: Ballot) -> bool {
+    pub(super) fn try_promise(&mut self, ballot: Ballot) -> bool {
         debug_assert!(ballot > Ballot::NONE, "ballot rounds start at 1");
-        self.durable.round = self.durable.round.max(ballot.round);
+        self.durable.max_round = self.durable.max_round.max(ballot.round);
         if ballot < self.durable.promised {
             return false;
         }
@@ -151,22 +159,26 @@ impl Turn<'_, MultiPaxos> {
 
     /// Handles a rejection. A leader abandons its ballot immediately, and a candidate does so once
     /// it can no longer reach a quorum.
-    pub(super) fn on_rejected(&mut self, from: NodeId, in_ballot: Ballot, promised: Ballot) {
-        self.durable.round = self.durable.round.max(promised.round);
-        let lost = match &mut *self.volatile {
-            Volatile::Candidate { ballot, no, .. } if *ballot == in_ballot => {
-                no.insert(from);
-                let rest = NodeSet::all(self.config.0.nodes()).difference(*no);
-                !self.config.0.promised(rest)
+    pub(super) fn on_rejected(&mut self, from: NodeId, reply_ballot: Ballot, promised: Ballot) {
+        self.durable.max_round = self.durable.max_round.max(promised.round);
+        let is_preempted = match &mut *self.volatile {
+            Volatile::Candidate {
+                ballot,
+                rejected_by,
+                ..
+            } if *ballot == reply_ballot => {
+                rejected_by.insert(from);
+                let remaining = NodeSet::all(self.config.0.nodes()).difference(*rejected_by);
+                !self.config.0.is_phase1_quorum(remaining)
             }
-            Volatile::Leader { ballot, .. } => *ballot == in_ballot,
+            Volatile::Leader { ballot, .. } => *ballot == reply_ballot,
             _ => false,
         };
-        if !lost {
+        if !is_preempted {
             return;
         }
         if self.config.0.back_off {
-            self.follow_nobody();
+            self.become_follower();
         } else {
             self.prepare();
         }
@@ -174,39 +186,39 @@ impl Turn<'_, MultiPaxos> {
 
     /// Follows the sender of a leader's message. If a higher ballot has been promised, sends a
     /// rejection instead and returns `false`.
-    pub(super) fn follow(&mut self, leader: NodeId, ballot: Ballot) -> bool {
-        if !self.promise(ballot) {
+    pub(super) fn try_follow(&mut self, leader: NodeId, ballot: Ballot) -> bool {
+        if !self.try_promise(ballot) {
             self.reject(leader, ballot);
             return false;
         }
         debug_assert_ne!(leader, self.me, "a node does not follow itself");
         let leader = Some(leader);
         if *self.volatile != (Volatile::Follower { leader }) {
-            self.follow_nobody();
+            self.become_follower();
             *self.volatile = Volatile::Follower { leader };
         } else {
-            self.wait_for_leader();
+            self.reset_election_timer();
         }
         true
     }
 
-    fn follow_nobody(&mut self) {
+    fn become_follower(&mut self) {
         *self.volatile = Volatile::Follower { leader: None };
         self.out.cancel_timer(Timer::Heartbeat);
-        self.out.cancel_timer(Timer::Again);
-        self.wait_for_leader();
+        self.out.cancel_timer(Timer::Retransmit);
+        self.reset_election_timer();
     }
 
     /// Restarts the election timer. With backoff, the timeout is randomized to avoid simultaneous
     /// candidates.
-    pub(super) fn wait_for_leader(&mut self) {
+    pub(super) fn reset_election_timer(&mut self) {
         let config = &self.config.0;
-        let shortest = config.percent(250);
-        let wait = if config.back_off {
-            Wait::Between(shortest, config.percent(SILENCE_MAX))
+        let shortest = config.scaled_timeout(250);
+        let timeout = if config.back_off {
+            TimerDuration::Uniform(shortest, config.scaled_timeout(MAX_ELECTION_PERCENT))
         } else {
-            Wait::Exactly(shortest)
+            TimerDuration::Exactly(shortest)
         };
-        self.out.set_timer(Timer::Silence, wait);
+        self.out.set_timer(Timer::Election, timeout);
     }
 }

@@ -1,48 +1,50 @@
 //! Phase 2 of Multi-Paxos: proposing and accepting values, learning decisions and catching up.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, RequestId, Response};
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
-use super::{Message, MultiPaxos, Proposal, Timer, Turn, Volatile};
-use crate::common::slots::{Entry, KEPT, Snapshot};
+use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
+use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
 use crate::paxos::Ballot;
-use crate::{Note, Slot, Wait};
+use crate::{ProtocolEvent, Slot, TimerDuration};
 
-impl Turn<'_, MultiPaxos> {
+impl StepContext<'_, MultiPaxos> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
-        let store = self.durable.log.store();
-        if let Some(response) = store.answered(id) {
-            return self.out.answer(id, response);
+        let store = self.durable.log.state_machine();
+        if let Some(response) = store.cached_response(id) {
+            return self.out.respond(id, response);
         }
-        if store.is_past(id) {
+        if store.is_superseded(id) {
             return; // the client has moved on to a later request
         }
         match self.volatile {
             Volatile::Leader {
-                next, proposals, ..
+                next_slot,
+                proposals,
+                ..
             } => {
                 let request = Some(id);
                 // A retry of a pending request is answered when the original is applied.
                 if proposals
                     .values()
-                    .all(|open| open.decree.request != request)
+                    .all(|proposal| proposal.decree.request != request)
                 {
-                    let slot = *next;
-                    self.propose(slot, Decree { request, command });
+                    let slot = *next_slot;
+                    self.propose(slot, LogCommand { request, command });
                 }
             }
             Volatile::Follower {
                 leader: Some(leader),
-            } => self.out.answer(id, Response::Redirect(*leader)),
-            _ => self.out.answer(id, Response::Busy),
+            } => self.out.respond(id, Response::Redirect(*leader)),
+            _ => self.out.respond(id, Response::Busy),
         }
     }
 
     /// Phase 2a. The caller must ensure that phase 1 permits `decree` in this slot.
-    pub(super) fn propose(&mut self, slot: Slot, decree: Decree) {
+    pub(super) fn propose(&mut self, slot: Slot, decree: LogCommand) {
         let Volatile::Leader {
             ballot,
-            next,
+            next_slot,
             proposals,
         } = &mut *self.volatile
         else {
@@ -50,18 +52,24 @@ impl Turn<'_, MultiPaxos> {
         };
         let (ballot, log) = (*ballot, &self.durable.log);
         if log.is_decided(slot) {
-            *next = (*next).max(slot + 1);
+            *next_slot = (*next_slot).max(slot + 1);
             return;
         }
         if !log.is_open(slot) {
             return; // the window is full; the client will retry
         }
-        let yes = NodeSet::EMPTY;
-        let before = proposals.insert(slot, Proposal { decree, yes });
-        debug_assert_eq!(before, None, "at most one proposal per slot and ballot");
-        *next = slot + 1;
-        while log.is_decided(*next) {
-            *next += 1;
+        let accepted_by = NodeSet::EMPTY;
+        let previous = proposals.insert(
+            slot,
+            Proposal {
+                decree,
+                accepted_by,
+            },
+        );
+        debug_assert_eq!(previous, None, "at most one proposal per slot and ballot");
+        *next_slot = slot + 1;
+        while log.is_decided(*next_slot) {
+            *next_slot += 1;
         }
         self.accept(ballot, slot, decree);
         let message = Message::Accept {
@@ -70,13 +78,13 @@ impl Turn<'_, MultiPaxos> {
             decree,
         };
         self.out.broadcast(self.me, self.config.0.nodes(), &message);
-        let patience = Wait::Exactly(self.config.0.patience);
-        self.out.set_timer(Timer::Again, patience);
+        let timeout = TimerDuration::Exactly(self.config.0.timeout);
+        self.out.set_timer(Timer::Retransmit, timeout);
         self.on_accepted(self.me, ballot, slot);
     }
 
     /// Persists an accepted value. This must precede any message that reports it.
-    fn accept(&mut self, ballot: Ballot, slot: Slot, decree: Decree) {
+    fn accept(&mut self, ballot: Ballot, slot: Slot, decree: LogCommand) {
         assert_eq!(
             ballot, self.durable.promised,
             "the accepted ballot must be promised first"
@@ -86,14 +94,20 @@ impl Turn<'_, MultiPaxos> {
             decree,
             decided: false,
         };
-        self.durable.log.put(slot, entry);
+        self.durable.log.insert(slot, entry);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 
     /// Phase 2b: accepts the value, unless a higher ballot has been promised.
-    pub(super) fn on_accept(&mut self, from: NodeId, ballot: Ballot, slot: Slot, decree: Decree) {
-        if !self.follow(from, ballot) {
+    pub(super) fn on_accept(
+        &mut self,
+        from: NodeId,
+        ballot: Ballot,
+        slot: Slot,
+        decree: LogCommand,
+    ) {
+        if !self.try_follow(from, ballot) {
             return;
         }
         let log = &self.durable.log;
@@ -101,14 +115,19 @@ impl Turn<'_, MultiPaxos> {
             self.accept(ballot, slot, decree);
         } else if !log.is_decided(slot) {
             // The slot is beyond this node's window, so it must catch up first.
-            let from_slot = log.applied();
-            return self.out.send(from, Message::CatchUp { from: from_slot });
+            let from_slot = log.applied_end();
+            return self.out.send(
+                from,
+                Message::CatchUp {
+                    from_slot: from_slot,
+                },
+            );
         }
         self.out.send(from, Message::Accepted { ballot, slot });
     }
 
     /// Counts an acceptance, and announces the value as chosen once there is a quorum.
-    pub(super) fn on_accepted(&mut self, from: NodeId, in_ballot: Ballot, slot: Slot) {
+    pub(super) fn on_accepted(&mut self, from: NodeId, reply_ballot: Ballot, slot: Slot) {
         let Volatile::Leader {
             ballot, proposals, ..
         } = &mut *self.volatile
@@ -116,16 +135,16 @@ impl Turn<'_, MultiPaxos> {
             return;
         };
         let ballot = *ballot;
-        let Some(open) = proposals.get_mut(&slot).filter(|_| ballot == in_ballot) else {
+        let Some(proposal) = proposals.get_mut(&slot).filter(|_| ballot == reply_ballot) else {
             return;
         };
-        open.yes.insert(from);
-        if !self.config.0.accepted(open.yes) {
+        proposal.accepted_by.insert(from);
+        if !self.config.0.is_phase2_quorum(proposal.accepted_by) {
             return;
         }
         proposals.remove(&slot);
         if proposals.is_empty() {
-            self.out.cancel_timer(Timer::Again);
+            self.out.cancel_timer(Timer::Retransmit);
         }
         self.decide(slot);
         let message = Message::Chosen { ballot, slot };
@@ -141,22 +160,24 @@ impl Turn<'_, MultiPaxos> {
         self.out.persist();
         let entry = self.durable.log.get(slot);
         let decree = entry.expect("a decided slot has an entry").decree;
-        self.out.note(Note::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
         debug_assert!(self.durable.log.is_decided(slot));
     }
 
     /// Applies decided slots in order. Only the leader responds to clients.
     fn apply(&mut self) {
-        let answers = matches!(self.volatile, Volatile::Leader { .. });
+        let is_leader = matches!(self.volatile, Volatile::Leader { .. });
         let out = &mut *self.out;
-        self.durable.log.apply_in_order(KEPT, |decree, response| {
-            if let (true, Some(id), Some(response)) = (answers, decree.request, response) {
-                out.answer(id, response);
-            }
-        });
+        self.durable
+            .log
+            .apply_decided(RETAINED_SLOTS, |decree, response| {
+                if let (true, Some(id), Some(response)) = (is_leader, decree.request, response) {
+                    out.respond(id, response);
+                }
+            });
     }
 
-    pub(super) fn on_acceptances_late(&mut self) {
+    pub(super) fn on_retransmit_timeout(&mut self) {
         let Volatile::Leader {
             ballot, proposals, ..
         } = &mut *self.volatile
@@ -168,36 +189,36 @@ impl Turn<'_, MultiPaxos> {
         if proposals.is_empty() {
             return;
         }
-        for (&slot, open) in proposals.iter() {
+        for (&slot, proposal) in proposals.iter() {
             let message = Message::Accept {
                 ballot: *ballot,
                 slot,
-                decree: open.decree,
+                decree: proposal.decree,
             };
-            let silent = NodeSet::all(self.config.0.nodes()).difference(open.yes);
-            for to in silent.without(self.me).iter() {
+            let pending = NodeSet::all(self.config.0.nodes()).difference(proposal.accepted_by);
+            for to in pending.without(self.me).iter() {
                 self.out.send(to, message.clone());
             }
         }
-        let patience = Wait::Exactly(self.config.0.patience);
-        self.out.set_timer(Timer::Again, patience);
+        let timeout = TimerDuration::Exactly(self.config.0.timeout);
+        self.out.set_timer(Timer::Retransmit, timeout);
     }
 
     pub(super) fn on_chosen(&mut self, from: NodeId, ballot: Ballot, slot: Slot) {
-        if self.follow(from, ballot) {
-            self.know_decided(from, ballot, slot, slot + 1);
+        if self.try_follow(from, ballot) {
+            self.mark_decided(from, ballot, slot, slot + 1);
         }
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, ballot: Ballot, applied: Slot) {
-        if self.follow(from, ballot) {
-            self.know_decided(from, ballot, self.durable.log.applied(), applied);
+        if self.try_follow(from, ballot) {
+            self.mark_decided(from, ballot, self.durable.log.applied_end(), applied);
         }
     }
 
     /// Handles the leader's announcement that slots `from..to` are decided. An entry accepted in
     /// the leader's ballot is the chosen value; any other slot has to be fetched.
-    fn know_decided(&mut self, leader: NodeId, ballot: Ballot, from: Slot, to: Slot) {
+    fn mark_decided(&mut self, leader: NodeId, ballot: Ballot, from: Slot, to: Slot) {
         let mut missing = to > self.durable.log.end();
         for slot in from..to.min(self.durable.log.end()) {
             match self.durable.log.get(slot) {
@@ -208,26 +229,32 @@ impl Turn<'_, MultiPaxos> {
         }
         self.apply();
         if missing {
-            let from = self.durable.log.applied();
-            self.out.send(leader, Message::CatchUp { from });
+            let from_slot = self.durable.log.applied_end();
+            self.out.send(leader, Message::CatchUp { from_slot });
         }
     }
 
-    pub(super) fn on_heartbeat_due(&mut self) {
+    pub(super) fn send_heartbeat(&mut self) {
         if let Volatile::Leader { ballot, .. } = *self.volatile {
-            let applied = self.durable.log.applied();
-            let beat = Message::Heartbeat { ballot, applied };
-            self.out.broadcast(self.me, self.config.0.nodes(), &beat);
-            let wait = Wait::Exactly(self.config.0.percent(60));
-            self.out.set_timer(Timer::Heartbeat, wait);
+            let applied_end = self.durable.log.applied_end();
+            let heartbeat = Message::Heartbeat {
+                ballot,
+                applied_end,
+            };
+            self.out
+                .broadcast(self.me, self.config.0.nodes(), &heartbeat);
+            let interval = TimerDuration::Exactly(self.config.0.scaled_timeout(60));
+            self.out.set_timer(Timer::Heartbeat, interval);
         }
     }
 
-    pub(super) fn on_catch_up(&mut self, from: NodeId, slot: Slot) {
+    pub(super) fn on_catch_up(&mut self, from: NodeId, from_slot: Slot) {
         let log = &self.durable.log;
-        let decided = log.from(slot).filter(|(_, entry)| entry.decided);
+        let decided = log
+            .entries_from(from_slot)
+            .filter(|(_, entry)| entry.decided);
         let entries: Vec<_> = decided.collect();
-        let snapshot = log.snapshot_for(slot);
+        let snapshot = log.snapshot_for(from_slot);
         if snapshot.is_some() || !entries.is_empty() {
             self.out.send(from, Message::Decided { snapshot, entries });
         }
@@ -235,18 +262,18 @@ impl Turn<'_, MultiPaxos> {
 
     /// Stores decisions reported by another node. Decisions are valid regardless of the ballot.
     pub(super) fn learn(&mut self, snapshot: Option<&Snapshot>, entries: &[(Slot, Entry<Ballot>)]) {
-        if snapshot.is_some_and(|snapshot| self.durable.log.adopt(snapshot)) {
+        if snapshot.is_some_and(|snapshot| self.durable.log.install_snapshot(snapshot)) {
             self.out.persist();
-            let below = self.durable.log.base();
-            self.out.note(Note::Settled { below });
+            let below = self.durable.log.first_slot();
+            self.out.emit(ProtocolEvent::Compacted { below });
         }
         for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
             if self.durable.log.is_open(slot) {
                 let decree = entry.decree;
-                self.durable.log.put(slot, entry);
+                self.durable.log.insert(slot, entry);
                 self.out.persist();
-                self.out.note(Note::Holds { slot, decree });
-                self.out.note(Note::Decided { slot, decree });
+                self.out.emit(ProtocolEvent::Stored { slot, decree });
+                self.out.emit(ProtocolEvent::Decided { slot, decree });
             }
         }
         self.apply();

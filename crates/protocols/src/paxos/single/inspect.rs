@@ -1,24 +1,24 @@
 //! Introspection of single-decree Paxos for the UI.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
 use quorate_core::{key, say};
 
-use super::{Durable, Message, SinglePaxos, Stage, Timer, Volatile};
+use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
 use crate::extensions::DecisionLabels;
-use crate::inspect::{Face, Label, Teach};
+use crate::inspect::{Inspect, MessageReport, NodeReport};
 use crate::paxos::Ballot;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, Question, in_ballot};
-use crate::view_model::{Field, Phase, Spec, Tone};
+use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, PaxosVote, accepted_label};
+use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase};
 
-impl Teach for SinglePaxos {
-    type Question = Question;
+impl Inspect for SinglePaxos {
+    type VoteSubject = PaxosVote;
 
-    fn spec(&self) -> Spec {
-        Spec {
-            simplified: &[
+    fn info(&self) -> ProtocolInfo {
+        ProtocolInfo {
+            simplifications: &[
                 key!("paxos.simplified.roles"),
                 key!("paxos.simplified.once"),
                 key!("paxos.simplified.told"),
@@ -32,8 +32,8 @@ impl Teach for SinglePaxos {
                 phase!(paxos, chosen),
                 Phase::ANSWER,
             ],
-            led: false,
-            ..self.0.spec(key!("paxos.essay.single"))
+            has_leader: false,
+            ..self.0.info(key!("paxos.essay.single"))
         }
     }
 
@@ -41,48 +41,58 @@ impl Teach for SinglePaxos {
         self
     }
 
-    fn node(&self, _: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
+    fn describe_node(
+        &self,
+        _: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<PaxosVote> {
         let counts = volatile.proposals.iter().filter_map(|(key, proposal)| {
-            let (phase, decree) = match proposal.stage {
-                Stage::Prepare { .. } => (PREPARE, None),
-                Stage::Accept { decree } => (ACCEPT, Some(decree)),
-                Stage::BackOff => return None,
+            let (phase, decree) = match proposal.phase {
+                ProposerPhase::Prepare { .. } => (PREPARE, None),
+                ProposerPhase::Accept { decree } => (ACCEPT, Some(decree)),
+                ProposerPhase::BackOff => return None,
             };
-            let question = Question(phase, proposal.ballot, key.0.into());
-            let request = proposal.waiting.first().map(|waiting| waiting.id);
-            let answers = (proposal.yes, proposal.no);
-            Some(self.0.count(question, decree, request, answers))
+            let subject = PaxosVote(phase, proposal.ballot, key.0.into());
+            let request = proposal.pending.first().map(|pending| pending.id);
+            let votes = (proposal.acks, proposal.rejections);
+            Some(self.0.vote_count(subject, decree, request, votes))
         });
         let counts: Vec<_> = counts.collect();
         // Decided keys need no caption, because the default caption shows the stored value.
-        let open = durable.instances.iter().filter(|one| one.chosen.is_none());
-        let latest = open
-            .max_by_key(|one| one.promised)
-            .filter(|one| one.promised > Ballot::NONE);
-        let accepted = latest.and_then(|one| one.accepted);
-        let caption = latest.map(|one| match accepted {
-            Some(accepted) => in_ballot(accepted),
-            None => say!("paxos.caption.promised", ballot = one.promised.say()),
+        let undecided = durable
+            .instances
+            .iter()
+            .filter(|instance| instance.chosen.is_none());
+        let latest = undecided
+            .max_by_key(|instance| instance.promised)
+            .filter(|instance| instance.promised > Ballot::NONE);
+        let accepted = latest.and_then(|instance| instance.accepted);
+        let caption = latest.map(|instance| match accepted {
+            Some(accepted) => accepted_label(accepted),
+            None => say!("paxos.caption.promised", ballot = instance.promised.label()),
         });
         let (role, tone) = match accepted {
-            _ if !counts.is_empty() => (say!("role.proposer"), Tone::Accent),
-            _ if !volatile.proposals.is_empty() => (say!("paxos.role.backs_off"), Tone::Wait),
-            Some(_) => (say!("paxos.role.acceptor"), Tone::Yes),
-            None => (say!("paxos.role.acceptor"), Tone::Plain),
+            _ if !counts.is_empty() => (say!("role.proposer"), SemanticColor::Accent),
+            _ if !volatile.proposals.is_empty() => {
+                (say!("paxos.role.backs_off"), SemanticColor::Wait)
+            }
+            Some(_) => (say!("paxos.role.acceptor"), SemanticColor::Yes),
+            None => (say!("paxos.role.acceptor"), SemanticColor::Neutral),
         };
         let mut fields = Vec::new();
-        for (key, one) in (0..).map(Key).zip(&durable.instances) {
-            if one.promised > Ballot::NONE {
-                let name = say!("paxos.field.promised_for", key = letter(key).as_str());
-                let value = one.promised.say();
-                fields.push(Field { name, value });
+        for (key, instance) in (0..).map(Key).zip(&durable.instances) {
+            if instance.promised > Ballot::NONE {
+                let name = say!("paxos.field.promised_for", key = key_name(key).as_str());
+                let value = instance.promised.label();
+                fields.push(InspectorField { name, value });
             }
-            fields.extend(one.accepted.map(|accepted| Field {
+            fields.extend(instance.accepted.map(|accepted| InspectorField {
                 name: say!("paxos.field.accepted"),
-                value: in_ballot(accepted),
+                value: accepted_label(accepted),
             }));
         }
-        Face {
+        NodeReport {
             role,
             tone,
             caption,
@@ -91,11 +101,11 @@ impl Teach for SinglePaxos {
         }
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase, key) = match *message {
             Message::Prepare { key, ballot } => {
-                let text = say!("paxos.message.prepare", ballot = ballot.say());
-                (text, Tone::Wait, PREPARE, key)
+                let text = say!("paxos.message.prepare", ballot = ballot.label());
+                (text, SemanticColor::Wait, PREPARE, key)
             }
             Message::Promise {
                 key,
@@ -103,73 +113,78 @@ impl Teach for SinglePaxos {
                 accepted,
             } => {
                 let text = match accepted {
-                    None => say!("paxos.message.promise", ballot = ballot.say()),
+                    None => say!("paxos.message.promise", ballot = ballot.label()),
                     Some(accepted) => say!(
                         "paxos.message.promise_but",
-                        ballot = ballot.say(),
-                        accepted = in_ballot(accepted)
+                        ballot = ballot.label(),
+                        accepted = accepted_label(accepted)
                     ),
                 };
-                (text, Tone::Yes, PREPARE, key)
+                (text, SemanticColor::Yes, PREPARE, key)
             }
             Message::Accept {
                 key,
                 ballot,
                 decree,
             } => {
-                let what = in_ballot((ballot, decree));
-                let text = say!("paxos.message.accept", what = what);
-                (text, Tone::Accent, ACCEPT, key)
+                let label = accepted_label((ballot, decree));
+                let text = say!("paxos.message.accept", what = label);
+                (text, SemanticColor::Accent, ACCEPT, key)
             }
             Message::Accepted { key, ballot } => {
-                let text = say!("paxos.message.accepted", ballot = ballot.say());
-                (text, Tone::Yes, ACCEPT, key)
+                let text = say!("paxos.message.accepted", ballot = ballot.label());
+                (text, SemanticColor::Yes, ACCEPT, key)
             }
             Message::Rejected { key, promised, .. } => {
-                let text = say!("paxos.message.rejected", promised = promised.say());
-                (text, Tone::No, PREPARE, key)
+                let text = say!("paxos.message.rejected", promised = promised.label());
+                (text, SemanticColor::No, PREPARE, key)
             }
             Message::Chosen { key, decree } => {
                 let text = say!("paxos.message.chosen", what = decree.command);
-                (text, Tone::Plain, CHOSEN, key)
+                (text, SemanticColor::Neutral, CHOSEN, key)
             }
         };
         let name = say!("paxos.field.key");
-        let value = say!("paxos.field.key.value", key = letter(key).as_str());
-        Label {
+        let value = say!("paxos.field.key.value", key = key_name(key).as_str());
+        MessageReport {
             text,
             tone,
             phase: Some(phase),
-            fields: vec![Field { name, value }],
+            fields: vec![InspectorField { name, value }],
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
-        let is = |phase, key: Key, ballot| *question == Question(phase, ballot, key.0.into());
+    fn vote_in(&self, message: &Message, subject: &PaxosVote) -> Option<bool> {
+        let is_subject =
+            |phase, key: Key, ballot| *subject == PaxosVote(phase, ballot, key.0.into());
         match *message {
-            Message::Promise { key, ballot, .. } => is(PREPARE, key, ballot).then_some(true),
-            Message::Accepted { key, ballot } => is(ACCEPT, key, ballot).then_some(true),
-            Message::Rejected { key, ballot, .. } => is(question.0, key, ballot).then_some(false),
+            Message::Promise { key, ballot, .. } => {
+                is_subject(PREPARE, key, ballot).then_some(true)
+            }
+            Message::Accepted { key, ballot } => is_subject(ACCEPT, key, ballot).then_some(true),
+            Message::Rejected { key, ballot, .. } => {
+                is_subject(subject.0, key, ballot).then_some(false)
+            }
             _ => None,
         }
     }
 
-    fn groups(&self, question: &Question) -> Vec<NodeSet> {
-        self.0.groups(question)
+    fn explicit_quorums(&self, subject: &PaxosVote) -> Vec<NodeSet> {
+        self.0.explicit_quorums(subject)
     }
 
-    fn timer(&self, _: Timer) -> Say {
+    fn timer_label(&self, _: Timer) -> LocalizedMsg {
         say!("paxos.timer.again")
     }
 }
 
 impl DecisionLabels for SinglePaxos {
-    fn slot_label(&self, slot: Slot) -> Say {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
         say!("paxos.place.key", key = key.letter().to_string().as_str())
     }
 }
 
-fn letter(key: Key) -> String {
+fn key_name(key: Key) -> String {
     key.letter().to_string()
 }

@@ -18,10 +18,10 @@ pub mod phase2;
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
-use super::{Accepted, Ballot, Config};
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn, Wait};
+use super::{AcceptedValue, Ballot, Config};
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
 
 /// The single-decree Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -38,12 +38,12 @@ pub struct Durable {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Instance {
     /// The highest round seen. The node's next ballot uses a higher one.
-    pub round: u32,
+    pub max_round: u32,
     /// The node rejects lower ballots.
     pub promised: Ballot,
     /// The most recently accepted value. Its ballot is at most `promised`.
-    pub accepted: Option<Accepted>,
-    pub chosen: Option<Decree>,
+    pub accepted: Option<AcceptedValue>,
+    pub chosen: Option<LogCommand>,
 }
 
 /// The proposer state, which is lost on a restart.
@@ -56,34 +56,36 @@ pub struct Volatile {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub ballot: Ballot,
-    pub stage: Stage,
+    pub phase: ProposerPhase,
     /// The acceptors that promised or accepted in the current ballot and phase.
-    pub yes: NodeSet,
+    pub acks: NodeSet,
     /// The acceptors that have promised a higher ballot.
-    pub no: NodeSet,
+    pub rejections: NodeSet,
     /// The number of ballots tried so far, which determines the backoff.
-    pub tries: u8,
-    pub waiting: Vec<Waiting>,
+    pub attempts: u8,
+    pub pending: Vec<PendingRequest>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Stage {
-    /// Phase 1. `best` is the reported value with the highest ballot so far.
-    Prepare { best: Option<Accepted> },
+pub enum ProposerPhase {
+    /// Phase 1. `highest_accepted` is the reported value with the highest ballot so far.
+    Prepare {
+        highest_accepted: Option<AcceptedValue>,
+    },
     /// Phase 2.
-    Accept { decree: Decree },
+    Accept { decree: LogCommand },
     /// The proposer was preempted and is waiting before it retries.
     BackOff,
 }
 
 /// A client request that is waiting for its key to be decided.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Waiting {
+pub struct PendingRequest {
     pub id: RequestId,
     pub command: Command,
     /// The request arrived before the current ballot began. Only then can the ballot's promises
     /// prove that no value was chosen when the request was made.
-    pub before_ballot: bool,
+    pub predates_ballot: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -94,13 +96,13 @@ pub enum Message {
     Promise {
         key: Key,
         ballot: Ballot,
-        accepted: Option<Accepted>,
+        accepted: Option<AcceptedValue>,
     },
     /// Phase 2a.
     Accept {
         key: Key,
         ballot: Ballot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// Phase 2b.
     Accepted { key: Key, ballot: Ballot },
@@ -111,7 +113,7 @@ pub enum Message {
         promised: Ballot,
     },
     /// Announces the chosen value to learners.
-    Chosen { key: Key, decree: Decree },
+    Chosen { key: Key, decree: LogCommand },
 }
 
 /// The retransmission or backoff timer of the proposal for a key.
@@ -128,9 +130,9 @@ impl Protocol for SinglePaxos {
         self.0.nodes()
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         let instance = Instance {
-            round: 0,
+            max_round: 0,
             promised: Ballot::NONE,
             accepted: None,
             chosen: None,
@@ -144,10 +146,10 @@ impl Protocol for SinglePaxos {
         &self,
         _: NodeId,
         durable: &mut Durable,
-        again: bool,
+        is_restart: bool,
         _: &mut Outbox<Self>,
     ) -> Volatile {
-        if again && self.0.broken.forget_promise {
+        if is_restart && self.0.disabled.forget_promise {
             for instance in &mut durable.instances {
                 instance.promised = Ballot::NONE;
                 instance.accepted = None;
@@ -157,49 +159,49 @@ impl Protocol for SinglePaxos {
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Timeout(Timer(key)) => turn.on_time_up(key),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Order(_) => {} // no membership changes and no leader
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Timeout(Timer(key)) => cx.on_timeout(key),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Admin(_) => {} // no membership changes and no leader
         }
     }
 
     /// Spreads clients over the nodes, so that concurrent clients produce competing proposers.
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.0.nodes())
     }
 
     /// Uses the key as the slot.
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
         let instance = durable.instances.get(slot as usize);
         let accepted = instance.and_then(|instance| instance.accepted);
         let chosen = instance.and_then(|instance| instance.chosen);
         match chosen.or(accepted.map(|(_, decree)| decree)) {
-            Some(decree) => Held::Value(decree),
-            None => Held::Nothing,
+            Some(decree) => SlotContent::Value(decree),
+            None => SlotContent::Empty,
         }
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.size()).difference(keepers);
-        self.0.promised(rest).then_some(rest)
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.size()).difference(holders);
+        self.0.is_phase1_quorum(rest).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        self.0.promised(group) && self.0.accepted(group)
+        self.0.is_phase1_quorum(group) && self.0.is_phase2_quorum(group)
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
-        match durable.instances[index(key)].chosen?.command {
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+        match durable.instances[key_index(key)].chosen?.command {
             Command::Write { value, .. } => Some(value),
             _ => None,
         }
     }
 }
 
-impl Turn<'_, SinglePaxos> {
+impl StepContext<'_, SinglePaxos> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Prepare { key, ballot } => self.on_prepare(from, key, ballot),
@@ -219,40 +221,40 @@ impl Turn<'_, SinglePaxos> {
                 ballot,
                 promised,
             } => self.on_rejected(from, key, ballot, promised),
-            Message::Chosen { key, decree } => self.choose(key, decree),
+            Message::Chosen { key, decree } => self.learn(key, decree),
         }
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
         let Some(key) = command.key() else { return };
         if let Some(chosen) = self.instance(key).chosen {
-            return self.answer(id, command, chosen);
+            return self.respond_with_chosen(id, command, chosen);
         }
-        if let Command::Swap { .. } | Command::Append { .. } = command {
+        if let Command::CompareAndSwap { .. } | Command::Append { .. } = command {
             // A write-once register cannot be modified.
-            return self.out.answer(id, Response::Failed);
+            return self.out.respond(id, Response::Failed);
         }
-        let waiting = Waiting {
+        let request = PendingRequest {
             id,
             command,
-            before_ballot: false,
+            predates_ballot: false,
         };
         if let Some(proposal) = self.volatile.proposals.get_mut(&key) {
-            let queue = &mut proposal.waiting;
-            if queue.iter().all(|known| known.id != id) {
+            let queue = &mut proposal.pending;
+            if queue.iter().all(|queued| queued.id != id) {
                 // A client has one outstanding request, so this one supersedes any earlier one.
-                queue.retain(|known| known.id.client != id.client);
-                queue.push(waiting);
+                queue.retain(|queued| queued.id.client != id.client);
+                queue.push(request);
             }
             return;
         }
         let proposal = Proposal {
             ballot: Ballot::NONE,
-            stage: Stage::BackOff,
-            yes: NodeSet::EMPTY,
-            no: NodeSet::EMPTY,
-            tries: 0,
-            waiting: vec![waiting],
+            phase: ProposerPhase::BackOff,
+            acks: NodeSet::EMPTY,
+            rejections: NodeSet::EMPTY,
+            attempts: 0,
+            pending: vec![request],
         };
         self.volatile.proposals.insert(key, proposal);
         self.prepare(key);
@@ -260,40 +262,40 @@ impl Turn<'_, SinglePaxos> {
 
     /// Sends the current phase's message to all acceptors that have not yet agreed, and starts the
     /// retransmission timer.
-    fn ask(&mut self, key: Key) {
+    fn send_phase_requests(&mut self, key: Key) {
         let proposal = &self.volatile.proposals[&key];
         let ballot = proposal.ballot;
-        let question = match proposal.stage {
-            Stage::Prepare { .. } => Message::Prepare { key, ballot },
-            Stage::Accept { decree } => Message::Accept {
+        let message = match proposal.phase {
+            ProposerPhase::Prepare { .. } => Message::Prepare { key, ballot },
+            ProposerPhase::Accept { decree } => Message::Accept {
                 key,
                 ballot,
                 decree,
             },
-            Stage::BackOff => return,
+            ProposerPhase::BackOff => return,
         };
         let others = NodeSet::all(self.config.0.nodes()).without(self.me);
-        for to in others.difference(proposal.yes).iter() {
-            self.out.send(to, question.clone());
+        for to in others.difference(proposal.acks).iter() {
+            self.out.send(to, message.clone());
         }
-        let patience = Wait::Exactly(self.config.0.patience);
-        self.out.set_timer(Timer(key), patience);
+        let timeout = TimerDuration::Exactly(self.config.0.timeout);
+        self.out.set_timer(Timer(key), timeout);
     }
 
-    fn on_time_up(&mut self, key: Key) {
+    fn on_timeout(&mut self, key: Key) {
         let Some(proposal) = self.volatile.proposals.get(&key) else {
             return;
         };
-        match proposal.stage {
-            Stage::BackOff => self.prepare(key),
+        match proposal.phase {
+            ProposerPhase::BackOff => self.prepare(key),
             // Some acceptors rejected the ballot, and the others have not formed a quorum in time.
-            _ if !proposal.no.is_empty() => self.start_over(key),
-            _ => self.ask(key),
+            _ if !proposal.rejections.is_empty() => self.retry(key),
+            _ => self.send_phase_requests(key),
         }
     }
 
     fn instance(&mut self, key: Key) -> &mut Instance {
-        &mut self.durable.instances[index(key)]
+        &mut self.durable.instances[key_index(key)]
     }
 
     /// Returns the proposal for `key` if it is still using `ballot`.
@@ -303,6 +305,6 @@ impl Turn<'_, SinglePaxos> {
     }
 }
 
-fn index(key: Key) -> usize {
+fn key_index(key: Key) -> usize {
     usize::from(key.0 % Key::COUNT)
 }

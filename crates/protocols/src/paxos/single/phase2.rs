@@ -2,23 +2,23 @@
 //! after a rejection.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
-use super::{Message, SinglePaxos, Stage, Timer, Turn, Waiting};
+use super::{Message, PendingRequest, ProposerPhase, SinglePaxos, StepContext, Timer};
 use crate::paxos::Ballot;
-use crate::{Note, Wait};
+use crate::{ProtocolEvent, TimerDuration};
 
-impl Turn<'_, SinglePaxos> {
+impl StepContext<'_, SinglePaxos> {
     /// Phase 2a.
-    pub(super) fn propose(&mut self, key: Key, decree: Decree) {
+    pub(super) fn propose(&mut self, key: Key, decree: LogCommand) {
         let proposal = self.volatile.proposals.get_mut(&key);
         let proposal = proposal.expect("the key has an active proposal");
         let ballot = proposal.ballot;
-        proposal.stage = Stage::Accept { decree };
-        (proposal.yes, proposal.no) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        self.ask(key);
+        proposal.phase = ProposerPhase::Accept { decree };
+        (proposal.acks, proposal.rejections) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        self.send_phase_requests(key);
         // The proposer is also an acceptor, and may have promised a higher ballot since phase 1.
-        if self.accept(key, ballot, decree) {
+        if self.try_accept(key, ballot, decree) {
             self.on_accepted(self.me, key, ballot);
         } else {
             let promised = self.instance(key).promised;
@@ -27,11 +27,11 @@ impl Turn<'_, SinglePaxos> {
     }
 
     /// Phase 2b: accepts the value, unless a higher ballot has been promised.
-    pub(super) fn on_accept(&mut self, from: NodeId, key: Key, ballot: Ballot, decree: Decree) {
-        if self.tell_if_chosen(from, key) {
+    pub(super) fn on_accept(&mut self, from: NodeId, key: Key, ballot: Ballot, decree: LogCommand) {
+        if self.reply_if_chosen(from, key) {
             return;
         }
-        if !self.accept(key, ballot, decree) {
+        if !self.try_accept(key, ballot, decree) {
             return self.reject(from, key, ballot);
         }
         self.out.send(from, Message::Accepted { key, ballot });
@@ -39,13 +39,13 @@ impl Turn<'_, SinglePaxos> {
 
     /// Accepts a value durably, which also promises its ballot. Returns `false` if a higher ballot
     /// has been promised.
-    fn accept(&mut self, key: Key, ballot: Ballot, decree: Decree) -> bool {
-        if !self.promise(key, ballot) {
+    fn try_accept(&mut self, key: Key, ballot: Ballot, decree: LogCommand) -> bool {
+        if !self.try_promise(key, ballot) {
             return false;
         }
         self.instance(key).accepted = Some((ballot, decree));
         let slot = key.0.into();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
         true
     }
 
@@ -53,38 +53,43 @@ impl Turn<'_, SinglePaxos> {
         let Some(proposal) = self.proposal(key, ballot) else {
             return;
         };
-        let Stage::Accept { decree } = proposal.stage else {
+        let ProposerPhase::Accept { decree } = proposal.phase else {
             return;
         };
-        proposal.yes.insert(from);
-        let yes = proposal.yes;
-        if self.config.0.accepted(yes) {
+        proposal.acks.insert(from);
+        let acks = proposal.acks;
+        if self.config.0.is_phase2_quorum(acks) {
             let message = Message::Chosen { key, decree };
             self.out.broadcast(self.me, self.config.0.nodes(), &message);
-            self.choose(key, decree);
+            self.learn(key, decree);
         }
     }
 
     /// Records the chosen value and answers all pending requests for the key.
-    pub(super) fn choose(&mut self, key: Key, decree: Decree) {
+    pub(super) fn learn(&mut self, key: Key, decree: LogCommand) {
         if self.instance(key).chosen.is_some() {
             return;
         }
         self.instance(key).chosen = Some(decree);
         self.out.persist();
         let slot = key.0.into();
-        self.out.note(Note::Holds { slot, decree });
-        self.out.note(Note::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
         if let Some(proposal) = self.volatile.proposals.remove(&key) {
             self.out.cancel_timer(Timer(key));
-            for Waiting { id, command, .. } in proposal.waiting {
-                self.answer(id, command, decree);
+            for PendingRequest { id, command, .. } in proposal.pending {
+                self.respond_with_chosen(id, command, decree);
             }
         }
     }
 
     /// Responds to a request for a decided key. A write succeeds only if it is the chosen one.
-    pub(super) fn answer(&mut self, id: RequestId, command: Command, chosen: Decree) {
+    pub(super) fn respond_with_chosen(
+        &mut self,
+        id: RequestId,
+        command: Command,
+        chosen: LogCommand,
+    ) {
         let response = match (command, chosen.command) {
             (Command::Read { .. }, Command::Write { value, .. }) => {
                 Response::Done { value: Some(value) }
@@ -92,11 +97,11 @@ impl Turn<'_, SinglePaxos> {
             _ if chosen.request == Some(id) => Response::Done { value: None },
             _ => Response::Failed,
         };
-        self.out.answer(id, response);
+        self.out.respond(id, response);
     }
 
     /// Sends the chosen value to `from` if the key is decided. Returns whether it is.
-    pub(super) fn tell_if_chosen(&mut self, from: NodeId, key: Key) -> bool {
+    pub(super) fn reply_if_chosen(&mut self, from: NodeId, key: Key) -> bool {
         let Some(decree) = self.instance(key).chosen else {
             return false;
         };
@@ -119,34 +124,37 @@ impl Turn<'_, SinglePaxos> {
     /// quorum.
     pub(super) fn on_rejected(&mut self, from: NodeId, key: Key, ballot: Ballot, promised: Ballot) {
         let instance = self.instance(key);
-        instance.round = instance.round.max(promised.round);
+        instance.max_round = instance.max_round.max(promised.round);
         let Some(proposal) = self.proposal(key, ballot) else {
             return;
         };
-        proposal.no.insert(from);
-        let (stage, no) = (proposal.stage, proposal.no);
-        let rest = NodeSet::all(self.config.0.nodes()).difference(no);
-        let lost = match stage {
-            Stage::Prepare { .. } => !self.config.0.promised(rest),
-            Stage::Accept { .. } => !self.config.0.accepted(rest),
-            Stage::BackOff => false,
+        proposal.rejections.insert(from);
+        let (phase, rejections) = (proposal.phase, proposal.rejections);
+        let remaining = NodeSet::all(self.config.0.nodes()).difference(rejections);
+        let is_preempted = match phase {
+            ProposerPhase::Prepare { .. } => !self.config.0.is_phase1_quorum(remaining),
+            ProposerPhase::Accept { .. } => !self.config.0.is_phase2_quorum(remaining),
+            ProposerPhase::BackOff => false,
         };
-        if lost {
-            self.start_over(key);
+        if is_preempted {
+            self.retry(key);
         }
     }
 
     /// Retries with a higher ballot, either immediately or after a randomized exponential backoff
     /// that lets a rival finish.
-    pub(super) fn start_over(&mut self, key: Key) {
+    pub(super) fn retry(&mut self, key: Key) {
         if !self.config.0.back_off {
             return self.prepare(key);
         }
         let proposal = self.volatile.proposals.get_mut(&key);
         let proposal = proposal.expect("the key has an active proposal");
-        proposal.stage = Stage::BackOff;
-        let longest = self.config.0.percent(100 << proposal.tries.min(5));
-        let wait = Wait::Between(self.config.0.percent(50), longest);
-        self.out.set_timer(Timer(key), wait);
+        proposal.phase = ProposerPhase::BackOff;
+        let max_backoff = self
+            .config
+            .0
+            .scaled_timeout(100 << proposal.attempts.min(5));
+        let backoff = TimerDuration::Uniform(self.config.0.scaled_timeout(50), max_backoff);
+        self.out.set_timer(Timer(key), backoff);
     }
 }

@@ -1,89 +1,127 @@
 //! Introspection of peer and leaderless voting for the UI.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::Decree;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::LogCommand;
 use quorate_core::say;
 
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
-use crate::inspect::{Face, Label, Teach, number};
-use crate::view_model::input::Last;
-use crate::view_model::{Spec, Tone};
+use crate::inspect::{Inspect, MessageReport, NodeReport, number_field};
+use crate::view_model::input::LastDecision;
+use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::inspect::{
-    BUILD, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, spec, voter, votes,
+    BUILD_QUORUM, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, protocol_info, vote_count,
+    voter_report,
 };
 
-impl Teach for BallotlessVote {
+impl Inspect for BallotlessVote {
     /// A slot and the value proposed for it.
-    type Question = (Slot, Decree);
+    type VoteSubject = (Slot, LogCommand);
 
-    fn spec(&self) -> Spec {
-        spec(&self.0)
+    fn info(&self) -> ProtocolInfo {
+        protocol_info(&self.0)
     }
 
-    fn node(&self, me: NodeId, ledger: &Durable, volatile: &Volatile) -> Face<(Slot, Decree)> {
-        let last = ledger.from(ledger.base()).last();
-        let open = last.filter(|(_, entry)| !entry.decided);
-        let mut face = voter(say!("role.peer"), open.map(|(_, entry)| entry.decree));
+    fn describe_node(
+        &self,
+        me: NodeId,
+        ledger: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<(Slot, LogCommand)> {
+        let last = ledger.entries_from(ledger.first_slot()).last();
+        let undecided = last.filter(|(_, entry)| !entry.decided);
+        let mut report = voter_report(say!("role.peer"), undecided.map(|(_, entry)| entry.decree));
         if !volatile.proposals.is_empty() {
-            face.tone = Tone::Accent;
-            face.role = match self.among_peers() {
+            report.tone = SemanticColor::Accent;
+            report.role = match self.is_peer_mode() {
                 true => say!("role.proposer"),
                 false => say!("role.coordinator"),
             };
         }
-        let mut count = |slot, decree, answers: (NodeSet, NodeSet)| {
-            let phase = match self.among_peers() {
-                true if answers.0 == NodeSet::EMPTY.with(me) => SEND,
-                true => BUILD,
+        let mut add_count = |slot, decree, voters: (NodeSet, NodeSet)| {
+            let phase = match self.is_peer_mode() {
+                true if voters.0 == NodeSet::EMPTY.with(me) => SEND,
+                true => BUILD_QUORUM,
                 false => COLLECT,
             };
-            face.counts
-                .push(votes(&self.0, (slot, decree), decree, phase, answers));
+            report
+                .counts
+                .push(vote_count(&self.0, (slot, decree), decree, phase, voters));
         };
-        for own in &volatile.proposals {
-            count(own.slot, own.decree, (own.yes, own.no));
+        for proposal in &volatile.proposals {
+            add_count(
+                proposal.slot,
+                proposal.decree,
+                (proposal.votes_for, proposal.votes_against),
+            );
         }
         // In peer mode, a node also counts votes for other nodes' proposals.
-        let is_own = |decree| volatile.proposals.iter().any(|own| own.decree == decree);
-        for heard in volatile.heard.iter().rev() {
-            if !is_own(heard.decree) {
-                count(heard.slot, heard.decree, (heard.by, NodeSet::EMPTY));
+        let is_own = |decree| {
+            volatile
+                .proposals
+                .iter()
+                .any(|proposal| proposal.decree == decree)
+        };
+        for tally in volatile.tallies.iter().rev() {
+            if !is_own(tally.decree) {
+                add_count(tally.slot, tally.decree, (tally.voters, NodeSet::EMPTY));
             }
         }
-        let kept = ledger.from(ledger.base());
-        let decided = kept.filter(|(_, entry)| entry.decided).count() as u32;
-        face.fields
-            .push(number(say!("field.decided"), ledger.base() + decided));
-        face
+        let entries = ledger.entries_from(ledger.first_slot());
+        let decided = entries.filter(|(_, entry)| entry.decided).count() as u32;
+        report.fields.push(number_field(
+            say!("field.decided"),
+            ledger.first_slot() + decided,
+        ));
+        report
     }
 
-    fn message(&self, message: &Message) -> Label {
-        let [asks, votes, tells] = match self.among_peers() {
+    fn describe_message(&self, message: &Message) -> MessageReport {
+        let [propose_phase, vote_phase, decide_phase] = match self.is_peer_mode() {
             true => [SEND, CONFIRM, EXECUTE],
             false => [COLLECT, COLLECT, COMMIT],
         };
         let (text, tone, phase, slot) = match message {
-            Message::Join => (say!("message.join"), Tone::Plain, Some(JOIN), None),
+            Message::Join => (
+                say!("message.join"),
+                SemanticColor::Neutral,
+                Some(JOIN),
+                None,
+            ),
             Message::Propose { slot, decree } => {
                 let text = say!("message.propose", what = decree.command);
-                (text, Tone::Accent, Some(asks), Some(slot))
+                (text, SemanticColor::Accent, Some(propose_phase), Some(slot))
             }
             Message::Confirm { slot, decree } => {
                 let text = say!("message.confirm", what = decree.command);
-                (text, Tone::Yes, Some(votes), Some(slot))
+                (text, SemanticColor::Yes, Some(vote_phase), Some(slot))
             }
-            Message::Closed { slot } => (say!("message.closed"), Tone::No, Some(votes), Some(slot)),
+            Message::Closed { slot } => (
+                say!("message.closed"),
+                SemanticColor::No,
+                Some(vote_phase),
+                Some(slot),
+            ),
             Message::Decided { slot, decree } => {
                 let text = say!("message.is_decided", what = decree.command);
-                (text, Tone::Plain, Some(tells), Some(slot))
+                (text, SemanticColor::Neutral, Some(decide_phase), Some(slot))
             }
-            Message::Compare(_) => (say!("vote.message.compare"), Tone::Plain, None, None),
-            Message::Known(_) => (say!("vote.message.known"), Tone::Plain, None, None),
+            Message::SyncRequest(_) => (
+                say!("vote.message.compare"),
+                SemanticColor::Neutral,
+                None,
+                None,
+            ),
+            Message::SyncResponse(_) => (
+                say!("vote.message.known"),
+                SemanticColor::Neutral,
+                None,
+                None,
+            ),
         };
-        let slot = slot.map(|slot| number(say!("field.slot"), slot + 1));
-        Label {
+        let slot = slot.map(|slot| number_field(say!("field.slot"), slot + 1));
+        MessageReport {
             text,
             tone,
             phase,
@@ -91,25 +129,25 @@ impl Teach for BallotlessVote {
         }
     }
 
-    fn answer(&self, message: &Message, question: &(Slot, Decree)) -> Option<bool> {
+    fn vote_in(&self, message: &Message, subject: &(Slot, LogCommand)) -> Option<bool> {
         match message {
             // A proposal implies the proposer's own vote.
             Message::Propose { slot, decree } | Message::Confirm { slot, decree } => {
-                (*slot == question.0).then_some(*decree == question.1)
+                (*slot == subject.0).then_some(*decree == subject.1)
             }
             _ => None,
         }
     }
 
-    fn question_of(&self, last: &Last) -> Option<(Slot, Decree)> {
-        Some((last.slot?, last.decree))
+    fn decision_subject(&self, decision: &LastDecision) -> Option<(Slot, LogCommand)> {
+        Some((decision.slot?, decision.decree))
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Votes => say!("timer.votes"),
-            Timer::Again => say!("timer.again"),
-            Timer::Compare => say!("timer.compare"),
+            Timer::Retransmit => say!("timer.votes"),
+            Timer::Repropose => say!("timer.again"),
+            Timer::Sync => say!("timer.compare"),
         }
     }
 }

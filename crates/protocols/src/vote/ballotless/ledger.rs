@@ -3,26 +3,26 @@
 //!
 //! Unlike in [`crate::common::slots`], a slot can stay undecided forever, so decisions are applied
 //! as soon as they are learned. Nodes learn them in different orders, so the resulting state must
-//! not depend on the order. See `Effect`.
+//! not depend on the order. See `MergedState`.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::ClientId;
-use quorate_core::op::{Command, Decree, Key, RequestId};
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
 
-use crate::{Held, Slot};
+use crate::{Slot, SlotContent};
 
 /// The number of slots that stay uncompacted, so that lagging nodes can catch up.
-const KEPT: Slot = 64;
+const RETAINED_SLOTS: Slot = 64;
 
 /// The size of the window of slots, starting at the first uncompacted one, that a node votes on.
-const AHEAD_MAX: Slot = 192;
+const MAX_SLOTS_AHEAD: Slot = 192;
 
 /// A node's vote for a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
-    pub decree: Decree,
+    pub decree: LogCommand,
     pub decided: bool,
 }
 
@@ -31,15 +31,15 @@ pub struct Entry {
 /// For each client and key, the write with the highest request number counts, at the earliest slot
 /// in which it was decided. Among clients, the write in the latest slot wins.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-struct Effect {
-    writes: BTreeMap<(Key, ClientId), Write>,
+struct MergedState {
+    writes: BTreeMap<(Key, ClientId), VersionedWrite>,
     /// The highest decided request number of each client.
-    served: BTreeMap<ClientId, u32>,
+    last_request: BTreeMap<ClientId, u32>,
 }
 
 /// A client's write to a key. The field order makes the winning write compare as the greatest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-struct Write {
+struct VersionedWrite {
     number: u32,
     slot: Reverse<Slot>,
     value: u32,
@@ -47,61 +47,61 @@ struct Write {
 
 /// All decisions that a node knows, as exchanged by anti-entropy.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Known {
+pub struct DecisionSet {
     /// The sender's first uncompacted slot.
-    below: Slot,
-    folded: Effect,
-    pub decided: Vec<(Slot, Decree)>,
+    first_slot: Slot,
+    compacted: MergedState,
+    pub decided: Vec<(Slot, LogCommand)>,
 }
 
 /// One node's votes and decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Ledger {
-    /// The slot of the first element of `entries`. Earlier slots are compacted into `folded`.
-    base: Slot,
-    folded: Effect,
+    /// The slot of the first element of `entries`. Earlier slots are compacted into `compacted`.
+    first_slot: Slot,
+    compacted: MergedState,
     entries: VecDeque<Option<Entry>>,
     /// The result of all known decisions, compacted or not.
-    latest: Effect,
+    current: MergedState,
 }
 
 impl Ledger {
     /// Returns the first uncompacted slot.
-    pub fn base(&self) -> Slot {
-        self.base
+    pub fn first_slot(&self) -> Slot {
+        self.first_slot
     }
 
     /// Returns the slot after the last known one.
     pub fn end(&self) -> Slot {
-        self.base + self.entries.len() as Slot
+        self.first_slot + self.entries.len() as Slot
     }
 
     pub fn get(&self, slot: Slot) -> Option<&Entry> {
-        let index = slot.checked_sub(self.base)? as usize;
+        let index = slot.checked_sub(self.first_slot)? as usize;
         self.entries.get(index)?.as_ref()
     }
 
     pub fn is_decided(&self, slot: Slot) -> bool {
-        slot < self.base || self.get(slot).is_some_and(|entry| entry.decided)
+        slot < self.first_slot || self.get(slot).is_some_and(|entry| entry.decided)
     }
 
-    pub fn held(&self, slot: Slot) -> Held {
+    pub fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
-            _ if slot < self.base => Held::Forgotten,
-            Some(entry) => Held::Value(entry.decree),
-            None => Held::Nothing,
+            _ if slot < self.first_slot => SlotContent::Compacted,
+            Some(entry) => SlotContent::Value(entry.decree),
+            None => SlotContent::Empty,
         }
     }
 
     /// Returns whether `slot` is undecided and within the voting window.
     pub fn is_open(&self, slot: Slot) -> bool {
-        slot < self.base + AHEAD_MAX && !self.is_decided(slot)
+        slot < self.first_slot + MAX_SLOTS_AHEAD && !self.is_decided(slot)
     }
 
     /// Stores a vote.
-    pub fn put(&mut self, slot: Slot, decree: Decree) {
-        assert!(slot >= self.base, "cannot write to a compacted slot");
-        let index = (slot - self.base) as usize;
+    pub fn insert(&mut self, slot: Slot, decree: LogCommand) {
+        assert!(slot >= self.first_slot, "cannot write to a compacted slot");
+        let index = (slot - self.first_slot) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
         }
@@ -112,80 +112,86 @@ impl Ledger {
     /// Marks the value in `slot` as decided and applies it regardless of earlier gaps, then
     /// compacts old slots.
     pub fn decide(&mut self, slot: Slot) {
-        let index = (slot - self.base) as usize;
+        let index = (slot - self.first_slot) as usize;
         let entry = self.entries[index].as_mut();
         let entry = entry.expect("a decided slot has a value");
         entry.decided = true;
-        self.latest.take_in(slot, entry.decree);
-        self.fold_below(self.end().saturating_sub(KEPT));
+        self.current.apply(slot, entry.decree);
+        self.compact_below(self.end().saturating_sub(RETAINED_SLOTS));
     }
 
-    fn fold_below(&mut self, slot: Slot) {
-        while self.base < slot {
+    fn compact_below(&mut self, slot: Slot) {
+        while self.first_slot < slot {
             if let Some(oldest) = self.entries.pop_front().flatten().filter(|e| e.decided) {
-                self.folded.take_in(self.base, oldest.decree);
+                self.compacted.apply(self.first_slot, oldest.decree);
             }
-            self.base += 1;
+            self.first_slot += 1;
         }
     }
 
     /// Returns the entries at or after `slot`, in order.
-    pub fn from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry)> {
-        let base = self.base;
-        let skip = slot.saturating_sub(base) as usize;
+    pub fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry)> {
+        let first_slot = self.first_slot;
+        let skip = slot.saturating_sub(first_slot) as usize;
         let numbered = self.entries.iter().enumerate().skip(skip);
-        numbered.filter_map(move |(i, entry)| entry.map(|entry| (base + i as Slot, entry)))
+        numbered.filter_map(move |(i, entry)| entry.map(|entry| (first_slot + i as Slot, entry)))
     }
 
-    pub fn known(&self) -> Known {
-        let decided = self.from(self.base).filter(|(_, entry)| entry.decided);
-        Known {
-            below: self.base,
-            folded: self.folded.clone(),
+    pub fn decisions(&self) -> DecisionSet {
+        let decided = self
+            .entries_from(self.first_slot)
+            .filter(|(_, entry)| entry.decided);
+        DecisionSet {
+            first_slot: self.first_slot,
+            compacted: self.compacted.clone(),
             decided: decided.map(|(slot, entry)| (slot, entry.decree)).collect(),
         }
     }
 
     /// Merges another node's compacted state, along with its decisions in slots that are compacted
     /// here. Returns whether anything changed.
-    pub fn adopt(&mut self, known: &Known) -> bool {
-        let before = (self.base, self.folded.clone());
-        self.fold_below(known.below);
-        self.folded.merge(&known.folded);
-        for &(slot, decree) in known.decided.iter().filter(|(slot, _)| *slot < self.base) {
-            self.folded.take_in(slot, decree);
+    pub fn merge_compacted(&mut self, decisions: &DecisionSet) -> bool {
+        let before = (self.first_slot, self.compacted.clone());
+        self.compact_below(decisions.first_slot);
+        self.compacted.merge(&decisions.compacted);
+        for &(slot, decree) in decisions
+            .decided
+            .iter()
+            .filter(|(slot, _)| *slot < self.first_slot)
+        {
+            self.compacted.apply(slot, decree);
         }
-        self.latest.merge(&self.folded);
-        before != (self.base, self.folded.clone())
+        self.current.merge(&self.compacted);
+        before != (self.first_slot, self.compacted.clone())
     }
 
     /// Returns whether this request, or a later one from the same client, has been decided.
     pub fn has_served(&self, id: RequestId) -> bool {
-        let latest = self.latest.served.get(&id.client);
+        let latest = self.current.last_request.get(&id.client);
         latest.is_some_and(|number| *number >= id.number)
     }
 
     /// Returns the value of `key` after all known decisions.
     pub fn value(&self, key: Key) -> Option<u32> {
         let clients = (key, ClientId(0))..=(key, ClientId(u8::MAX));
-        let writes = self.latest.writes.range(clients).map(|(_, write)| write);
+        let writes = self.current.writes.range(clients).map(|(_, write)| write);
         let last = writes.min_by_key(|write| (write.slot, Reverse(write.value)))?;
         Some(last.value)
     }
 }
 
-impl Effect {
-    fn take_in(&mut self, slot: Slot, decree: Decree) {
+impl MergedState {
+    fn apply(&mut self, slot: Slot, decree: LogCommand) {
         let Some(RequestId { client, number }) = decree.request else {
             return;
         };
-        let latest = self.served.entry(client).or_insert(number);
+        let latest = self.last_request.entry(client).or_insert(number);
         *latest = number.max(*latest);
         if let Command::Write { key, value } = decree.command {
             let slot = Reverse(slot);
-            self.write(
+            self.merge_write(
                 (key, client),
-                Write {
+                VersionedWrite {
                     number,
                     slot,
                     value,
@@ -194,17 +200,17 @@ impl Effect {
         }
     }
 
-    fn write(&mut self, whose: (Key, ClientId), write: Write) {
-        let last = self.writes.entry(whose).or_insert(write);
+    fn merge_write(&mut self, entry_key: (Key, ClientId), write: VersionedWrite) {
+        let last = self.writes.entry(entry_key).or_insert(write);
         *last = write.max(*last);
     }
 
-    fn merge(&mut self, other: &Effect) {
-        for (&whose, &write) in &other.writes {
-            self.write(whose, write);
+    fn merge(&mut self, other: &MergedState) {
+        for (&entry_key, &write) in &other.writes {
+            self.merge_write(entry_key, write);
         }
-        for (&client, &number) in &other.served {
-            let latest = self.served.entry(client).or_insert(number);
+        for (&client, &number) in &other.last_request {
+            let latest = self.last_request.entry(client).or_insert(number);
             *latest = number.max(*latest);
         }
     }
@@ -214,18 +220,18 @@ impl Effect {
 mod tests {
     use super::*;
 
-    fn write(client: u8, number: u32, value: u32) -> Decree {
+    fn write(client: u8, number: u32, value: u32) -> LogCommand {
         let client = ClientId(client);
-        Decree {
+        LogCommand {
             request: Some(RequestId { client, number }),
             command: Command::Write { key: Key(0), value },
         }
     }
 
-    fn after(decided: impl IntoIterator<Item = (Slot, Decree)>) -> Ledger {
+    fn ledger_with(decided: impl IntoIterator<Item = (Slot, LogCommand)>) -> Ledger {
         let mut ledger = Ledger::default();
         for (slot, decree) in decided {
-            ledger.put(slot, decree);
+            ledger.insert(slot, decree);
             ledger.decide(slot);
         }
         ledger
@@ -234,8 +240,8 @@ mod tests {
     /// Covers a request that is decided both before and after another client's, and a client whose
     /// requests are decided out of order.
     #[test]
-    fn slots_add_up_to_the_same_in_any_order() {
-        let all = [
+    fn state_is_independent_of_decision_order() {
+        let decisions = [
             (0, write(0, 1, 10)),
             (1, write(1, 1, 90)),
             (2, write(0, 1, 10)),
@@ -248,44 +254,48 @@ mod tests {
             [2, 0, 1],
             [2, 1, 0],
         ] {
-            let ledger = after(order.map(|i| all[i]));
+            let ledger = ledger_with(order.map(|i| decisions[i]));
             assert_eq!(ledger.value(Key(0)), Some(90), "{order:?}");
         }
-        let late = [(5, write(0, 2, 20)), (4, write(0, 3, 30))];
+        let reordered = [(5, write(0, 2, 20)), (4, write(0, 3, 30))];
         assert_eq!(
-            after(late).value(Key(0)),
+            ledger_with(reordered).value(Key(0)),
             Some(30),
             "the client's later request wins"
         );
     }
 
     #[test]
-    fn what_is_long_settled_is_folded_and_can_be_adopted() {
-        let decided = |count| after((0..count).map(|slot| (slot, write(0, slot + 1, slot * 10))));
+    fn lagging_ledger_catches_up_from_compacted_state() {
+        let decided =
+            |count| ledger_with((0..count).map(|slot| (slot, write(0, slot + 1, slot * 10))));
         let ledger = decided(200);
-        assert_eq!(ledger.base(), 200 - KEPT);
-        assert_eq!(ledger.held(0), Held::Forgotten);
+        assert_eq!(ledger.first_slot(), 200 - RETAINED_SLOTS);
+        assert_eq!(ledger.slot_content(0), SlotContent::Compacted);
         assert!(ledger.is_decided(0) && !ledger.is_open(0) && !ledger.is_open(199));
-        let sight = ledger.base() + AHEAD_MAX;
-        assert!(ledger.is_open(sight - 1) && !ledger.is_open(sight));
-        let mut behind = decided(10);
-        let known = ledger.known();
-        assert!(behind.adopt(&known));
-        assert!(!behind.adopt(&known), "a second merge has no effect");
-        for &(slot, decree) in &known.decided {
-            behind.put(slot, decree);
-            behind.decide(slot);
+        let window_end = ledger.first_slot() + MAX_SLOTS_AHEAD;
+        assert!(ledger.is_open(window_end - 1) && !ledger.is_open(window_end));
+        let mut lagging = decided(10);
+        let decisions = ledger.decisions();
+        assert!(lagging.merge_compacted(&decisions));
+        assert!(
+            !lagging.merge_compacted(&decisions),
+            "a second merge has no effect"
+        );
+        for &(slot, decree) in &decisions.decided {
+            lagging.insert(slot, decree);
+            lagging.decide(slot);
         }
-        assert_eq!(behind, ledger);
+        assert_eq!(lagging, ledger);
     }
 
     #[test]
-    fn a_slot_that_was_folded_undecided_can_be_made_up_for() {
+    fn late_decision_for_compacted_slot_takes_effect() {
         let first = (0, write(1, 1, 90));
-        let rest = || (1..=KEPT).map(|slot| (slot, Decree::GAP));
-        let (mut behind, ahead) = (after(rest()), after([first]));
-        assert_eq!(behind.value(Key(0)), None);
-        assert!(behind.adopt(&ahead.known()));
-        assert_eq!(behind.value(Key(0)), Some(90));
+        let rest = || (1..=RETAINED_SLOTS).map(|slot| (slot, LogCommand::NOOP));
+        let (mut lagging, ahead) = (ledger_with(rest()), ledger_with([first]));
+        assert_eq!(lagging.value(Key(0)), None);
+        assert!(lagging.merge_compacted(&ahead.decisions()));
+        assert_eq!(lagging.value(Key(0)), Some(90));
     }
 }

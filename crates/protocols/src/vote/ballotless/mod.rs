@@ -24,11 +24,11 @@ pub mod ledger;
 pub mod steps;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Decree, Key};
+use quorate_core::op::{Key, LogCommand};
 
 use super::{Config, Mode};
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
-use ledger::{Known, Ledger};
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
+use ledger::{DecisionSet, Ledger};
 
 /// The peer and leaderless voting protocols.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -43,31 +43,31 @@ pub struct Volatile {
     /// This node's undecided proposals.
     pub proposals: Vec<Proposal>,
     /// The votes received for undecided slots. Used in peer mode only.
-    pub heard: Vec<Heard>,
+    pub tallies: Vec<SlotTally>,
     /// The successor has all decisions that this node has.
-    pub same_as_next: bool,
+    pub successor_in_sync: bool,
     /// The last node in the anti-entropy rotation. It is reset when a new synchronization starts.
-    pub compared_with: NodeId,
+    pub last_sync_target: NodeId,
 }
 
 /// A value for which this node is collecting votes.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub slot: Slot,
-    pub decree: Decree,
-    pub yes: NodeSet,
+    pub decree: LogCommand,
+    pub votes_for: NodeSet,
     /// The nodes that voted for another value or have compacted the slot.
-    pub no: NodeSet,
+    pub votes_against: NodeSet,
     /// The number of retransmissions so far.
-    pub tries: u8,
+    pub retries: u8,
 }
 
 /// The nodes that voted for one value in one slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Heard {
+pub struct SlotTally {
     pub slot: Slot,
-    pub decree: Decree,
-    pub by: NodeSet,
+    pub decree: LogCommand,
+    pub voters: NodeSet,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -76,12 +76,12 @@ pub enum Message {
     Join,
     Propose {
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// The sender's vote for the slot. It is broadcast in peer mode.
     Confirm {
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// The sender has compacted the slot and can no longer vote on it.
     Closed {
@@ -90,27 +90,27 @@ pub enum Message {
     /// The proposer has reached a quorum. Used in leaderless mode only.
     Decided {
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// An anti-entropy request with the sender's decisions.
-    Compare(Box<Known>),
+    SyncRequest(Box<DecisionSet>),
     /// The anti-entropy response with the receiver's decisions.
-    Known(Box<Known>),
+    SyncResponse(Box<DecisionSet>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Timer {
     /// Resends proposals to nodes that have not voted.
-    Votes,
+    Retransmit,
     /// Moves proposals that lost their slot to a new one.
-    Again,
+    Repropose,
     /// Starts a round of anti-entropy.
-    Compare,
+    Sync,
 }
 
 impl BallotlessVote {
     /// Returns whether votes are broadcast rather than sent to the proposer.
-    pub(super) fn among_peers(&self) -> bool {
+    pub(super) fn is_peer_mode(&self) -> bool {
         self.0.mode == Mode::Peer
     }
 }
@@ -125,7 +125,7 @@ impl Protocol for BallotlessVote {
         self.0.nodes
     }
 
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Ledger::default()
     }
 
@@ -133,70 +133,70 @@ impl Protocol for BallotlessVote {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if again && self.0.broken.forget_on_restart {
-            *durable = self.blank();
+        if is_restart && self.0.disabled.forget_on_restart {
+            *durable = self.initial_durable();
         }
-        if self.among_peers() {
+        if self.is_peer_mode() {
             out.broadcast(me, self.0.nodes, &Message::Join);
         }
-        if again && self.0.nodes > 1 {
-            out.set_timer(Timer::Compare, self.0.after(10));
+        if is_restart && self.0.nodes > 1 {
+            out.set_timer(Timer::Sync, self.0.fixed_timeout(10));
         }
         Volatile {
             proposals: Vec::new(),
-            heard: Vec::new(),
-            same_as_next: !again,
-            compared_with: me,
+            tallies: Vec::new(),
+            successor_in_sync: !is_restart,
+            last_sync_target: me,
         }
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Votes) => turn.on_votes_late(),
-            Input::Timeout(Timer::Again) => turn.on_again(),
-            Input::Timeout(Timer::Compare) => turn.on_compare_due(),
-            Input::Order(_) => {} // no membership changes and no leader
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
+            Input::Timeout(Timer::Repropose) => cx.on_repropose_timeout(),
+            Input::Timeout(Timer::Sync) => cx.on_sync_timeout(),
+            Input::Admin(_) => {} // no membership changes and no leader
         }
     }
 
-    fn first_contact(&self, client: ClientId) -> NodeId {
+    fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.0.nodes)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.slot_content(slot)
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
         durable.value(key)
     }
 
-    fn could_go_on_without(&self, keepers: NodeSet) -> Option<NodeSet> {
-        let rest = NodeSet::all(self.0.nodes).difference(keepers);
+    fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
+        let rest = NodeSet::all(self.0.nodes).difference(holders);
         self.can_serve(rest).then_some(rest)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        group.len() >= self.0.need()
+        group.len() >= self.0.quorum_size()
     }
 }
 
-impl Turn<'_, BallotlessVote> {
+impl StepContext<'_, BallotlessVote> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Join => {} // membership is static
             Message::Propose { slot, decree } => self.on_propose(from, slot, decree),
             Message::Confirm { slot, decree } => self.on_confirm(from, slot, decree),
             Message::Closed { slot } => self.on_closed(from, slot),
-            Message::Decided { slot, decree } => self.execute(slot, decree),
-            Message::Compare(known) => self.on_compare(from, &known),
-            Message::Known(known) => self.on_known(from, &known),
+            Message::Decided { slot, decree } => self.decide(slot, decree),
+            Message::SyncRequest(decisions) => self.on_sync_request(from, &decisions),
+            Message::SyncResponse(decisions) => self.on_sync_response(from, &decisions),
         }
     }
 }

@@ -1,44 +1,44 @@
 //! The message and timer handlers of peer and leaderless voting.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, RequestId, Response};
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
-use super::ledger::{Entry, Known};
-use super::{BallotlessVote, Heard, Message, Proposal, Timer};
-use crate::{Note, Slot, Turn};
+use super::ledger::{DecisionSet, Entry};
+use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
+use crate::{ProtocolEvent, Slot, StepContext};
 
 /// The number of retransmissions after which a proposal with opposing votes moves to a later slot.
-const TRIES_CONTESTED: u8 = 3;
+const MAX_CONTESTED_RETRIES: u8 = 3;
 
 /// The maximum number of times that the retransmission timeout doubles.
-const DOUBLINGS_MAX: u8 = 3;
+const MAX_BACKOFF_EXPONENT: u8 = 3;
 
 impl Proposal {
     /// Returns whether the proposal has opposing votes and has waited long enough for the rest.
     fn is_contested(&self) -> bool {
-        self.tries >= TRIES_CONTESTED && !self.no.is_empty()
+        self.retries >= MAX_CONTESTED_RETRIES && !self.votes_against.is_empty()
     }
 }
 
-impl Turn<'_, BallotlessVote> {
+impl StepContext<'_, BallotlessVote> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
         if self.durable.has_served(id) {
-            return self.out.answer(id, Response::Done { value: None });
+            return self.out.respond(id, Response::Done { value: None });
         }
         let request = Some(id);
         if self
             .volatile
             .proposals
             .iter()
-            .any(|mine| mine.decree.request == request)
+            .any(|proposal| proposal.decree.request == request)
         {
             return; // a retry of a pending request
         }
-        self.propose(Decree { request, command });
+        self.propose(LogCommand { request, command });
     }
 
     /// Votes for `decree` in the next free slot and broadcasts the proposal.
-    fn propose(&mut self, decree: Decree) {
+    fn propose(&mut self, decree: LogCommand) {
         let slot = self.durable.end();
         if !self.durable.is_open(slot) {
             return;
@@ -47,34 +47,35 @@ impl Turn<'_, BallotlessVote> {
         self.volatile.proposals.push(Proposal {
             slot,
             decree,
-            yes: NodeSet::EMPTY.with(self.me),
-            no: NodeSet::EMPTY,
-            tries: 0,
+            votes_for: NodeSet::EMPTY.with(self.me),
+            votes_against: NodeSet::EMPTY,
+            retries: 0,
         });
         let propose = Message::Propose { slot, decree };
         self.out.broadcast(self.me, self.config.0.nodes, &propose);
-        self.out.set_timer(Timer::Votes, self.config.0.after(100));
-        self.count(self.me, slot, decree);
-        self.decide_mine(slot, self.config.0.need());
+        self.out
+            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
+        self.count_peer_vote(self.me, slot, decree);
+        self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
 
     /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, slot: Slot, decree: Decree) {
+    fn vote(&mut self, slot: Slot, decree: LogCommand) {
         debug_assert!(
             self.durable.get(slot).is_none(),
             "a node votes at most once per slot"
         );
-        self.write(slot, decree);
+        self.store(slot, decree);
     }
 
-    fn write(&mut self, slot: Slot, decree: Decree) {
-        self.durable.put(slot, decree);
+    fn store(&mut self, slot: Slot, decree: LogCommand) {
+        self.durable.insert(slot, decree);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 
-    pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, decree: Decree) {
-        if slot < self.durable.base() {
+    pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, decree: LogCommand) {
+        if slot < self.durable.first_slot() {
             return self.out.send(from, Message::Closed { slot });
         }
         if let Some(&Entry { decree, .. }) = self.durable.get(slot) {
@@ -82,266 +83,291 @@ impl Turn<'_, BallotlessVote> {
             return self.out.send(from, Message::Confirm { slot, decree });
         }
         if !self.durable.is_open(slot) {
-            return self.compare_with(from); // the slot is beyond this node's window
+            return self.sync_with(from); // the slot is beyond this node's window
         }
         self.vote(slot, decree);
         let confirm = Message::Confirm { slot, decree };
-        if self.config.among_peers() {
+        if self.config.is_peer_mode() {
             self.out.broadcast(self.me, self.config.0.nodes, &confirm);
-            self.count(from, slot, decree);
-            self.count(self.me, slot, decree);
+            self.count_peer_vote(from, slot, decree);
+            self.count_peer_vote(self.me, slot, decree);
         } else {
             self.out.send(from, confirm);
         }
     }
 
-    pub(super) fn on_confirm(&mut self, from: NodeId, slot: Slot, decree: Decree) {
+    pub(super) fn on_confirm(&mut self, from: NodeId, slot: Slot, decree: LogCommand) {
         match self
             .volatile
             .proposals
             .iter_mut()
-            .find(|mine| mine.slot == slot)
+            .find(|proposal| proposal.slot == slot)
         {
-            Some(mine) if mine.decree == decree => {
-                mine.yes.insert(from);
+            Some(proposal) if proposal.decree == decree => {
+                proposal.votes_for.insert(from);
             }
-            Some(_) => self.against(from, slot),
+            Some(_) => self.count_opposing_vote(from, slot),
             None => {}
         }
-        self.count(from, slot, decree);
-        self.decide_mine(slot, self.config.0.need());
+        self.count_peer_vote(from, slot, decree);
+        self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
 
     /// In peer mode, counts a vote and decides the slot once the value has a quorum.
-    fn count(&mut self, by: NodeId, slot: Slot, decree: Decree) {
-        if !self.config.among_peers() || !self.durable.is_open(slot) {
+    fn count_peer_vote(&mut self, voter: NodeId, slot: Slot, decree: LogCommand) {
+        if !self.config.is_peer_mode() || !self.durable.is_open(slot) {
             return;
         }
-        let tallies = &mut self.volatile.heard;
-        let known = |heard: &Heard| (heard.slot, heard.decree) == (slot, decree);
-        let at = tallies.iter().position(known).unwrap_or_else(|| {
-            tallies.push(Heard {
+        let tallies = &mut self.volatile.tallies;
+        let is_match = |tally: &SlotTally| (tally.slot, tally.decree) == (slot, decree);
+        let index = tallies.iter().position(is_match).unwrap_or_else(|| {
+            tallies.push(SlotTally {
                 slot,
                 decree,
-                by: NodeSet::EMPTY,
+                voters: NodeSet::EMPTY,
             });
             tallies.len() - 1
         });
-        tallies[at].by.insert(by);
-        if tallies[at].by.len() >= self.config.0.need() {
-            self.execute(slot, decree);
+        tallies[index].voters.insert(voter);
+        if tallies[index].voters.len() >= self.config.0.quorum_size() {
+            self.decide(slot, decree);
         }
     }
 
-    /// Decides this node's proposal for `slot` if it has at least `need` votes.
-    fn decide_mine(&mut self, slot: Slot, need: u8) {
+    /// Decides this node's proposal for `slot` if it has at least `quorum_size` votes.
+    fn maybe_decide_own(&mut self, slot: Slot, quorum_size: u8) {
         let mut proposals = self.volatile.proposals.iter();
-        let enough = |mine: &&Proposal| mine.slot == slot && mine.yes.len() >= need;
-        let Some(&Proposal { decree, .. }) = proposals.find(enough) else {
+        let has_quorum =
+            |proposal: &&Proposal| proposal.slot == slot && proposal.votes_for.len() >= quorum_size;
+        let Some(&Proposal { decree, .. }) = proposals.find(has_quorum) else {
             return;
         };
-        self.execute(slot, decree);
-        if !self.config.among_peers() {
+        self.decide(slot, decree);
+        if !self.config.is_peer_mode() {
             let decided = Message::Decided { slot, decree };
             self.out.broadcast(self.me, self.config.0.nodes, &decided);
         }
     }
 
     /// Records and applies a decision.
-    pub(super) fn execute(&mut self, slot: Slot, decree: Decree) {
+    pub(super) fn decide(&mut self, slot: Slot, decree: LogCommand) {
         if self.durable.is_decided(slot) {
             return;
         }
         let voted = self.durable.get(slot);
         if voted.is_none_or(|entry| entry.decree != decree) {
-            self.write(slot, decree);
+            self.store(slot, decree);
         }
         self.durable.decide(slot);
         self.out.persist();
-        self.out.note(Note::Decided { slot, decree });
-        let base = self.durable.base();
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        let base = self.durable.first_slot();
         self.volatile
-            .heard
-            .retain(|heard| heard.slot != slot && heard.slot >= base);
-        self.settle_mine(slot, decree);
-        self.compare_later();
+            .tallies
+            .retain(|tally| tally.slot != slot && tally.slot >= base);
+        self.resolve_own_proposal(slot, decree);
+        self.schedule_sync();
     }
 
     /// Resolves this node's proposal for a decided slot: responds to the client if it won, and
     /// otherwise schedules a new attempt.
-    fn settle_mine(&mut self, slot: Slot, decree: Decree) {
-        let Some(at) = self
+    fn resolve_own_proposal(&mut self, slot: Slot, decree: LogCommand) {
+        let Some(index) = self
             .volatile
             .proposals
             .iter()
-            .position(|mine| mine.slot == slot)
+            .position(|proposal| proposal.slot == slot)
         else {
             return;
         };
-        if self.volatile.proposals[at].decree != decree {
-            return self.give_up(slot);
+        if self.volatile.proposals[index].decree != decree {
+            return self.abandon_slot(slot);
         }
-        self.volatile.proposals.remove(at);
+        self.volatile.proposals.remove(index);
         if let Some(id) = decree.request {
-            self.out.answer(id, Response::Done { value: None });
+            self.out.respond(id, Response::Done { value: None });
         }
-        self.rest_if_done();
+        self.cancel_retransmit_if_idle();
     }
 
-    fn rest_if_done(&mut self) {
+    fn cancel_retransmit_if_idle(&mut self) {
         if self.volatile.proposals.is_empty() {
-            self.out.cancel_timer(Timer::Votes);
+            self.out.cancel_timer(Timer::Retransmit);
         }
     }
 
     /// Counts a vote against this node's proposal, and abandons the slot when a quorum first
     /// becomes impossible.
-    fn against(&mut self, from: NodeId, slot: Slot) {
-        let (n, need) = (self.config.0.nodes, self.config.0.need());
-        let mine = self
+    fn count_opposing_vote(&mut self, from: NodeId, slot: Slot) {
+        let (n, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
+        let proposal = self
             .volatile
             .proposals
             .iter_mut()
-            .find(|mine| mine.slot == slot);
-        if mine.is_some_and(|mine| mine.no.insert(from) && n - mine.no.len() + 1 == need) {
-            self.give_up(slot);
+            .find(|proposal| proposal.slot == slot);
+        if proposal.is_some_and(|proposal| {
+            proposal.votes_against.insert(from)
+                && n - proposal.votes_against.len() + 1 == quorum_size
+        }) {
+            self.abandon_slot(slot);
         }
     }
 
     /// Abandons a slot and schedules a new attempt after a random delay.
-    fn give_up(&mut self, slot: Slot) {
-        self.out.note(Note::GaveUp { slot });
-        self.propose_again_soon();
+    fn abandon_slot(&mut self, slot: Slot) {
+        self.out.emit(ProtocolEvent::Abandoned { slot });
+        self.schedule_repropose();
     }
 
-    fn propose_again_soon(&mut self) {
-        let wait = self.config.0.between(10, 100);
-        self.out.set_timer(Timer::Again, wait);
+    fn schedule_repropose(&mut self) {
+        let delay = self.config.0.random_timeout(10, 100);
+        self.out.set_timer(Timer::Repropose, delay);
     }
 
     /// Proposes in new slots the values that lost their slot or were contested for too long.
-    pub(super) fn on_again(&mut self) {
-        let (n, need) = (self.config.0.nodes, self.config.0.need());
-        let lost = |mine: &Proposal| {
-            let held = self.durable.get(mine.slot);
-            let other = held.is_none_or(|entry| entry.decree != mine.decree);
-            n - mine.no.len() < need
-                || self.durable.is_decided(mine.slot) && other
+    pub(super) fn on_repropose_timeout(&mut self) {
+        let (n, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
+        let has_lost = |mine: &Proposal| {
+            let entry = self.durable.get(mine.slot);
+            let has_other_value = entry.is_none_or(|entry| entry.decree != mine.decree);
+            n - mine.votes_against.len() < quorum_size
+                || self.durable.is_decided(mine.slot) && has_other_value
                 || mine.is_contested()
         };
         let proposals = std::mem::take(&mut self.volatile.proposals);
-        let (gone, kept) = proposals.into_iter().partition::<Vec<_>, _>(lost);
+        let (losing, kept) = proposals.into_iter().partition::<Vec<_>, _>(has_lost);
         self.volatile.proposals = kept;
-        for proposal in gone {
+        for proposal in losing {
             match proposal.decree.request {
                 Some(id) if self.durable.has_served(id) => {
-                    self.out.answer(id, Response::Done { value: None });
+                    self.out.respond(id, Response::Done { value: None });
                 }
                 _ => self.propose(proposal.decree),
             }
         }
-        self.rest_if_done();
+        self.cancel_retransmit_if_idle();
     }
 
     /// Resends proposals to the nodes that have not voted, with exponential backoff.
-    pub(super) fn on_votes_late(&mut self) {
-        let all = NodeSet::all(self.config.0.nodes);
-        for mine in &mut self.volatile.proposals {
-            mine.tries = mine.tries.saturating_add(1);
-            let (slot, decree) = (mine.slot, mine.decree);
-            for to in all.difference(mine.yes).difference(mine.no).iter() {
+    pub(super) fn on_retransmit_timeout(&mut self) {
+        let nodes = NodeSet::all(self.config.0.nodes);
+        for proposal in &mut self.volatile.proposals {
+            proposal.retries = proposal.retries.saturating_add(1);
+            let (slot, decree) = (proposal.slot, proposal.decree);
+            for to in nodes
+                .difference(proposal.votes_for)
+                .difference(proposal.votes_against)
+                .iter()
+            {
                 self.out.send(to, Message::Propose { slot, decree });
             }
         }
-        let late = self.volatile.proposals.clone();
-        for mine in &late {
-            let replies = mine.yes.union(mine.no).len();
-            self.decide_mine(mine.slot, self.config.0.need_when_late(replies));
+        let pending = self.volatile.proposals.clone();
+        for proposal in &pending {
+            let replies = proposal.votes_for.union(proposal.votes_against).len();
+            self.maybe_decide_own(
+                proposal.slot,
+                self.config.0.quorum_size_after_timeout(replies),
+            );
         }
-        if late.iter().any(Proposal::is_contested) {
-            self.propose_again_soon();
+        if pending.iter().any(Proposal::is_contested) {
+            self.schedule_repropose();
         }
-        if let Some(tries) = self.volatile.proposals.iter().map(|mine| mine.tries).min() {
-            let wait = self.config.0.after(100 << tries.min(DOUBLINGS_MAX));
-            self.out.set_timer(Timer::Votes, wait);
+        if let Some(tries) = self
+            .volatile
+            .proposals
+            .iter()
+            .map(|proposal| proposal.retries)
+            .min()
+        {
+            let delay = self
+                .config
+                .0
+                .fixed_timeout(100 << tries.min(MAX_BACKOFF_EXPONENT));
+            self.out.set_timer(Timer::Retransmit, delay);
         }
     }
 
     /// Handles a reply that the slot is compacted. It counts as an opposing vote, and shows that
     /// this node is lagging.
     pub(super) fn on_closed(&mut self, from: NodeId, slot: Slot) {
-        self.against(from, slot);
-        self.compare_with(from);
+        self.count_opposing_vote(from, slot);
+        self.sync_with(from);
     }
 
     /// Schedules anti-entropy after this node learns something new. Each node keeps its successor
     /// up to date, so decisions travel around the ring despite crashes, partitions and lost
     /// messages.
-    pub(super) fn compare_later(&mut self) {
-        if self.volatile.same_as_next && self.config.0.nodes > 1 {
-            self.volatile.same_as_next = false;
-            self.volatile.compared_with = self.me;
-            self.wait_to_compare();
+    pub(super) fn schedule_sync(&mut self) {
+        if self.volatile.successor_in_sync && self.config.0.nodes > 1 {
+            self.volatile.successor_in_sync = false;
+            self.volatile.last_sync_target = self.me;
+            self.reset_sync_timer();
         }
     }
 
-    fn wait_to_compare(&mut self) {
-        let wait = self.config.0.between(300, 400);
-        self.out.set_timer(Timer::Compare, wait);
+    fn reset_sync_timer(&mut self) {
+        let delay = self.config.0.random_timeout(300, 400);
+        self.out.set_timer(Timer::Sync, delay);
     }
 
-    fn compare_with(&mut self, other: NodeId) {
-        let known = Box::new(self.durable.known());
-        self.out.send(other, Message::Compare(known));
+    fn sync_with(&mut self, target: NodeId) {
+        let decisions = Box::new(self.durable.decisions());
+        self.out.send(target, Message::SyncRequest(decisions));
     }
 
     /// Synchronizes with the successor. Until that succeeds, each attempt also contacts one other
     /// node in rotation.
-    pub(super) fn on_compare_due(&mut self) {
-        let next = self.after(self.me);
-        self.compare_with(next);
-        let last = self.volatile.compared_with;
-        let mut other = self.after(last);
-        if other == self.me {
-            other = next;
-        } else if other != next {
-            self.compare_with(other);
+    pub(super) fn on_sync_timeout(&mut self) {
+        let successor = self.successor_of(self.me);
+        self.sync_with(successor);
+        let last = self.volatile.last_sync_target;
+        let mut target = self.successor_of(last);
+        if target == self.me {
+            target = successor;
+        } else if target != successor {
+            self.sync_with(target);
         }
-        self.volatile.compared_with = other;
-        self.wait_to_compare();
+        self.volatile.last_sync_target = target;
+        self.reset_sync_timer();
     }
 
-    fn after(&self, node: NodeId) -> NodeId {
+    fn successor_of(&self, node: NodeId) -> NodeId {
         NodeId((node.0 + 1) % self.config.0.nodes)
     }
 
-    pub(super) fn on_compare(&mut self, from: NodeId, known: &Known) {
-        self.learn(known);
-        let known = Box::new(self.durable.known());
-        self.out.send(from, Message::Known(known));
+    pub(super) fn on_sync_request(&mut self, from: NodeId, decisions: &DecisionSet) {
+        self.learn(decisions);
+        let decisions = Box::new(self.durable.decisions());
+        self.out.send(from, Message::SyncResponse(decisions));
     }
 
-    pub(super) fn on_known(&mut self, from: NodeId, known: &Known) {
-        self.learn(known);
-        if from == self.after(self.me) && *known == self.durable.known() {
-            self.volatile.same_as_next = true;
-            self.out.cancel_timer(Timer::Compare);
+    pub(super) fn on_sync_response(&mut self, from: NodeId, decisions: &DecisionSet) {
+        self.learn(decisions);
+        if from == self.successor_of(self.me) && *decisions == self.durable.decisions() {
+            self.volatile.successor_in_sync = true;
+            self.out.cancel_timer(Timer::Sync);
         }
     }
 
-    fn learn(&mut self, known: &Known) {
-        if self.durable.adopt(known) {
-            let below = self.durable.base();
+    fn learn(&mut self, decisions: &DecisionSet) {
+        if self.durable.merge_compacted(decisions) {
+            let below = self.durable.first_slot();
             self.out.persist();
-            self.out.note(Note::Settled { below });
-            self.volatile.heard.retain(|heard| heard.slot >= below);
-            if self.volatile.proposals.iter().any(|mine| mine.slot < below) {
-                self.propose_again_soon();
+            self.out.emit(ProtocolEvent::Compacted { below });
+            self.volatile.tallies.retain(|tally| tally.slot >= below);
+            if self
+                .volatile
+                .proposals
+                .iter()
+                .any(|proposal| proposal.slot < below)
+            {
+                self.schedule_repropose();
             }
-            self.compare_later();
+            self.schedule_sync();
         }
-        for &(slot, decree) in &known.decided {
-            self.execute(slot, decree);
+        for &(slot, decree) in &decisions.decided {
+            self.decide(slot, decree);
         }
     }
 }

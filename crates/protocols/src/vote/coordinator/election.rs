@@ -1,101 +1,104 @@
 //! The view change of coordinator voting: electing a primary and recovering undecided slots.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::Decree;
+use quorate_core::op::LogCommand;
 
-use super::{Message, PrimaryVote, Timer, Volatile};
+use super::{CoordinatorVote, Message, Timer, Volatile};
 use crate::common::quorum::majority;
 use crate::common::slots::{Entry, Snapshot};
-use crate::vote::SILENCE_MAX;
-use crate::{Note, Slot, Turn};
+use crate::vote::MAX_ELECTION_PERCENT;
+use crate::{ProtocolEvent, Slot, StepContext};
 
-impl Turn<'_, PrimaryVote> {
+impl StepContext<'_, CoordinatorVote> {
     /// Follows the sender of a primary's message. If its term is stale, sends a rejection instead
     /// and returns `false`.
-    pub(super) fn follow(&mut self, primary: NodeId, term: u32) -> bool {
-        if term < self.durable.term {
-            self.refuse(primary);
+    pub(super) fn try_follow(&mut self, primary: NodeId, term: u32) -> bool {
+        if term < self.durable.current_term {
+            self.reject(primary);
             return false;
         }
-        if term > self.durable.term {
-            self.enter_term(term);
+        if term > self.durable.current_term {
+            self.advance_term(term);
         }
         let primary = Some(primary);
         if *self.volatile == (Volatile::Backup { primary }) {
-            self.wait_for_primary();
+            self.reset_election_timer();
         } else {
             self.become_backup(primary);
         }
         true
     }
 
-    fn refuse(&mut self, whom: NodeId) {
-        let term = self.durable.term;
-        self.out.send(whom, Message::Refuse { term });
+    fn reject(&mut self, to: NodeId) {
+        let term = self.durable.current_term;
+        self.out.send(to, Message::Reject { term });
     }
 
-    fn wait_for_primary(&mut self) {
-        let wait = self.config.0.between(250, SILENCE_MAX);
-        self.out.set_timer(Timer::Election, wait);
+    fn reset_election_timer(&mut self) {
+        let timeout = self.config.0.random_timeout(250, MAX_ELECTION_PERCENT);
+        self.out.set_timer(Timer::Election, timeout);
     }
 
     fn become_backup(&mut self, primary: Option<NodeId>) {
         *self.volatile = Volatile::Backup { primary };
-        for timer in [Timer::Heartbeat, Timer::Votes, Timer::Poll] {
+        for timer in [Timer::Heartbeat, Timer::Retransmit, Timer::Poll] {
             self.out.cancel_timer(timer);
         }
-        self.wait_for_primary();
+        self.reset_election_timer();
     }
 
     /// Moves to a later term as a backup that supports no candidate.
-    fn enter_term(&mut self, term: u32) {
-        debug_assert!(term > self.durable.term, "the term must increase");
-        self.durable.term = term;
-        self.durable.supports = None;
+    fn advance_term(&mut self, term: u32) {
+        debug_assert!(term > self.durable.current_term, "the term must increase");
+        self.durable.current_term = term;
+        self.durable.voted_for = None;
         self.out.persist();
         self.become_backup(None);
     }
 
     /// Starts the next term with this node supporting itself.
     fn begin_term(&mut self) {
-        self.durable.term += 1;
-        self.durable.supports = Some(self.me);
+        self.durable.current_term += 1;
+        self.durable.voted_for = Some(self.me);
         self.out.persist();
     }
 
-    pub(super) fn on_election_due(&mut self) {
-        if self.config.0.broken.believe_leaders {
-            return self.ask_around();
+    pub(super) fn on_election_timeout(&mut self) {
+        if self.config.0.disabled.trust_leader_claims {
+            return self.poll_for_leader();
         }
         self.begin_term();
-        let (term, from) = (self.durable.term, self.durable.log.applied());
+        let (term, from_slot) = (self.durable.current_term, self.durable.log.applied_end());
         *self.volatile = Volatile::Candidate {
             supporters: NodeSet::EMPTY.with(self.me),
-            refused: NodeSet::EMPTY,
-            told: self.durable.log.from(from).collect(),
+            rejected_by: NodeSet::EMPTY,
+            reported: self.durable.log.entries_from(from_slot).collect(),
         };
-        let elect = Message::Elect { term, from };
-        self.out.broadcast(self.me, self.config.0.nodes, &elect);
-        self.wait_for_primary();
-        self.win_if_enough();
+        let request = Message::RequestSupport { term, from_slot };
+        self.out.broadcast(self.me, self.config.0.nodes, &request);
+        self.reset_election_timer();
+        self.maybe_become_primary();
     }
 
-    pub(super) fn on_elect(&mut self, from: NodeId, term: u32, slot: Slot) {
-        if term > self.durable.term {
-            self.enter_term(term);
+    pub(super) fn on_request_support(&mut self, from: NodeId, term: u32, from_slot: Slot) {
+        if term > self.durable.current_term {
+            self.advance_term(term);
         }
-        let free = self.durable.supports.is_none_or(|whom| whom == from);
-        if term < self.durable.term || !free {
-            return self.refuse(from);
+        let can_support = self
+            .durable
+            .voted_for
+            .is_none_or(|candidate| candidate == from);
+        if term < self.durable.current_term || !can_support {
+            return self.reject(from);
         }
-        self.durable.supports = Some(from);
+        self.durable.voted_for = Some(from);
         self.out.persist();
-        self.wait_for_primary();
+        self.reset_election_timer();
         let log = &self.durable.log;
         let support = Message::Support {
             term,
-            snapshot: log.snapshot_for(slot),
-            entries: log.from(slot).collect(),
+            snapshot: log.snapshot_for(from_slot),
+            entries: log.entries_from(from_slot).collect(),
         };
         self.out.send(from, support);
     }
@@ -108,84 +111,94 @@ impl Turn<'_, PrimaryVote> {
         entries: &[(Slot, Entry<u32>)],
     ) {
         let Volatile::Candidate {
-            supporters, told, ..
+            supporters,
+            reported,
+            ..
         } = self.volatile
         else {
             return;
         };
-        if term != self.durable.term || !supporters.insert(from) {
+        if term != self.durable.current_term || !supporters.insert(from) {
             return;
         }
-        told.extend(entries.iter().filter(|(_, entry)| !entry.decided));
+        reported.extend(entries.iter().filter(|(_, entry)| !entry.decided));
         self.learn(snapshot, entries);
-        self.win_if_enough();
+        self.maybe_become_primary();
     }
 
     /// Handles a rejection, which carries the sender's term.
-    pub(super) fn on_refuse(&mut self, from: NodeId, term: u32) {
-        if term > self.durable.term {
-            self.enter_term(term);
-        } else if let Volatile::Candidate { refused, .. } = self.volatile {
-            refused.insert(from);
+    pub(super) fn on_reject(&mut self, from: NodeId, term: u32) {
+        if term > self.durable.current_term {
+            self.advance_term(term);
+        } else if let Volatile::Candidate { rejected_by, .. } = self.volatile {
+            rejected_by.insert(from);
         }
     }
 
-    fn win_if_enough(&mut self) {
+    fn maybe_become_primary(&mut self) {
         if let Volatile::Candidate {
-            supporters, told, ..
+            supporters,
+            reported,
+            ..
         } = self.volatile
             && supporters.len() >= majority(self.config.0.nodes)
         {
-            let told = std::mem::take(told);
-            self.lead(&told);
+            let reported = std::mem::take(reported);
+            self.become_primary(&reported);
         }
     }
 
     /// Becomes primary and proposes again every value that may have been committed.
-    fn lead(&mut self, told: &[(Slot, Entry<u32>)]) {
+    fn become_primary(&mut self, reported: &[(Slot, Entry<u32>)]) {
         let proposals = Vec::new();
         *self.volatile = Volatile::Primary { proposals };
         self.out.cancel_timer(Timer::Election);
-        let term = self.durable.term;
-        self.out.note(Note::Leads { term });
-        self.on_heartbeat_due();
-        let ends = told.iter().map(|(slot, _)| slot + 1);
+        let term = self.durable.current_term;
+        self.out.emit(ProtocolEvent::BecameLeader { term });
+        self.send_heartbeat();
+        let ends = reported.iter().map(|(slot, _)| slot + 1);
         let end = ends.max().unwrap_or(0).max(self.durable.log.end());
-        for slot in self.durable.log.applied()..end {
+        for slot in self.durable.log.applied_end()..end {
             if self.durable.log.is_decided(slot) {
                 continue;
             }
-            let votes = told.iter().filter(|(of, _)| *of == slot);
+            let votes = reported
+                .iter()
+                .filter(|(entry_slot, _)| *entry_slot == slot);
             let latest = votes.max_by_key(|(_, entry)| entry.ballot);
-            self.propose(slot, latest.map_or(Decree::GAP, |(_, entry)| entry.decree));
+            self.propose(
+                slot,
+                latest.map_or(LogCommand::NOOP, |(_, entry)| entry.decree),
+            );
         }
     }
 
     /// Asks which nodes claim to be primary. This is the unsafe replacement for an election.
-    fn ask_around(&mut self) {
+    fn poll_for_leader(&mut self) {
         let claims = NodeSet::EMPTY;
         *self.volatile = Volatile::Polling { claims };
-        let who_leads = Message::WhoLeads;
-        self.out.broadcast(self.me, self.config.0.nodes, &who_leads);
-        self.out.set_timer(Timer::Poll, self.config.0.after(100));
+        let query = Message::LeaderQuery;
+        self.out.broadcast(self.me, self.config.0.nodes, &query);
+        self.out
+            .set_timer(Timer::Poll, self.config.0.fixed_timeout(100));
     }
 
-    pub(super) fn on_who_leads(&mut self, from: NodeId) {
+    pub(super) fn on_leader_query(&mut self, from: NodeId) {
         if let Volatile::Primary { .. } = self.volatile {
-            let term = self.durable.term;
-            self.out.send(from, Message::ILead { term });
+            let term = self.durable.current_term;
+            self.out.send(from, Message::LeaderClaim { term });
         }
     }
 
-    pub(super) fn on_i_lead(&mut self, from: NodeId, term: u32) {
-        self.durable.term = self.durable.term.max(term);
+    pub(super) fn on_leader_claim(&mut self, from: NodeId, term: u32) {
+        self.durable.current_term = self.durable.current_term.max(term);
         if let Volatile::Polling { claims } = self.volatile {
             claims.insert(from);
         }
     }
 
     /// Follows a node that claimed to be primary, or else takes over without a vote.
-    pub(super) fn on_poll_over(&mut self) {
+    pub(super) fn on_poll_timeout(&mut self) {
         let Volatile::Polling { claims } = *self.volatile else {
             return;
         };
@@ -194,6 +207,6 @@ impl Turn<'_, PrimaryVote> {
             return self.become_backup(Some(first));
         }
         self.begin_term();
-        self.lead(&[]);
+        self.become_primary(&[]);
     }
 }

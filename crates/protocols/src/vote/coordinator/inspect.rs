@@ -1,132 +1,152 @@
 //! Introspection of coordinator voting for the UI.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::Say;
-use quorate_core::op::Decree;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::LogCommand;
 use quorate_core::say;
 
-use super::{Durable, Message, PrimaryVote, Timer, Volatile};
+use super::{CoordinatorVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
 use crate::common::quorum::majority;
-use crate::inspect::{Count, Face, Label, ShownLog, Teach, number, who};
-use crate::view_model::input::Last;
-use crate::view_model::{Field, Spec, Tone};
-use crate::vote::SILENCE_MAX;
-use crate::vote::inspect::{COLLECT, COMMIT, spec, voter, votes};
+use crate::inspect::{
+    Inspect, LogView, MessageReport, NodeReport, VoteCount, node_field, number_field,
+};
+use crate::view_model::input::LastDecision;
+use crate::view_model::{InspectorField, ProtocolInfo, SemanticColor};
+use crate::vote::MAX_ELECTION_PERCENT;
+use crate::vote::inspect::{COLLECT, COMMIT, protocol_info, vote_count, voter_report};
 
 /// The subject of a vote.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Question {
+pub enum CoordinatorSubject {
     /// The value proposed for this slot.
-    Votes(Slot),
+    Proposal(Slot),
     /// The node's own election in this term.
-    Support(u32),
+    Election(u32),
 }
 
-impl Teach for PrimaryVote {
-    type Question = Question;
+impl Inspect for CoordinatorVote {
+    type VoteSubject = CoordinatorSubject;
 
-    fn spec(&self) -> Spec {
-        spec(&self.0)
+    fn info(&self) -> ProtocolInfo {
+        protocol_info(&self.0)
     }
 
-    fn node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> Face<Question> {
-        let (term, log) = (durable.term, &durable.log);
-        let last = log.from(log.base()).last();
-        let open = last.filter(|(_, entry)| !entry.decided);
-        let mut face = voter(say!("role.backup"), open.map(|(_, entry)| entry.decree));
-        face.fields.push(number(say!("field.term"), term));
+    fn describe_node(
+        &self,
+        me: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+    ) -> NodeReport<CoordinatorSubject> {
+        let (term, log) = (durable.current_term, &durable.log);
+        let last = log.entries_from(log.first_slot()).last();
+        let undecided = last.filter(|(_, entry)| !entry.decided);
+        let mut report = voter_report(
+            say!("role.backup"),
+            undecided.map(|(_, entry)| entry.decree),
+        );
+        report.fields.push(number_field(say!("field.term"), term));
         match volatile {
             Volatile::Backup { primary } => {
-                let primary = primary.map(|node| who(say!("field.primary"), node));
-                face.fields.extend(primary);
+                let primary = primary.map(|node| node_field(say!("field.primary"), node));
+                report.fields.extend(primary);
             }
             Volatile::Primary { proposals } => {
-                (face.role, face.tone) = (say!("role.coordinator"), Tone::Accent);
+                (report.role, report.tone) = (say!("role.coordinator"), SemanticColor::Accent);
                 for proposal in proposals {
-                    let (slot, yes) = (proposal.slot, proposal.yes);
-                    let decree = log.get(slot).map_or(Decree::GAP, |entry| entry.decree);
-                    let question = Question::Votes(slot);
-                    let answers = (yes, NodeSet::EMPTY);
-                    face.counts.push(Count {
-                        age: term.into(),
-                        ..votes(&self.0, question, decree, COLLECT, answers)
+                    let (slot, yes) = (proposal.slot, proposal.voters);
+                    let decree = log.get(slot).map_or(LogCommand::NOOP, |entry| entry.decree);
+                    let subject = CoordinatorSubject::Proposal(slot);
+                    let voters = (yes, NodeSet::EMPTY);
+                    report.counts.push(VoteCount {
+                        term: term.into(),
+                        ..vote_count(&self.0, subject, decree, COLLECT, voters)
                     });
                 }
             }
             Volatile::Candidate {
                 supporters,
-                refused,
+                rejected_by,
                 ..
             } => {
-                (face.role, face.tone) = (say!("role.candidate"), Tone::Wait);
-                face.caption = Some(say!("caption.candidate", term = term));
-                let question = Question::Support(term);
-                let answers = (*supporters, *refused);
-                face.counts.push(Count {
-                    what: say!("raft.counts.votes", who = me, term = term),
-                    age: term.into(),
-                    need: majority(self.0.nodes),
-                    ..votes(&self.0, question, Decree::GAP, COLLECT, answers)
+                (report.role, report.tone) = (say!("role.candidate"), SemanticColor::Wait);
+                report.caption = Some(say!("caption.candidate", term = term));
+                let subject = CoordinatorSubject::Election(term);
+                let voters = (*supporters, *rejected_by);
+                report.counts.push(VoteCount {
+                    title: say!("raft.counts.votes", who = me, term = term),
+                    term: term.into(),
+                    quorum_size: majority(self.0.nodes),
+                    ..vote_count(&self.0, subject, LogCommand::NOOP, COLLECT, voters)
                 });
             }
             Volatile::Polling { claims } => {
-                (face.role, face.tone) = (say!("role.polling"), Tone::Wait);
-                face.fields.push(Field {
+                (report.role, report.tone) = (say!("role.polling"), SemanticColor::Wait);
+                report.fields.push(InspectorField {
                     name: say!("field.claims"),
                     value: say!("plain.nodes", nodes = *claims),
                 });
             }
         }
-        face
+        report
     }
 
-    fn log(&self, durable: &Durable, _: &Volatile) -> Option<ShownLog> {
+    fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         Some(
             durable
                 .log
-                .shown(|term| term, |term| say!("log.term", term = term)),
+                .to_view(|term| term, |term| say!("log.term", term = term)),
         )
     }
 
-    fn message(&self, message: &Message) -> Label {
+    fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Ask { decree, .. } => {
+            Message::Propose { decree, .. } => {
                 let text = say!("message.ask", what = decree.command);
-                (text, Tone::Accent, Some(COLLECT))
+                (text, SemanticColor::Accent, Some(COLLECT))
             }
-            Message::Yes { .. } => (say!("message.yes"), Tone::Yes, Some(COLLECT)),
-            Message::Refuse { .. } => (say!("message.refuse"), Tone::No, Some(COLLECT)),
-            Message::Commit { .. } => (say!("message.commit"), Tone::Plain, Some(COMMIT)),
-            Message::Heartbeat { .. } => (say!("message.heartbeat"), Tone::Plain, None),
-            Message::CatchUp { .. } => (say!("message.catch_up"), Tone::Plain, None),
-            Message::Decided { .. } => (say!("message.decided"), Tone::Plain, Some(COMMIT)),
-            Message::Elect { term, .. } => {
+            Message::Vote { .. } => (say!("message.yes"), SemanticColor::Yes, Some(COLLECT)),
+            Message::Reject { .. } => (say!("message.refuse"), SemanticColor::No, Some(COLLECT)),
+            Message::Commit { .. } => {
+                (say!("message.commit"), SemanticColor::Neutral, Some(COMMIT))
+            }
+            Message::Heartbeat { .. } => (say!("message.heartbeat"), SemanticColor::Neutral, None),
+            Message::CatchUp { .. } => (say!("message.catch_up"), SemanticColor::Neutral, None),
+            Message::Decided { .. } => (
+                say!("message.decided"),
+                SemanticColor::Neutral,
+                Some(COMMIT),
+            ),
+            Message::RequestSupport { term, .. } => {
                 let text = say!("message.elect", term = *term);
-                (text, Tone::Wait, Some(COLLECT))
+                (text, SemanticColor::Wait, Some(COLLECT))
             }
-            Message::Support { .. } => (say!("message.support"), Tone::Yes, Some(COLLECT)),
-            Message::WhoLeads => (say!("message.who_leads"), Tone::Wait, Some(COLLECT)),
-            Message::ILead { term } => {
+            Message::Support { .. } => (say!("message.support"), SemanticColor::Yes, Some(COLLECT)),
+            Message::LeaderQuery => (
+                say!("message.who_leads"),
+                SemanticColor::Wait,
+                Some(COLLECT),
+            ),
+            Message::LeaderClaim { term } => {
                 let text = say!("message.i_lead", term = *term);
-                (text, Tone::Wait, Some(COLLECT))
+                (text, SemanticColor::Wait, Some(COLLECT))
             }
         };
         let (term, slot) = match *message {
-            Message::Ask { term, slot, .. }
-            | Message::Yes { term, slot }
+            Message::Propose { term, slot, .. }
+            | Message::Vote { term, slot }
             | Message::Commit { term, slot } => (Some(term), Some(slot)),
-            Message::Refuse { term }
+            Message::Reject { term }
             | Message::Heartbeat { term, .. }
-            | Message::Elect { term, .. }
+            | Message::RequestSupport { term, .. }
             | Message::Support { term, .. }
-            | Message::ILead { term } => (Some(term), None),
-            Message::CatchUp { from } => (None, Some(from)),
-            Message::Decided { .. } | Message::WhoLeads => (None, None),
+            | Message::LeaderClaim { term } => (Some(term), None),
+            Message::CatchUp { from_slot } => (None, Some(from_slot)),
+            Message::Decided { .. } | Message::LeaderQuery => (None, None),
         };
-        let term = term.map(|term| number(say!("field.term"), term));
-        let slot = slot.map(|slot| number(say!("field.slot"), slot + 1));
-        Label {
+        let term = term.map(|term| number_field(say!("field.term"), term));
+        let slot = slot.map(|slot| number_field(say!("field.slot"), slot + 1));
+        MessageReport {
             text,
             tone,
             phase,
@@ -134,30 +154,30 @@ impl Teach for PrimaryVote {
         }
     }
 
-    fn answer(&self, message: &Message, question: &Question) -> Option<bool> {
-        let (about, yes) = match *message {
-            Message::Yes { slot, .. } => (Question::Votes(slot), true),
-            Message::Support { term, .. } => (Question::Support(term), true),
-            Message::Refuse { term } => (Question::Support(term), false),
+    fn vote_in(&self, message: &Message, subject: &CoordinatorSubject) -> Option<bool> {
+        let (voted_on, is_yes) = match *message {
+            Message::Vote { slot, .. } => (CoordinatorSubject::Proposal(slot), true),
+            Message::Support { term, .. } => (CoordinatorSubject::Election(term), true),
+            Message::Reject { term } => (CoordinatorSubject::Election(term), false),
             _ => return None,
         };
-        (about == *question).then_some(yes)
+        (voted_on == *subject).then_some(is_yes)
     }
 
-    fn question_of(&self, last: &Last) -> Option<Question> {
-        Some(Question::Votes(last.slot?))
+    fn decision_subject(&self, decision: &LastDecision) -> Option<CoordinatorSubject> {
+        Some(CoordinatorSubject::Proposal(decision.slot?))
     }
 
-    fn timer(&self, timer: Timer) -> Say {
+    fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
             Timer::Election => say!("timer.election"),
             Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::Votes => say!("timer.votes"),
+            Timer::Retransmit => say!("timer.votes"),
             Timer::Poll => say!("timer.poll"),
         }
     }
 
-    fn election(&self, timer: Timer) -> Option<Micros> {
-        (timer == Timer::Election).then(|| self.0.part(SILENCE_MAX))
+    fn max_election_timeout(&self, timer: Timer) -> Option<Micros> {
+        (timer == Timer::Election).then(|| self.0.scaled_timeout(MAX_ELECTION_PERCENT))
     }
 }

@@ -22,25 +22,25 @@ pub mod inspect;
 pub mod normal;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Decree, Key};
+use quorate_core::op::{Key, LogCommand};
 
-use super::{Config, SILENCE_MAX};
+use super::{Config, MAX_ELECTION_PERCENT};
 use crate::common::quorum::majority;
-use crate::common::slots::{Entry, Slots, Snapshot};
-use crate::{Held, Input, Outbox, Protocol, Slot, State, Turn};
+use crate::common::slots::{Entry, SlotLog, Snapshot};
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 
 /// The coordinator voting protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct PrimaryVote(pub Config);
+pub struct CoordinatorVote(pub Config);
 
 /// The state that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Durable {
     /// The latest term that this node has seen.
-    pub term: u32,
+    pub current_term: u32,
     /// The candidate that this node supports in the current term.
-    pub supports: Option<NodeId>,
-    pub log: Slots<u32>,
+    pub voted_for: Option<NodeId>,
+    pub log: SlotLog<u32>,
 }
 
 /// The node's role, which is lost on a restart.
@@ -52,12 +52,12 @@ pub enum Volatile {
     Candidate {
         supporters: NodeSet,
         /// For display only: it shows why an election is failing.
-        refused: NodeSet,
+        rejected_by: NodeSet,
         /// The log entries reported by the supporters.
-        told: Vec<(Slot, Entry<u32>)>,
+        reported: Vec<(Slot, Entry<u32>)>,
     },
     /// The node is asking which nodes claim to be primary. This replaces elections if
-    /// [`Broken::believe_leaders`](super::Broken::believe_leaders) is set.
+    /// [`Broken::trust_leader_claims`](super::Broken::trust_leader_claims) is set.
     Polling {
         claims: NodeSet,
     },
@@ -70,38 +70,38 @@ pub enum Volatile {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub slot: Slot,
-    pub yes: NodeSet,
+    pub voters: NodeSet,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
     /// The primary requests votes for a value.
-    Ask {
+    Propose {
         term: u32,
         slot: Slot,
-        decree: Decree,
+        decree: LogCommand,
     },
     /// A vote for the value proposed in this term and slot.
-    Yes {
+    Vote {
         term: u32,
         slot: Slot,
     },
     /// The sender rejects a primary or candidate, and reports its own term.
-    Refuse {
+    Reject {
         term: u32,
     },
     Commit {
         term: u32,
         slot: Slot,
     },
-    /// The primary is alive and has applied all slots below `applied`.
+    /// The primary is alive and has applied all slots below `applied_end`.
     Heartbeat {
         term: u32,
-        applied: Slot,
+        applied_end: Slot,
     },
     /// Requests the decided slots starting at `from`.
     CatchUp {
-        from: Slot,
+        from_slot: Slot,
     },
     /// The reply to `CatchUp`.
     Decided {
@@ -109,9 +109,9 @@ pub enum Message {
         entries: Vec<(Slot, Entry<u32>)>,
     },
     /// A candidate requests support. It has applied all slots below `from`.
-    Elect {
+    RequestSupport {
         term: u32,
-        from: Slot,
+        from_slot: Slot,
     },
     /// The sender supports the candidate, and reports its log from the requested slot on.
     Support {
@@ -120,9 +120,9 @@ pub enum Message {
         entries: Vec<(Slot, Entry<u32>)>,
     },
     /// Asks which nodes claim to be primary. See [`Volatile::Polling`].
-    WhoLeads,
+    LeaderQuery,
     /// The sender claims to be primary.
-    ILead {
+    LeaderClaim {
         term: u32,
     },
 }
@@ -132,12 +132,12 @@ pub enum Timer {
     Election,
     Heartbeat,
     /// Resends proposals to nodes that have not voted.
-    Votes,
+    Retransmit,
     /// Ends the wait for leader claims.
     Poll,
 }
 
-impl Protocol for PrimaryVote {
+impl Protocol for CoordinatorVote {
     type Durable = Durable;
     type Volatile = Volatile;
     type Message = Message;
@@ -148,11 +148,11 @@ impl Protocol for PrimaryVote {
     }
 
     /// A cluster starts with `NodeId(0)` as the primary of term 1, without an election.
-    fn blank(&self) -> Durable {
+    fn initial_durable(&self) -> Durable {
         Durable {
-            term: 1,
-            supports: Some(NodeId(0)),
-            log: Slots::default(),
+            current_term: 1,
+            voted_for: Some(NodeId(0)),
+            log: SlotLog::default(),
         }
     }
 
@@ -160,71 +160,77 @@ impl Protocol for PrimaryVote {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        again: bool,
+        is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if again && self.0.broken.forget_on_restart {
-            *durable = self.blank();
+        if is_restart && self.0.disabled.forget_on_restart {
+            *durable = self.initial_durable();
         }
-        if me == NodeId(0) && !again {
-            out.set_timer(Timer::Heartbeat, self.0.after(60));
+        if me == NodeId(0) && !is_restart {
+            out.set_timer(Timer::Heartbeat, self.0.fixed_timeout(60));
             let proposals = Vec::new();
             return Volatile::Primary { proposals };
         }
-        out.set_timer(Timer::Election, self.0.between(250, SILENCE_MAX));
-        let primary = (!again).then_some(NodeId(0));
+        out.set_timer(
+            Timer::Election,
+            self.0.random_timeout(250, MAX_ELECTION_PERCENT),
+        );
+        let primary = (!is_restart).then_some(NodeId(0));
         Volatile::Backup { primary }
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut turn = Turn::new(self, me, state, out);
+        let mut cx = StepContext::new(self, me, state, out);
         match input {
-            Input::Request { id, command } => turn.on_request(id, command),
-            Input::Message { from, message } => turn.on_message(from, message),
-            Input::Timeout(Timer::Votes) => turn.on_votes_late(),
-            Input::Timeout(Timer::Heartbeat) => turn.on_heartbeat_due(),
-            Input::Timeout(Timer::Election) => turn.on_election_due(),
-            Input::Timeout(Timer::Poll) => turn.on_poll_over(),
-            Input::Order(_) => {} // no membership changes or leadership transfer
+            Input::Request { id, command } => cx.on_request(id, command),
+            Input::Message { from, message } => cx.on_message(from, message),
+            Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
+            Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),
+            Input::Timeout(Timer::Election) => cx.on_election_timeout(),
+            Input::Timeout(Timer::Poll) => cx.on_poll_timeout(),
+            Input::Admin(_) => {} // no membership changes or leadership transfer
         }
     }
 
-    fn first_contact(&self, _: ClientId) -> NodeId {
+    fn default_node(&self, _: ClientId) -> NodeId {
         NodeId(0)
     }
 
-    fn held(&self, durable: &Durable, slot: Slot) -> Held {
-        durable.log.held(slot)
+    fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
+        durable.log.slot_content(slot)
     }
 
-    fn stored(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
-        durable.log.store().value(key)
+    fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
+        durable.log.state_machine().value(key)
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
         // Electing a primary takes a majority, even if the commit threshold is lower.
-        group.len() >= self.0.need().max(majority(self.0.nodes))
+        group.len() >= self.0.quorum_size().max(majority(self.0.nodes))
     }
 }
 
-impl Turn<'_, PrimaryVote> {
+impl StepContext<'_, CoordinatorVote> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Ask { term, slot, decree } => self.on_ask(from, term, slot, decree),
-            Message::Yes { term, slot } => self.on_yes(from, term, slot),
-            Message::Refuse { term } => self.on_refuse(from, term),
+            Message::Propose { term, slot, decree } => self.on_propose(from, term, slot, decree),
+            Message::Vote { term, slot } => self.on_vote(from, term, slot),
+            Message::Reject { term } => self.on_reject(from, term),
             Message::Commit { term, slot } => self.on_commit(from, term, slot),
-            Message::Heartbeat { term, applied } => self.on_heartbeat(from, term, applied),
-            Message::CatchUp { from: slot } => self.on_catch_up(from, slot),
+            Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),
+            Message::CatchUp { from_slot: slot } => self.on_catch_up(from, slot),
             Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
-            Message::Elect { term, from: slot } => self.on_elect(from, term, slot),
+            Message::RequestSupport {
+                term,
+                from_slot: slot,
+            } => self.on_request_support(from, term, slot),
             Message::Support {
                 term,
                 snapshot,
                 entries,
             } => self.on_support(from, term, snapshot.as_deref(), &entries),
-            Message::WhoLeads => self.on_who_leads(from),
-            Message::ILead { term } => self.on_i_lead(from, term),
+            Message::LeaderQuery => self.on_leader_query(from),
+            Message::LeaderClaim { term } => self.on_leader_claim(from, term),
         }
     }
 }

@@ -1,102 +1,104 @@
 //! The normal case of coordinator voting: proposing, voting, committing and catching up.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, RequestId, Response};
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
-use super::{Message, PrimaryVote, Proposal, Timer, Volatile};
-use crate::common::slots::{Entry, KEPT, Snapshot};
-use crate::{Note, Slot, Turn};
+use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
+use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
+use crate::{ProtocolEvent, Slot, StepContext};
 
-impl Turn<'_, PrimaryVote> {
+impl StepContext<'_, CoordinatorVote> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
-        let store = self.durable.log.store();
-        if store.answered(id).is_some() || store.is_past(id) {
-            return self.out.answer(id, Response::Done { value: None });
+        let store = self.durable.log.state_machine();
+        if store.cached_response(id).is_some() || store.is_superseded(id) {
+            return self.out.respond(id, Response::Done { value: None });
         }
         match self.volatile {
             Volatile::Primary { .. } => {
                 // A retry of a pending request is answered when the original is committed.
                 let request = Some(id);
-                let asked = |(_, entry): (Slot, Entry<u32>)| entry.decree.request == request;
-                if !self.durable.log.from(0).any(asked) {
-                    self.propose(self.durable.log.end(), Decree { request, command });
+                let is_duplicate = |(_, entry): (Slot, Entry<u32>)| entry.decree.request == request;
+                if !self.durable.log.entries_from(0).any(is_duplicate) {
+                    self.propose(self.durable.log.end(), LogCommand { request, command });
                 }
             }
             Volatile::Backup {
                 primary: Some(primary),
-            } => self.out.answer(id, Response::Redirect(*primary)),
-            _ => self.out.answer(id, Response::Busy),
+            } => self.out.respond(id, Response::Redirect(*primary)),
+            _ => self.out.respond(id, Response::Busy),
         }
     }
 
     /// Casts the primary's own vote and broadcasts the proposal.
-    pub(super) fn propose(&mut self, slot: Slot, decree: Decree) {
+    pub(super) fn propose(&mut self, slot: Slot, decree: LogCommand) {
         let Volatile::Primary { proposals } = self.volatile else {
             unreachable!("only a primary proposes")
         };
         if !self.durable.log.is_open(slot) {
             return; // the window is full; the client will retry
         }
-        let yes = NodeSet::EMPTY.with(self.me);
-        proposals.push(Proposal { slot, yes });
+        let voters = NodeSet::EMPTY.with(self.me);
+        proposals.push(Proposal { slot, voters });
         self.vote(slot, decree);
-        let term = self.durable.term;
-        let ask = Message::Ask { term, slot, decree };
-        self.out.broadcast(self.me, self.config.0.nodes, &ask);
-        self.out.set_timer(Timer::Votes, self.config.0.after(100));
-        self.commit_if_enough(slot, self.config.0.need());
+        let term = self.durable.current_term;
+        let message = Message::Propose { term, slot, decree };
+        self.out.broadcast(self.me, self.config.0.nodes, &message);
+        self.out
+            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
+        self.maybe_commit(slot, self.config.0.quorum_size());
     }
 
     /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, slot: Slot, decree: Decree) {
+    fn vote(&mut self, slot: Slot, decree: LogCommand) {
         let entry = Entry {
-            ballot: self.durable.term,
+            ballot: self.durable.current_term,
             decree,
             decided: false,
         };
-        self.durable.log.put(slot, entry);
+        self.durable.log.insert(slot, entry);
         self.out.persist();
-        self.out.note(Note::Holds { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, decree });
     }
 
-    pub(super) fn on_ask(&mut self, from: NodeId, term: u32, slot: Slot, decree: Decree) {
-        if !self.follow(from, term) {
+    pub(super) fn on_propose(&mut self, from: NodeId, term: u32, slot: Slot, decree: LogCommand) {
+        if !self.try_follow(from, term) {
             return;
         }
         if self.durable.log.is_open(slot) {
             self.vote(slot, decree);
         } else if !self.durable.log.is_decided(slot) {
-            return self.catch_up(from); // the slot is beyond this node's window
+            return self.request_catch_up(from); // the slot is beyond this node's window
         }
-        self.out.send(from, Message::Yes { term, slot });
+        self.out.send(from, Message::Vote { term, slot });
     }
 
-    pub(super) fn on_yes(&mut self, from: NodeId, term: u32, slot: Slot) {
-        if term != self.durable.term {
+    pub(super) fn on_vote(&mut self, from: NodeId, term: u32, slot: Slot) {
+        if term != self.durable.current_term {
             return;
         }
         if let Volatile::Primary { proposals } = self.volatile
-            && let Some(proposal) = proposals.iter_mut().find(|open| open.slot == slot)
+            && let Some(proposal) = proposals.iter_mut().find(|proposal| proposal.slot == slot)
         {
-            proposal.yes.insert(from);
-            self.commit_if_enough(slot, self.config.0.need());
+            proposal.voters.insert(from);
+            self.maybe_commit(slot, self.config.0.quorum_size());
         }
     }
 
-    fn commit_if_enough(&mut self, slot: Slot, need: u8) {
+    fn maybe_commit(&mut self, slot: Slot, quorum_size: u8) {
         let Volatile::Primary { proposals } = self.volatile else {
             return;
         };
-        let enough = |open: &Proposal| open.slot == slot && open.yes.len() >= need;
-        let Some(at) = proposals.iter().position(enough) else {
+        let has_quorum =
+            |proposal: &Proposal| proposal.slot == slot && proposal.voters.len() >= quorum_size;
+        let Some(index) = proposals.iter().position(has_quorum) else {
             return;
         };
-        proposals.remove(at);
+        proposals.remove(index);
         if proposals.is_empty() {
-            self.out.cancel_timer(Timer::Votes);
+            self.out.cancel_timer(Timer::Retransmit);
         }
         self.decide(slot);
-        let term = self.durable.term;
+        let term = self.durable.current_term;
         let commit = Message::Commit { term, slot };
         self.out.broadcast(self.me, self.config.0.nodes, &commit);
         self.apply();
@@ -110,93 +112,96 @@ impl Turn<'_, PrimaryVote> {
         self.out.persist();
         let entry = self.durable.log.get(slot);
         let decree = entry.expect("a decided slot has an entry").decree;
-        self.out.note(Note::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, decree });
     }
 
     /// Applies decided slots in order. Only the primary responds to clients.
     fn apply(&mut self) {
-        let answers = matches!(self.volatile, Volatile::Primary { .. });
+        let is_primary = matches!(self.volatile, Volatile::Primary { .. });
         let out = &mut *self.out;
-        self.durable.log.apply_in_order(KEPT, |decree, _| {
-            if let (true, Some(id)) = (answers, decree.request) {
-                out.answer(id, Response::Done { value: None });
+        self.durable.log.apply_decided(RETAINED_SLOTS, |decree, _| {
+            if let (true, Some(id)) = (is_primary, decree.request) {
+                out.respond(id, Response::Done { value: None });
             }
         });
     }
 
     /// Resends proposals to the nodes that have not voted.
-    pub(super) fn on_votes_late(&mut self) {
+    pub(super) fn on_retransmit_timeout(&mut self) {
         let Volatile::Primary { proposals } = self.volatile else {
             return;
         };
         // Drop proposals for slots that were decided by catching up.
-        proposals.retain(|open| self.durable.log.is_open(open.slot));
+        proposals.retain(|proposal| self.durable.log.is_open(proposal.slot));
         if proposals.is_empty() {
             return;
         }
-        let (late, term) = (proposals.clone(), self.durable.term);
-        for &Proposal { slot, yes } in &late {
+        let (pending, term) = (proposals.clone(), self.durable.current_term);
+        for &Proposal { slot, voters } in &pending {
             let entry = self.durable.log.get(slot);
             let decree = entry.expect("the primary votes before it proposes").decree;
-            let silent = NodeSet::all(self.config.0.nodes).difference(yes);
-            for to in silent.iter() {
-                self.out.send(to, Message::Ask { term, slot, decree });
+            let missing = NodeSet::all(self.config.0.nodes).difference(voters);
+            for to in missing.iter() {
+                self.out.send(to, Message::Propose { term, slot, decree });
             }
         }
-        self.out.set_timer(Timer::Votes, self.config.0.after(100));
-        for Proposal { slot, yes } in late {
-            self.commit_if_enough(slot, self.config.0.need_when_late(yes.len()));
+        self.out
+            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
+        for Proposal { slot, voters } in pending {
+            self.maybe_commit(slot, self.config.0.quorum_size_after_timeout(voters.len()));
         }
     }
 
     pub(super) fn on_commit(&mut self, from: NodeId, term: u32, slot: Slot) {
-        if self.follow(from, term) {
-            self.know_decided(from, slot, slot + 1);
+        if self.try_follow(from, term) {
+            self.mark_decided(from, slot, slot + 1);
         }
     }
 
-    pub(super) fn on_heartbeat_due(&mut self) {
-        let beat = Message::Heartbeat {
-            term: self.durable.term,
-            applied: self.durable.log.applied(),
+    pub(super) fn send_heartbeat(&mut self) {
+        let heartbeat = Message::Heartbeat {
+            term: self.durable.current_term,
+            applied_end: self.durable.log.applied_end(),
         };
-        self.out.broadcast(self.me, self.config.0.nodes, &beat);
+        self.out.broadcast(self.me, self.config.0.nodes, &heartbeat);
         self.out
-            .set_timer(Timer::Heartbeat, self.config.0.after(60));
+            .set_timer(Timer::Heartbeat, self.config.0.fixed_timeout(60));
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, term: u32, applied: Slot) {
-        if self.follow(from, term) {
-            self.know_decided(from, self.durable.log.applied(), applied);
+        if self.try_follow(from, term) {
+            self.mark_decided(from, self.durable.log.applied_end(), applied);
         }
     }
 
     /// Handles the primary's announcement that slots `from..to` are decided. A vote cast in the
     /// current term is for the decided value; any other slot has to be fetched.
-    fn know_decided(&mut self, primary: NodeId, from: Slot, to: Slot) {
+    fn mark_decided(&mut self, primary: NodeId, from: Slot, to: Slot) {
         let mut missing = to > self.durable.log.end();
         for slot in from..to.min(self.durable.log.end()) {
             match self.durable.log.get(slot) {
                 _ if self.durable.log.is_decided(slot) => {}
-                Some(entry) if entry.ballot == self.durable.term => self.decide(slot),
+                Some(entry) if entry.ballot == self.durable.current_term => self.decide(slot),
                 _ => missing = true,
             }
         }
         self.apply();
         if missing {
-            self.catch_up(primary);
+            self.request_catch_up(primary);
         }
     }
 
-    fn catch_up(&mut self, primary: NodeId) {
-        let from = self.durable.log.applied();
-        self.out.send(primary, Message::CatchUp { from });
+    fn request_catch_up(&mut self, primary: NodeId) {
+        let from_slot = self.durable.log.applied_end();
+        self.out.send(primary, Message::CatchUp { from_slot });
     }
 
-    pub(super) fn on_catch_up(&mut self, from: NodeId, slot: Slot) {
+    pub(super) fn on_catch_up(&mut self, from: NodeId, from_slot: Slot) {
         let log = &self.durable.log;
-        let entries = log.from(slot).filter(|(_, entry)| entry.decided);
-        let (snapshot, entries) = (log.snapshot_for(slot), entries.collect::<Vec<_>>());
+        let entries = log
+            .entries_from(from_slot)
+            .filter(|(_, entry)| entry.decided);
+        let (snapshot, entries) = (log.snapshot_for(from_slot), entries.collect::<Vec<_>>());
         if snapshot.is_some() || !entries.is_empty() {
             self.out.send(from, Message::Decided { snapshot, entries });
         }
@@ -204,18 +209,18 @@ impl Turn<'_, PrimaryVote> {
 
     /// Stores decisions reported by another node. Decisions are valid regardless of the term.
     pub(super) fn learn(&mut self, snapshot: Option<&Snapshot>, entries: &[(Slot, Entry<u32>)]) {
-        if snapshot.is_some_and(|snapshot| self.durable.log.adopt(snapshot)) {
+        if snapshot.is_some_and(|snapshot| self.durable.log.install_snapshot(snapshot)) {
             self.out.persist();
-            let below = self.durable.log.base();
-            self.out.note(Note::Settled { below });
+            let below = self.durable.log.first_slot();
+            self.out.emit(ProtocolEvent::Compacted { below });
         }
         for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
             if self.durable.log.is_open(slot) {
                 let decree = entry.decree;
-                self.durable.log.put(slot, entry);
+                self.durable.log.insert(slot, entry);
                 self.out.persist();
-                self.out.note(Note::Holds { slot, decree });
-                self.out.note(Note::Decided { slot, decree });
+                self.out.emit(ProtocolEvent::Stored { slot, decree });
+                self.out.emit(ProtocolEvent::Decided { slot, decree });
             }
         }
         self.apply();

@@ -4,15 +4,15 @@ mod multi_decree;
 mod single_decree;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_core::op::{Command, Decree, Key, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocols::common::slots::Entry;
 use quorate_protocols::paxos::multi::{self, MultiPaxos};
-use quorate_protocols::paxos::quorums::{Quorums, System};
+use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::{self, SinglePaxos};
-use quorate_protocols::paxos::{Ballot, Broken, Config};
-use quorate_protocols::{Input, Note, Outbox, Output, Protocol};
+use quorate_protocols::paxos::{Ballot, Config, DisabledRules};
+use quorate_protocols::{Input, Outbox, Output, Protocol, ProtocolEvent};
 
-use crate::single_node::Node;
+use crate::single_node::TestNode;
 
 const X: Key = Key(0);
 
@@ -20,33 +20,33 @@ fn config() -> Config {
     Config {
         quorums: Quorums {
             nodes: 5,
-            system: System::Majority,
-            apart: false,
+            system: QuorumSystem::Majority,
+            allow_disjoint: false,
         },
         back_off: true,
-        broken: Broken::default(),
-        patience: Micros::from_millis(250),
+        disabled: DisabledRules::default(),
+        timeout: Micros::from_millis(250),
     }
 }
 
-impl<P: Protocol> Node<P> {
-    fn ask(&mut self, client: u8, number: u32, command: Command) -> &mut Node<P> {
-        let id = id(client, number);
-        self.input(Input::Request { id, command })
+impl<P: Protocol> TestNode<P> {
+    fn submit(&mut self, client: u8, number: u32, command: Command) -> &mut TestNode<P> {
+        let id = request_id(client, number);
+        self.step(Input::Request { id, command })
     }
 
-    fn restart(&mut self) -> &mut Node<P> {
+    fn restart(&mut self) -> &mut TestNode<P> {
         let mut out = Outbox::default();
         self.volatile = self
             .protocol
             .start(self.me, &mut self.durable, true, &mut out);
-        self.said = out.outputs;
+        self.outputs = out.outputs;
         self
     }
 
     /// Returns the only message sent in the most recent step.
     fn reply(&self) -> &P::Message {
-        let mut sent = self.said.iter().filter_map(|output| match output {
+        let mut sent = self.outputs.iter().filter_map(|output| match output {
             Output::Send { message, .. } => Some(message),
             _ => None,
         });
@@ -55,33 +55,33 @@ impl<P: Protocol> Node<P> {
         first
     }
 
-    fn answers(&self) -> Vec<(RequestId, Response)> {
-        let answers = self.said.iter().filter_map(|output| match output {
-            Output::Answer { id, response } => Some((*id, *response)),
+    fn responses(&self) -> Vec<(RequestId, Response)> {
+        let responses = self.outputs.iter().filter_map(|output| match output {
+            Output::Respond { id, response } => Some((*id, *response)),
             _ => None,
         });
-        answers.collect()
+        responses.collect()
     }
 
     /// Returns the slots decided in the most recent step.
-    fn decided(&self) -> Vec<u32> {
-        let notes = self.said.iter().filter_map(|output| match output {
-            Output::Note(Note::Decided { slot, .. }) => Some(*slot),
+    fn decided_slots(&self) -> Vec<u32> {
+        let slots = self.outputs.iter().filter_map(|output| match output {
+            Output::Event(ProtocolEvent::Decided { slot, .. }) => Some(*slot),
             _ => None,
         });
-        notes.collect()
+        slots.collect()
     }
 }
 
-/// Creates a ballot. `label` is the one-based node number, so `ballot(3, 2)` is displayed as 3.2.
-fn ballot(round: u32, label: u8) -> Ballot {
+/// Creates a ballot. `node_number` is the one-based node number, so `ballot(3, 2)` is displayed as 3.2.
+fn ballot(round: u32, node_number: u8) -> Ballot {
     Ballot {
         round,
-        node: NodeId(label - 1),
+        node: NodeId(node_number - 1),
     }
 }
 
-fn id(client: u8, number: u32) -> RequestId {
+fn request_id(client: u8, number: u32) -> RequestId {
     RequestId {
         client: ClientId(client),
         number,
@@ -93,9 +93,9 @@ fn write(value: u32) -> Command {
 }
 
 /// Creates a write from a client that the tests do not otherwise use.
-fn decree(value: u32) -> Decree {
-    Decree {
-        request: Some(id(9, value)),
+fn other_write(value: u32) -> LogCommand {
+    LogCommand {
+        request: Some(request_id(9, value)),
         command: write(value),
     }
 }

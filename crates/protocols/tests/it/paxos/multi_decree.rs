@@ -2,7 +2,7 @@
 
 use super::*;
 
-fn entry(ballot: Ballot, decree: Decree) -> Entry<Ballot> {
+fn entry(ballot: Ballot, decree: LogCommand) -> Entry<Ballot> {
     Entry {
         ballot,
         decree,
@@ -10,7 +10,7 @@ fn entry(ballot: Ballot, decree: Decree) -> Entry<Ballot> {
     }
 }
 
-fn told(ballot: Ballot, entries: Vec<(u32, Entry<Ballot>)>) -> multi::Message {
+fn promise(ballot: Ballot, entries: Vec<(u32, Entry<Ballot>)>) -> multi::Message {
     multi::Message::Promise {
         ballot,
         snapshot: None,
@@ -20,130 +20,142 @@ fn told(ballot: Ballot, entries: Vec<(u32, Entry<Ballot>)>) -> multi::Message {
 
 /// Phase 1 covers the whole log: the highest ballot wins in each slot, and gaps become no-ops.
 #[test]
-fn a_new_leader_finishes_what_was_begun() {
-    let mut node = Node::new(0, MultiPaxos(config()));
-    let mine = ballot(1, 1);
-    let ask = multi::Message::Prepare {
-        ballot: mine,
-        from: 0,
+fn new_leader_reproposes_accepted_values_and_fills_gaps() {
+    let mut node = TestNode::new(0, MultiPaxos(config()));
+    let own_ballot = ballot(1, 1);
+    let prepare = multi::Message::Prepare {
+        ballot: own_ballot,
+        from_slot: 0,
     };
-    assert!(node.says(&ask), "the first node starts phase 1 immediately");
+    assert!(
+        node.has_sent(&prepare),
+        "the first node starts phase 1 immediately"
+    );
     // After seeing another proposer's ballot, the node retries with a higher one.
-    let earlier = ballot(4, 3);
-    node.hear(
+    let rival = ballot(4, 3);
+    node.receive(
         2,
         multi::Message::Prepare {
-            ballot: earlier,
-            from: 0,
+            ballot: rival,
+            from_slot: 0,
         },
     );
-    node.input(Input::Timeout(multi::Timer::Silence));
-    let mine = ballot(5, 1);
+    node.step(Input::Timeout(multi::Timer::Election));
+    let own_ballot = ballot(5, 1);
     let (low, high) = (ballot(2, 2), ballot(4, 3));
-    node.hear(
+    node.receive(
         1,
-        told(
-            mine,
-            vec![(0, entry(low, decree(10))), (3, entry(low, decree(13)))],
+        promise(
+            own_ballot,
+            vec![
+                (0, entry(low, other_write(10))),
+                (3, entry(low, other_write(13))),
+            ],
         ),
     );
-    node.hear(
+    node.receive(
         2,
-        told(
-            mine,
-            vec![(0, entry(high, decree(20))), (1, entry(low, decree(21)))],
+        promise(
+            own_ballot,
+            vec![
+                (0, entry(high, other_write(20))),
+                (1, entry(low, other_write(21))),
+            ],
         ),
     );
-    let propose = |slot, decree| multi::Message::Accept {
-        ballot: mine,
+    let accept = |slot, decree| multi::Message::Accept {
+        ballot: own_ballot,
         slot,
         decree,
     };
     assert!(
-        node.says(&propose(0, decree(20))),
+        node.has_sent(&accept(0, other_write(20))),
         "the value with the higher ballot wins"
     );
-    assert!(node.says(&propose(1, decree(21))));
+    assert!(node.has_sent(&accept(1, other_write(21))));
     assert!(
-        node.says(&propose(2, Decree::GAP)),
+        node.has_sent(&accept(2, LogCommand::NOOP)),
         "the gap is filled with a no-op"
     );
-    assert!(node.says(&propose(3, decree(13))));
+    assert!(node.has_sent(&accept(3, other_write(13))));
     // A new request takes the next slot and needs only phase 2.
-    node.ask(0, 1, write(1));
-    let own = Decree {
-        request: Some(id(0, 1)),
+    node.submit(0, 1, write(1));
+    let own_write = LogCommand {
+        request: Some(request_id(0, 1)),
         command: write(1),
     };
-    assert!(node.says(&propose(4, own)));
-    let took = |slot| multi::Message::Accepted { ballot: mine, slot };
-    node.hear(1, took(4)).hear(2, took(4));
-    assert_eq!(node.decided(), [4]);
+    assert!(node.has_sent(&accept(4, own_write)));
+    let accepted = |slot| multi::Message::Accepted {
+        ballot: own_ballot,
+        slot,
+    };
+    node.receive(1, accepted(4)).receive(2, accepted(4));
+    assert_eq!(node.decided_slots(), [4]);
     assert!(
-        node.answers().is_empty(),
+        node.responses().is_empty(),
         "earlier slots are still undecided"
     );
     for slot in 0..4 {
-        node.hear(1, took(slot)).hear(2, took(slot));
+        node.receive(1, accepted(slot)).receive(2, accepted(slot));
     }
     let done = Response::Done { value: None };
-    assert_eq!(node.answers().last(), Some(&(id(0, 1), done)));
+    assert_eq!(node.responses().last(), Some(&(request_id(0, 1), done)));
     // A retry gets the cached response and does not take another slot.
-    node.ask(0, 1, write(1));
-    assert_eq!(node.answers(), [(id(0, 1), done)]);
+    node.submit(0, 1, write(1));
+    assert_eq!(node.responses(), [(request_id(0, 1), done)]);
     assert_eq!(node.durable.log.end(), 5);
 }
 
 #[test]
-fn a_leader_that_is_rejected_steps_down() {
-    let mut node = Node::new(0, MultiPaxos(config()));
-    let mine = ballot(1, 1);
-    node.hear(1, told(mine, Vec::new()))
-        .hear(2, told(mine, Vec::new()));
+fn rejected_leader_steps_down() {
+    let mut node = TestNode::new(0, MultiPaxos(config()));
+    let own_ballot = ballot(1, 1);
+    node.receive(1, promise(own_ballot, Vec::new()))
+        .receive(2, promise(own_ballot, Vec::new()));
     assert!(matches!(node.volatile, multi::Volatile::Leader { .. }));
-    let late = multi::Message::Rejected {
+    let stale_rejection = multi::Message::Rejected {
         ballot: ballot(0, 1),
         promised: ballot(1, 3),
     };
-    node.hear(3, late);
+    node.receive(3, stale_rejection);
     assert!(
         matches!(node.volatile, multi::Volatile::Leader { .. }),
         "a rejection of an earlier ballot is ignored"
     );
     let promised = ballot(2, 3);
-    node.hear(
+    node.receive(
         3,
         multi::Message::Rejected {
-            ballot: mine,
+            ballot: own_ballot,
             promised,
         },
     );
     assert_eq!(node.volatile, multi::Volatile::Follower { leader: None });
-    node.ask(0, 1, write(1));
-    assert_eq!(node.answers(), [(id(0, 1), Response::Busy)]);
-    node.hear(
+    node.submit(0, 1, write(1));
+    assert_eq!(node.responses(), [(request_id(0, 1), Response::Busy)]);
+    node.receive(
         2,
         multi::Message::Heartbeat {
             ballot: promised,
-            applied: 0,
+            applied_end: 0,
         },
     );
-    node.ask(0, 1, write(1));
-    let there = Response::Redirect(NodeId(2));
-    assert_eq!(node.answers(), [(id(0, 1), there)]);
+    node.submit(0, 1, write(1));
+    let redirect = Response::Redirect(NodeId(2));
+    assert_eq!(node.responses(), [(request_id(0, 1), redirect)]);
 }
 
 #[test]
-fn a_rejection_of_an_earlier_ballot_says_nothing_of_the_next() {
-    let mut node = Node::new(0, MultiPaxos(config()));
+fn candidate_ignores_rejections_of_earlier_ballot() {
+    let mut node = TestNode::new(0, MultiPaxos(config()));
     let (first, second) = (ballot(1, 1), ballot(2, 1));
-    node.input(Input::Timeout(multi::Timer::Silence));
+    node.step(Input::Timeout(multi::Timer::Election));
     for from in [2, 3, 4] {
         let promised = ballot(1, 3);
         let ballot = first;
-        node.hear(from, multi::Message::Rejected { ballot, promised });
+        node.receive(from, multi::Message::Rejected { ballot, promised });
     }
-    node.hear(1, told(second, Vec::new()))
-        .hear(2, told(second, Vec::new()));
+    node.receive(1, promise(second, Vec::new()))
+        .receive(2, promise(second, Vec::new()));
     assert!(matches!(node.volatile, multi::Volatile::Leader { .. }));
 }

@@ -6,7 +6,7 @@ fn prepare(ballot: Ballot) -> single::Message {
     single::Message::Prepare { key: X, ballot }
 }
 
-fn promise(ballot: Ballot, accepted: Option<(Ballot, Decree)>) -> single::Message {
+fn promise(ballot: Ballot, accepted: Option<(Ballot, LogCommand)>) -> single::Message {
     single::Message::Promise {
         key: X,
         ballot,
@@ -14,7 +14,7 @@ fn promise(ballot: Ballot, accepted: Option<(Ballot, Decree)>) -> single::Messag
     }
 }
 
-fn accept(ballot: Ballot, decree: Decree) -> single::Message {
+fn accept(ballot: Ballot, decree: LogCommand) -> single::Message {
     single::Message::Accept {
         key: X,
         ballot,
@@ -34,25 +34,25 @@ fn rejected(ballot: Ballot, promised: Ballot) -> single::Message {
     }
 }
 
-fn single_node(me: u8) -> Node<SinglePaxos> {
-    Node::new(me, SinglePaxos(config()))
+fn single_node(me: u8) -> TestNode<SinglePaxos> {
+    TestNode::new(me, SinglePaxos(config()))
 }
 
 /// "Paxos Made Simple", P1a and phases 1b and 2b. The acceptor has promised ballot 3.2 and accepted
 /// a value in ballot 2.1.
 #[test]
-fn an_acceptor_takes_part_in_no_ballot_below_its_promise() {
+fn acceptor_rejects_ballots_below_its_promise() {
     let (old, promised) = (ballot(2, 1), ballot(3, 2));
-    let ready = || {
+    let acceptor = || {
         let mut node = single_node(4);
-        node.hear(0, accept(old, decree(4)));
-        node.hear(1, prepare(promised));
+        node.receive(0, accept(old, other_write(4)));
+        node.receive(1, prepare(promised));
         node
     };
-    let tells = Some((old, decree(4)));
+    let reported = Some((old, other_write(4)));
     assert_eq!(
-        *ready().reply(),
-        promise(promised, tells),
+        *acceptor().reply(),
+        promise(promised, reported),
         "the promise reports the accepted value"
     );
     // Each row is a requested ballot, and the new promise unless the ballot is rejected.
@@ -63,35 +63,36 @@ fn an_acceptor_takes_part_in_no_ballot_below_its_promise() {
         (ballot(3, 3), Some(ballot(3, 3))),
         (ballot(4, 1), Some(ballot(4, 1))),
     ];
-    for (asked, holds) in table {
-        let mut node = ready();
-        node.hear(0, prepare(asked));
-        let expected = match holds {
-            Some(_) => promise(asked, tells),
-            None => rejected(asked, promised),
+    for (requested, expected_state) in table {
+        let mut node = acceptor();
+        node.receive(0, prepare(requested));
+        let expected = match expected_state {
+            Some(_) => promise(requested, reported),
+            None => rejected(requested, promised),
         };
-        assert_eq!(*node.reply(), expected, "prepare {asked:?}");
+        assert_eq!(*node.reply(), expected, "prepare {requested:?}");
         assert_eq!(
             node.durable.instances[0].promised,
-            holds.unwrap_or(promised)
+            expected_state.unwrap_or(promised)
         );
 
-        let mut node = ready();
-        node.hear(0, accept(asked, decree(7)));
-        let expected = match holds {
-            Some(_) => accepted(asked),
-            None => rejected(asked, promised),
+        let mut node = acceptor();
+        node.receive(0, accept(requested, other_write(7)));
+        let expected = match expected_state {
+            Some(_) => accepted(requested),
+            None => rejected(requested, promised),
         };
-        assert_eq!(*node.reply(), expected, "accept {asked:?}");
+        assert_eq!(*node.reply(), expected, "accept {requested:?}");
         let instance = node.durable.instances[0];
-        let holds = holds.map_or((promised, tells), |b| (b, Some((b, decree(7)))));
+        let expected_state =
+            expected_state.map_or((promised, reported), |b| (b, Some((b, other_write(7)))));
         assert_eq!(
             (instance.promised, instance.accepted),
-            holds,
-            "accept {asked:?}"
+            expected_state,
+            "accept {requested:?}"
         );
         assert!(
-            node.said.contains(&Output::Persisted) || instance.promised == promised,
+            node.outputs.contains(&Output::Persisted) || instance.promised == promised,
             "a new promise is persisted"
         );
     }
@@ -100,80 +101,82 @@ fn an_acceptor_takes_part_in_no_ballot_below_its_promise() {
 /// Phase 2a, condition B3 in "The Part-Time Parliament": the proposer picks the reported value with
 /// the highest ballot, or its own value if none is reported.
 #[test]
-fn a_proposer_proposes_what_was_accepted_in_the_highest_ballot() {
-    let at = |round, label, value| Some((ballot(round, label), decree(value)));
-    let own = Decree {
-        request: Some(id(0, 1)),
+fn proposer_picks_value_with_highest_ballot() {
+    let accepted_in =
+        |round, node_number, value| Some((ballot(round, node_number), other_write(value)));
+    let own_write = LogCommand {
+        request: Some(request_id(0, 1)),
         command: write(1),
     };
     let table = [
-        ([None, None], own),
-        ([at(1, 2, 5), None], decree(5)),
-        ([at(1, 2, 5), at(1, 3, 6)], decree(6)),
-        ([at(2, 1, 5), at(1, 3, 6)], decree(5)),
-        ([None, at(1, 5, 8)], decree(8)),
+        ([None, None], own_write),
+        ([accepted_in(1, 2, 5), None], other_write(5)),
+        ([accepted_in(1, 2, 5), accepted_in(1, 3, 6)], other_write(6)),
+        ([accepted_in(2, 1, 5), accepted_in(1, 3, 6)], other_write(5)),
+        ([None, accepted_in(1, 5, 8)], other_write(8)),
     ];
-    for (told, expected) in table {
+    for (reported, expected) in table {
         let mut node = single_node(0);
         // A rival's ballot makes the proposer start above all ballots in the table.
-        node.hear(1, prepare(ballot(2, 2)));
-        node.ask(0, 1, write(1));
-        let mine = ballot(3, 1);
+        node.receive(1, prepare(ballot(2, 2)));
+        node.submit(0, 1, write(1));
+        let own_ballot = ballot(3, 1);
         assert!(
-            node.says(&prepare(mine)),
+            node.has_sent(&prepare(own_ballot)),
             "the ballot exceeds all ballots seen"
         );
-        node.hear(1, promise(mine, told[0]));
+        node.receive(1, promise(own_ballot, reported[0]));
         assert!(
-            !node.says(&accept(mine, expected)),
+            !node.has_sent(&accept(own_ballot, expected)),
             "two promises of five are not a quorum"
         );
-        node.hear(1, promise(mine, told[0]));
+        node.receive(1, promise(own_ballot, reported[0]));
         assert!(
-            !node.says(&accept(mine, expected)),
+            !node.has_sent(&accept(own_ballot, expected)),
             "a duplicate promise does not count"
         );
-        node.hear(2, promise(mine, told[1]));
-        assert!(node.says(&accept(mine, expected)), "{told:?}");
+        node.receive(2, promise(own_ballot, reported[1]));
+        assert!(node.has_sent(&accept(own_ballot, expected)), "{reported:?}");
 
         // With the rule disabled, the proposer ignores the reported values.
-        let mut deaf = single_node(0);
-        deaf.protocol.0.broken.ignore_learnt = true;
-        deaf.ask(0, 1, write(1));
-        let mine = ballot(1, 1);
-        deaf.hear(1, promise(mine, told[0]));
-        deaf.hear(2, promise(mine, told[1]));
-        assert!(deaf.says(&accept(mine, own)));
+        let mut faulty = single_node(0);
+        faulty.protocol.0.disabled.ignore_accepted = true;
+        faulty.submit(0, 1, write(1));
+        let own_ballot = ballot(1, 1);
+        faulty.receive(1, promise(own_ballot, reported[0]));
+        faulty.receive(2, promise(own_ballot, reported[1]));
+        assert!(faulty.has_sent(&accept(own_ballot, own_write)));
     }
 }
 
 #[test]
-fn a_value_is_chosen_once_a_quorum_has_accepted_it_in_one_ballot() {
+fn value_is_chosen_when_quorum_accepts_in_one_ballot() {
     let mut node = single_node(0);
-    node.ask(0, 1, write(1));
-    let mine = ballot(1, 1);
-    node.hear(1, promise(mine, None))
-        .hear(2, promise(mine, None));
-    node.hear(3, accepted(ballot(1, 2)));
-    node.hear(3, accepted(mine)).hear(3, accepted(mine));
+    node.submit(0, 1, write(1));
+    let own_ballot = ballot(1, 1);
+    node.receive(1, promise(own_ballot, None))
+        .receive(2, promise(own_ballot, None));
+    node.receive(3, accepted(ballot(1, 2)));
+    node.receive(3, accepted(own_ballot))
+        .receive(3, accepted(own_ballot));
     assert_eq!(
-        node.decided(),
+        node.decided_slots(),
         [0; 0],
         "two acceptances of five are not a quorum"
     );
-    node.hear(1, accepted(mine));
-    assert_eq!(node.decided(), [0]);
+    node.receive(1, accepted(own_ballot));
+    assert_eq!(node.decided_slots(), [0]);
     let done = Response::Done { value: None };
-    assert_eq!(node.answers(), [(id(0, 1), done)]);
+    assert_eq!(node.responses(), [(request_id(0, 1), done)]);
     // From now on, writes fail, and both reads and rival proposers receive the chosen value.
-    node.ask(1, 1, write(2));
-    assert_eq!(node.answers(), [(id(1, 1), Response::Failed)]);
-    node.ask(1, 2, Command::Read { key: X });
-    let seen = Response::Done { value: Some(1) };
-    assert_eq!(node.answers(), [(id(1, 2), seen)]);
-    node.hear(4, prepare(ballot(9, 5)));
-    let decree = Decree {
-        request: Some(id(0, 1)),
+    node.submit(1, 1, write(2));
+    assert_eq!(node.responses(), [(request_id(1, 1), Response::Failed)]);
+    node.submit(1, 2, Command::Read { key: X });
+    let chosen = Response::Done { value: Some(1) };
+    assert_eq!(node.responses(), [(request_id(1, 2), chosen)]);
+    node.receive(4, prepare(ballot(9, 5)));
+    let decree = LogCommand {
+        request: Some(request_id(0, 1)),
         command: write(1),
     };
     assert_eq!(*node.reply(), single::Message::Chosen { key: X, decree });
@@ -184,103 +187,109 @@ fn a_value_is_chosen_once_a_quorum_has_accepted_it_in_one_ballot() {
 #[test]
 fn acceptances_of_an_earlier_ballot_do_not_count() {
     let mut node = single_node(0);
-    node.ask(0, 1, write(1));
+    node.submit(0, 1, write(1));
     let (first, rival, second) = (ballot(1, 1), ballot(1, 5), ballot(2, 1));
-    node.hear(1, promise(first, None))
-        .hear(2, promise(first, None));
+    node.receive(1, promise(first, None))
+        .receive(2, promise(first, None));
     for from in [2, 3, 4] {
-        node.hear(from, rejected(first, rival));
+        node.receive(from, rejected(first, rival));
     }
-    node.input(Input::Timeout(single::Timer(X)));
-    assert!(node.says(&prepare(second)));
-    node.hear(3, promise(second, Some((rival, decree(5)))))
-        .hear(4, promise(second, None));
-    assert!(node.says(&accept(second, decree(5))));
-    node.hear(1, accepted(first)).hear(2, accepted(first));
+    node.step(Input::Timeout(single::Timer(X)));
+    assert!(node.has_sent(&prepare(second)));
+    node.receive(3, promise(second, Some((rival, other_write(5)))))
+        .receive(4, promise(second, None));
+    assert!(node.has_sent(&accept(second, other_write(5))));
+    node.receive(1, accepted(first)).receive(2, accepted(first));
     assert_eq!(
-        node.decided(),
+        node.decided_slots(),
         [0; 0],
         "these acceptances are for a different value"
     );
-    node.hear(3, accepted(second));
-    assert_eq!(node.decided(), [0; 0]);
-    node.hear(4, accepted(second));
-    assert_eq!(node.decided(), [0]);
+    node.receive(3, accepted(second));
+    assert_eq!(node.decided_slots(), [0; 0]);
+    node.receive(4, accepted(second));
+    assert_eq!(node.decided_slots(), [0]);
 }
 
 /// A quorum of empty promises proves that nothing was chosen when the ballot began. It proves
 /// nothing to a read that arrived later.
 #[test]
-fn a_read_of_nothing_needs_promises_asked_for_after_it() {
+fn read_of_unset_key_needs_ballot_started_after_it() {
     let mut node = single_node(0);
     let read = Command::Read { key: X };
-    let mine = ballot(1, 1);
-    node.ask(0, 1, read).hear(1, promise(mine, None));
-    node.ask(1, 1, read).hear(2, promise(mine, None));
-    let nothing = Response::Done { value: None };
+    let own_ballot = ballot(1, 1);
+    node.submit(0, 1, read)
+        .receive(1, promise(own_ballot, None));
+    node.submit(1, 1, read)
+        .receive(2, promise(own_ballot, None));
+    let unset = Response::Done { value: None };
     assert_eq!(
-        node.answers(),
-        [(id(0, 1), nothing)],
+        node.responses(),
+        [(request_id(0, 1), unset)],
         "only the first read is answered"
     );
     let next = ballot(2, 1);
     assert!(
-        node.says(&prepare(next)),
+        node.has_sent(&prepare(next)),
         "the second read starts a new ballot"
     );
-    node.hear(1, promise(next, None))
-        .hear(2, promise(next, None));
-    assert_eq!(node.answers(), [(id(1, 1), nothing)]);
+    node.receive(1, promise(next, None))
+        .receive(2, promise(next, None));
+    assert_eq!(node.responses(), [(request_id(1, 1), unset)]);
     assert!(node.volatile.proposals.is_empty());
 
     // An accepted value may have been chosen, so a read completes phase 2 for it.
-    node.ask(0, 2, read);
+    node.submit(0, 2, read);
     let last = ballot(3, 1);
-    node.hear(3, promise(last, Some((ballot(1, 4), decree(6)))));
-    node.hear(4, promise(last, None));
-    assert!(node.answers().is_empty() && node.says(&accept(last, decree(6))));
-    node.hear(3, accepted(last)).hear(4, accepted(last));
-    let seen = Response::Done { value: Some(6) };
-    assert_eq!(node.answers(), [(id(0, 2), seen)]);
+    node.receive(3, promise(last, Some((ballot(1, 4), other_write(6)))));
+    node.receive(4, promise(last, None));
+    assert!(node.responses().is_empty() && node.has_sent(&accept(last, other_write(6))));
+    node.receive(3, accepted(last)).receive(4, accepted(last));
+    let chosen = Response::Done { value: Some(6) };
+    assert_eq!(node.responses(), [(request_id(0, 2), chosen)]);
 }
 
 #[test]
-fn a_proposer_goes_on_when_few_reject_it_and_starts_over_when_a_quorum_is_lost() {
+fn proposer_retries_only_when_quorum_is_impossible() {
     for back_off in [true, false] {
         let mut node = single_node(0);
         node.protocol.0.back_off = back_off;
-        node.ask(0, 1, write(1));
-        let (mine, higher) = (ballot(1, 1), ballot(1, 3));
-        node.hear(2, rejected(mine, higher))
-            .hear(3, rejected(mine, higher));
+        node.submit(0, 1, write(1));
+        let (own_ballot, higher) = (ballot(1, 1), ballot(1, 3));
+        node.receive(2, rejected(own_ballot, higher))
+            .receive(3, rejected(own_ballot, higher));
         assert!(
-            node.said.is_empty(),
+            node.outputs.is_empty(),
             "the remaining three nodes can form a quorum"
         );
-        node.hear(4, rejected(mine, higher));
+        node.receive(4, rejected(own_ballot, higher));
         let next = prepare(ballot(2, 1));
-        assert_eq!(node.says(&next), !back_off);
+        assert_eq!(node.has_sent(&next), !back_off);
         if back_off {
-            node.input(Input::Timeout(single::Timer(X)));
-            assert!(node.says(&next), "the proposer retries after the backoff");
+            node.step(Input::Timeout(single::Timer(X)));
+            assert!(
+                node.has_sent(&next),
+                "the proposer retries after the backoff"
+            );
         }
     }
 }
 
 #[test]
-fn a_restarted_acceptor_keeps_its_word_unless_the_rule_is_broken() {
+fn promise_survives_restart_unless_rule_is_disabled() {
     for forget_promise in [false, true] {
         let mut node = single_node(1);
-        node.protocol.0.broken.forget_promise = forget_promise;
-        node.hear(4, prepare(ballot(3, 5)));
-        node.restart().hear(0, accept(ballot(2, 1), decree(2)));
+        node.protocol.0.disabled.forget_promise = forget_promise;
+        node.receive(4, prepare(ballot(3, 5)));
+        node.restart()
+            .receive(0, accept(ballot(2, 1), other_write(2)));
         let expected = match forget_promise {
             false => rejected(ballot(2, 1), ballot(3, 5)),
             true => accepted(ballot(2, 1)),
         };
         assert_eq!(*node.reply(), expected);
         assert_eq!(
-            node.durable.instances[0].round, 3,
+            node.durable.instances[0].max_round, 3,
             "the highest seen round survives a restart"
         );
     }

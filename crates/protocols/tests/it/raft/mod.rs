@@ -9,45 +9,46 @@ mod reads;
 use std::collections::VecDeque;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Decree, Key, Order, RequestId, Response};
+use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 use quorate_protocols::raft::log::Entry;
-use quorate_protocols::raft::membership::Members;
+use quorate_protocols::raft::membership::Membership;
 use quorate_protocols::raft::{
-    Broken, Change, Config, Durable, Message, Raft, Reads, Role, Timer, Volatile, Why,
+    Config, DisabledRules, Durable, Message, Raft, ReadMode, ReconfigMode, Role, Timer, Volatile,
+    VoteReason,
 };
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
 /// A small cluster with a manually driven network.
-struct Pocket {
+struct TestCluster {
     raft: Raft,
     nodes: Vec<(Durable, Volatile)>,
     /// Undelivered messages, as (sender, receiver, message).
-    mail: VecDeque<(NodeId, NodeId, Message)>,
-    answers: Vec<(RequestId, Response)>,
+    in_flight: VecDeque<(NodeId, NodeId, Message)>,
+    responses: Vec<(RequestId, Response)>,
     /// All messages delivered so far, in the same form.
     delivered: Vec<(NodeId, NodeId, Message)>,
     clock: Micros,
 }
 
-impl Pocket {
-    fn new(config: Config) -> Pocket {
+impl TestCluster {
+    fn new(config: Config) -> TestCluster {
         let raft = Raft(config);
         let start = |i| {
-            let mut durable = raft.blank();
+            let mut durable = raft.initial_durable();
             let volatile = raft.start(NodeId(i), &mut durable, false, &mut Outbox::default());
             (durable, volatile)
         };
-        Pocket {
+        TestCluster {
             nodes: (0..config.nodes).map(start).collect(),
             raft,
-            mail: VecDeque::new(),
-            answers: Vec::new(),
+            in_flight: VecDeque::new(),
+            responses: Vec::new(),
             delivered: Vec::new(),
             clock: Micros::ZERO,
         }
     }
 
-    fn input(&mut self, node: u8, input: Input<Raft>) {
+    fn step(&mut self, node: u8, input: Input<Raft>) {
         let (durable, volatile) = &mut self.nodes[usize::from(node)];
         let state = State {
             durable,
@@ -58,37 +59,39 @@ impl Pocket {
         self.raft.step(NodeId(node), state, input, &mut out);
         for output in out.outputs {
             match output {
-                Output::Send { to, message } => self.mail.push_back((NodeId(node), to, message)),
-                Output::Answer { id, response } => self.answers.push((id, response)),
+                Output::Send { to, message } => {
+                    self.in_flight.push_back((NodeId(node), to, message))
+                }
+                Output::Respond { id, response } => self.responses.push((id, response)),
                 _ => {}
             }
         }
     }
 
-    fn ring(&mut self, node: u8, timer: Timer) {
-        self.input(node, Input::Timeout(timer));
+    fn fire_timer(&mut self, node: u8, timer: Timer) {
+        self.step(node, Input::Timeout(timer));
     }
 
-    fn ask(&mut self, node: u8, number: u32, command: Command) -> RequestId {
+    fn submit(&mut self, node: u8, number: u32, command: Command) -> RequestId {
         let id = RequestId {
             client: ClientId(0),
             number,
         };
-        self.input(node, Input::Request { id, command });
+        self.step(node, Input::Request { id, command });
         id
     }
 
     /// Delivers messages between the nodes in `among` until none remain. Drops all other messages.
     fn deliver(&mut self, among: &[u8]) {
-        self.deliver_some(among, |_| true);
+        self.deliver_filtered(among, |_| true);
     }
 
-    /// Like `deliver`, but also drops the messages for which `is` returns `false`.
-    fn deliver_some(&mut self, among: &[u8], is: fn(&Message) -> bool) {
-        while let Some((from, to, message)) = self.mail.pop_front() {
-            if among.contains(&from.0) && among.contains(&to.0) && is(&message) {
+    /// Like `deliver`, but also drops the messages for which `filter` returns `false`.
+    fn deliver_filtered(&mut self, among: &[u8], filter: fn(&Message) -> bool) {
+        while let Some((from, to, message)) = self.in_flight.pop_front() {
+            if among.contains(&from.0) && among.contains(&to.0) && filter(&message) {
                 self.delivered.push((from, to, message.clone()));
-                self.input(to.0, Input::Message { from, message });
+                self.step(to.0, Input::Message { from, message });
             }
         }
     }
@@ -102,36 +105,36 @@ impl Pocket {
 
     /// Elects `node` with the votes of the nodes in `among`.
     fn elect(&mut self, node: u8, among: &[u8]) {
-        self.ring(node, Timer::Election);
+        self.fire_timer(node, Timer::Election);
         self.deliver(among);
-        assert!(self.leads(node), "node {node} should win the election");
+        assert!(self.is_leader(node), "node {node} should win the election");
     }
 
-    fn leads(&self, node: u8) -> bool {
+    fn is_leader(&self, node: u8) -> bool {
         matches!(self.nodes[usize::from(node)].1.role, Role::Leader(_))
     }
 
     /// Returns the term of each entry in a node's log.
-    fn terms(&self, node: u8) -> Vec<u32> {
+    fn log_terms(&self, node: u8) -> Vec<u32> {
         let log = &self.nodes[usize::from(node)].0.log;
-        log.from(0).map(|entry| entry.term).collect()
+        log.entries_from(0).map(|entry| entry.term).collect()
     }
 
-    fn commit(&self, node: u8) -> u32 {
-        self.nodes[usize::from(node)].1.commit
+    fn commit_index(&self, node: u8) -> u32 {
+        self.nodes[usize::from(node)].1.commit_index
     }
 
     fn term(&self, node: u8) -> u32 {
-        self.nodes[usize::from(node)].0.term
+        self.nodes[usize::from(node)].0.current_term
     }
 
     /// Appends entries with the given terms to a node's log. Each writes a value that is unique to
     /// its term and slot.
-    fn with_log(&mut self, node: u8, terms: &[u32]) {
+    fn seed_log(&mut self, node: u8, terms: &[u32]) {
         let (durable, _) = &mut self.nodes[usize::from(node)];
         for (slot, &term) in (0..).zip(terms) {
             let command = write(term * 100 + slot);
-            let decree = Decree {
+            let decree = LogCommand {
                 request: None,
                 command,
             };
@@ -140,7 +143,7 @@ impl Pocket {
                 decree,
                 extra: None,
             });
-            durable.term = durable.term.max(term);
+            durable.current_term = durable.current_term.max(term);
         }
     }
 }
@@ -151,12 +154,12 @@ fn write(value: u32) -> Command {
 
 const READ: Command = Command::Read { key: Key(0) };
 
-fn set(nodes: &[u8]) -> NodeSet {
+fn node_set(nodes: &[u8]) -> NodeSet {
     nodes.iter().map(|&node| NodeId(node)).collect()
 }
 
-fn no_copies(message: &Message) -> bool {
-    !matches!(message, Message::Append { .. })
+fn is_not_append(message: &Message) -> bool {
+    !matches!(message, Message::AppendEntries { .. })
 }
 
 const ALL_5: [u8; 5] = [0, 1, 2, 3, 4];

@@ -4,94 +4,106 @@ use super::*;
 
 /// §6.4.
 #[test]
-fn reads_wait_for_what_they_rest_on() {
+fn each_read_mode_waits_for_its_confirmation() {
     // Each row is a read mode and whether it answers on a follower, on a leader that a majority has
     // recently acknowledged, and after a new round trip to a majority.
     let table = [
-        (Reads::Log, false, false, true),
-        (Reads::Index, false, false, true),
-        (Reads::Lease, false, true, true),
-        (Reads::Stale, true, true, true),
+        (ReadMode::Log, false, false, true),
+        (ReadMode::ReadIndex, false, false, true),
+        (ReadMode::Lease, false, true, true),
+        (ReadMode::Stale, true, true, true),
     ];
-    for (reads, alone, confirmed, asking) in table {
-        let mut pocket = Pocket::new(Config {
-            reads,
+    for (read_mode, on_follower, during_lease, after_round_trip) in table {
+        let mut cluster = TestCluster::new(Config {
+            read_mode,
             ..Config::plain(3)
         });
-        pocket.ask(0, 1, READ);
-        let done = |pocket: &Pocket| {
-            let last = pocket.answers.last();
+        cluster.submit(0, 1, READ);
+        let is_answered = |cluster: &TestCluster| {
+            let last = cluster.responses.last();
             last.is_some_and(|(_, response)| matches!(response, Response::Done { .. }))
         };
-        assert_eq!(done(&pocket), alone, "{reads:?}, on a follower");
-        pocket.answers.clear();
-        pocket.elect(0, &[0, 1, 2]);
-        pocket.ring(0, Timer::Heartbeat);
-        pocket.deliver(&[0, 1, 2]);
-        pocket.clock = Micros::from_millis(200);
-        pocket.ask(0, 2, READ);
-        assert_eq!(done(&pocket), confirmed, "{reads:?}, during the lease");
-        pocket.deliver(&[0, 1]);
-        assert_eq!(done(&pocket), asking, "{reads:?}, with a majority");
-        pocket.answers.clear();
-        pocket.clock = Micros::from_millis(600);
-        pocket.ask(0, 3, READ);
         assert_eq!(
-            done(&pocket),
-            reads == Reads::Stale,
-            "{reads:?}, after the lease"
+            is_answered(&cluster),
+            on_follower,
+            "{read_mode:?}, on a follower"
+        );
+        cluster.responses.clear();
+        cluster.elect(0, &[0, 1, 2]);
+        cluster.fire_timer(0, Timer::Heartbeat);
+        cluster.deliver(&[0, 1, 2]);
+        cluster.clock = Micros::from_millis(200);
+        cluster.submit(0, 2, READ);
+        assert_eq!(
+            is_answered(&cluster),
+            during_lease,
+            "{read_mode:?}, during the lease"
+        );
+        cluster.deliver(&[0, 1]);
+        assert_eq!(
+            is_answered(&cluster),
+            after_round_trip,
+            "{read_mode:?}, with a majority"
+        );
+        cluster.responses.clear();
+        cluster.clock = Micros::from_millis(600);
+        cluster.submit(0, 3, READ);
+        assert_eq!(
+            is_answered(&cluster),
+            read_mode == ReadMode::Stale,
+            "{read_mode:?}, after the lease"
         );
     }
 }
 
 /// Drains the recorded responses and returns whether any of them was successful.
-fn was_answered(pocket: &mut Pocket) -> bool {
-    let answers = std::mem::take(&mut pocket.answers);
-    let mut answers = answers.iter();
-    answers.any(|(_, response)| matches!(response, Response::Done { .. }))
+fn take_answered(cluster: &mut TestCluster) -> bool {
+    let responses = std::mem::take(&mut cluster.responses);
+    let mut responses = responses.iter();
+    responses.any(|(_, response)| matches!(response, Response::Done { .. }))
 }
 
 /// §6.4: even with its leadership confirmed, a leader does not know the commit index until it
 /// commits an entry in its own term.
 #[test]
-fn no_read_is_answered_before_an_entry_of_the_term_is_committed() {
-    for reads in [Reads::Index, Reads::Lease] {
-        let mut pocket = Pocket::new(Config {
-            reads,
+fn read_waits_for_commit_in_current_term() {
+    for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
+        let mut cluster = TestCluster::new(Config {
+            read_mode,
             ..Config::plain(3)
         });
-        pocket.with_log(0, &[1, 1]);
-        pocket.ring(0, Timer::Election);
-        pocket.deliver_some(&[0, 1, 2], no_copies);
-        assert!(pocket.leads(0));
-        pocket.ask(0, 1, READ);
-        let Role::Leader(leader) = &pocket.nodes[0].1.role else {
+        cluster.seed_log(0, &[1, 1]);
+        cluster.fire_timer(0, Timer::Election);
+        cluster.deliver_filtered(&[0, 1, 2], is_not_append);
+        assert!(cluster.is_leader(0));
+        cluster.submit(0, 1, READ);
+        let Role::Leader(leader) = &cluster.nodes[0].1.role else {
             unreachable!("node 0 is the leader")
         };
-        let (round, term) = (leader.round, pocket.term(0));
-        pocket.mail.clear();
+        let (round, term) = (leader.round, cluster.term(0));
+        cluster.in_flight.clear();
         for from in [NodeId(1), NodeId(2)] {
-            let message = Message::Rejected {
+            let message = Message::AppendRejected {
                 term,
-                prev: 2,
-                hint: 0,
+                prev_log_index: 2,
+                conflict_index: 0,
                 round,
             };
-            pocket.input(0, Input::Message { from, message });
+            cluster.step(0, Input::Message { from, message });
         }
         assert!(
-            !was_answered(&mut pocket),
-            "{reads:?}: nothing is committed"
+            !take_answered(&mut cluster),
+            "{read_mode:?}: nothing is committed"
         );
-        pocket.ask(0, 2, READ);
+        cluster.submit(0, 2, READ);
         assert!(
-            !was_answered(&mut pocket),
-            "{reads:?}: still nothing is committed"
+            !take_answered(&mut cluster),
+            "{read_mode:?}: still nothing is committed"
         );
-        pocket.deliver(&[0, 1, 2]);
+        cluster.deliver(&[0, 1, 2]);
         assert!(
-            was_answered(&mut pocket),
-            "{reads:?}: the no-op is committed"
+            take_answered(&mut cluster),
+            "{read_mode:?}: the no-op is committed"
         );
     }
 }
@@ -99,32 +111,35 @@ fn no_read_is_answered_before_an_entry_of_the_term_is_committed() {
 /// §6.4.1 and §3.10: the target of a transfer may take over at any time, so the leader stops using
 /// leases even if the transfer is aborted.
 #[test]
-fn a_lease_ends_when_the_lead_is_handed_over() {
-    let mut pocket = Pocket::new(Config {
-        reads: Reads::Lease,
+fn leadership_transfer_revokes_lease() {
+    let mut cluster = TestCluster::new(Config {
+        read_mode: ReadMode::Lease,
         ..Config::plain(3)
     });
-    pocket.elect(0, &[0, 1, 2]);
-    pocket.ring(0, Timer::Heartbeat);
-    pocket.deliver(&[0, 1, 2]);
-    pocket.ask(0, 1, READ);
-    assert!(was_answered(&mut pocket), "the leader holds a lease");
-    pocket.input(0, Input::Order(Order::HandOver(NodeId(1))));
-    pocket.ask(0, 2, READ);
+    cluster.elect(0, &[0, 1, 2]);
+    cluster.fire_timer(0, Timer::Heartbeat);
+    cluster.deliver(&[0, 1, 2]);
+    cluster.submit(0, 1, READ);
+    assert!(take_answered(&mut cluster), "the leader holds a lease");
+    cluster.step(0, Input::Admin(AdminCommand::TransferLeadership(NodeId(1))));
+    cluster.submit(0, 2, READ);
     assert!(
-        !was_answered(&mut pocket),
+        !take_answered(&mut cluster),
         "node 1 may already be the leader"
     );
     // `TimeoutNow` is dropped and the transfer is aborted, but the leader cannot tell that the
     // message will never arrive.
-    let no_hand_over = |message: &Message| !matches!(message, Message::TimeoutNow { .. });
-    pocket.deliver_some(&[0, 1, 2], no_hand_over);
-    pocket.ring(0, Timer::HandOver);
-    pocket.ring(0, Timer::Heartbeat);
-    pocket.deliver_some(&[0, 1, 2], no_hand_over);
-    was_answered(&mut pocket);
-    pocket.ask(0, 3, READ);
-    assert!(!was_answered(&mut pocket), "the lease stays revoked");
-    pocket.deliver_some(&[0, 1, 2], no_hand_over);
-    assert!(was_answered(&mut pocket), "a quorum has confirmed the read");
+    let is_not_timeout_now = |message: &Message| !matches!(message, Message::TimeoutNow { .. });
+    cluster.deliver_filtered(&[0, 1, 2], is_not_timeout_now);
+    cluster.fire_timer(0, Timer::LeadershipTransfer);
+    cluster.fire_timer(0, Timer::Heartbeat);
+    cluster.deliver_filtered(&[0, 1, 2], is_not_timeout_now);
+    take_answered(&mut cluster);
+    cluster.submit(0, 3, READ);
+    assert!(!take_answered(&mut cluster), "the lease stays revoked");
+    cluster.deliver_filtered(&[0, 1, 2], is_not_timeout_now);
+    assert!(
+        take_answered(&mut cluster),
+        "a quorum has confirmed the read"
+    );
 }

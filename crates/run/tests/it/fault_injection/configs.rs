@@ -4,14 +4,14 @@ use quorate_core::ids::Micros;
 use quorate_core::op::Key;
 use quorate_protocols::common::quorum::Threshold;
 use quorate_protocols::paxos::multi::MultiPaxos;
-use quorate_protocols::paxos::quorums::{Quorums, System};
+use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
-use quorate_protocols::raft::{Change, Raft, Reads, Timers};
-use quorate_protocols::register::{Choice, Register, Versions};
+use quorate_protocols::raft::{ElectionTimers, Raft, ReadMode, ReconfigMode};
+use quorate_protocols::register::{Register, ReplicaSelection, Versioning};
 use quorate_protocols::vote::ballotless::BallotlessVote;
-use quorate_protocols::vote::coordinator::PrimaryVote;
+use quorate_protocols::vote::coordinator::CoordinatorVote;
 use quorate_protocols::{paxos, raft, vote};
-use quorate_sim::rng::{Draw, For};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 
 use super::driver::{Outcome, Trial};
 
@@ -53,8 +53,8 @@ pub fn vote_config(mode: vote::Mode, nodes: u8) -> vote::Config {
         mode,
         nodes,
         threshold: Threshold::Majority,
-        broken: vote::Broken::default(),
-        patience: TIMEOUT,
+        disabled: vote::DisabledRules::default(),
+        timeout: TIMEOUT,
     }
 }
 
@@ -66,22 +66,22 @@ pub fn any_vote(seed: u64) -> vote::Config {
 
 pub fn run_vote(config: vote::Config, seed: u64, faults: usize) -> Outcome {
     if config.mode == vote::Mode::Coordinator {
-        Trial::new(PrimaryVote(config), config, seed).run(faults)
+        Trial::new(CoordinatorVote(config), config, seed).run(faults)
     } else {
         Trial::new(BallotlessVote(config), config, seed).run(faults)
     }
 }
 
-pub fn paxos_config(nodes: u8, system: System) -> paxos::Config {
+pub fn paxos_config(nodes: u8, system: QuorumSystem) -> paxos::Config {
     paxos::Config {
         quorums: Quorums {
             nodes,
             system,
-            apart: false,
+            allow_disjoint: false,
         },
         back_off: true,
-        broken: paxos::Broken::default(),
-        patience: TIMEOUT,
+        disabled: paxos::DisabledRules::default(),
+        timeout: TIMEOUT,
     }
 }
 
@@ -92,10 +92,10 @@ pub fn any_paxos(seed: u64) -> paxos::Config {
     let q2 = nodes - q1 + 1;
     let weight = 2 + (seed / 35 % 3) as u8;
     let system = match seed % 5 {
-        0 | 1 => System::Majority,
-        2 => System::Sizes { q1, q2 },
-        3 => System::Grid,
-        _ => System::Weighted { weight },
+        0 | 1 => QuorumSystem::Majority,
+        2 => QuorumSystem::Sizes { q1, q2 },
+        3 => QuorumSystem::Grid,
+        _ => QuorumSystem::Weighted { weight },
     };
     paxos_config(nodes, system)
 }
@@ -113,23 +113,29 @@ pub fn multi_paxos_trial(config: paxos::Config, seed: u64) -> Trial<MultiPaxos> 
 
 /// Draws a cluster size and all options.
 pub fn any_raft(seed: u64) -> raft::Config {
-    let mut draw = Draw::new(seed, For::Command, 4, 0);
-    let nodes = [1, 2, 3, 4, 5, 5, 7, 8][draw.between(0, 7) as usize];
-    let learners = draw.between(0, u64::from(nodes) - 1).saturating_sub(2) as u8;
-    let voters = draw.between(1, u64::from(nodes - learners)) as u8;
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, 4, 0);
+    let nodes = [1, 2, 3, 4, 5, 5, 7, 8][rng.between(0, 7) as usize];
+    let learners = rng.between(0, u64::from(nodes) - 1).saturating_sub(2) as u8;
+    let voters = rng.between(1, u64::from(nodes - learners)) as u8;
     raft::Config {
-        voters: if draw.permille(700) {
+        voters: if rng.bernoulli_permille(700) {
             nodes - learners
         } else {
             voters
         },
         learners,
-        timers: [Timers::Random, Timers::Spread][draw.between(0, 1) as usize],
-        pre_vote: draw.permille(500),
-        check_quorum: draw.permille(500),
-        reads: [Reads::Log, Reads::Index, Reads::Lease, Reads::Stale][draw.between(0, 3) as usize],
-        change: [Change::Single, Change::Joint][draw.between(0, 1) as usize],
-        compact: [4, 8, 64][draw.between(0, 2) as usize],
+        timers: [ElectionTimers::Random, ElectionTimers::Staggered][rng.between(0, 1) as usize],
+        pre_vote: rng.bernoulli_permille(500),
+        check_quorum: rng.bernoulli_permille(500),
+        read_mode: [
+            ReadMode::Log,
+            ReadMode::ReadIndex,
+            ReadMode::Lease,
+            ReadMode::Stale,
+        ][rng.between(0, 3) as usize],
+        reconfig_mode: [ReconfigMode::SingleServer, ReconfigMode::Joint]
+            [rng.between(0, 1) as usize],
+        compaction_threshold: [4, 8, 64][rng.between(0, 2) as usize],
         ..raft::Config::plain(nodes)
     }
 }
@@ -140,28 +146,28 @@ pub fn raft_trial(config: raft::Config, seed: u64) -> Trial<Raft> {
 
 /// Draws an atomic register: R + W > N, with a query phase and write-back. All else varies.
 pub fn any_atomic_register(seed: u64) -> Register {
-    let mut draw = Draw::new(seed, For::Command, 4, 0);
-    let mut below = |bound: u8| draw.between(0, u64::from(bound) - 1) as u8;
+    let mut rng = KeyedRng::new(seed, RngPurpose::Command, 4, 0);
+    let mut below = |bound: u8| rng.between(0, u64::from(bound) - 1) as u8;
     let nodes = [1, 2, 3, 4, 5, 7][(seed % 6) as usize];
     let replicas = nodes - below(2).min(nodes - 1);
-    let write = 1 + below(replicas);
+    let write_quorum = 1 + below(replicas);
     let choices = [
-        Choice::All,
-        Choice::Random,
-        Choice::LeastLoaded,
-        Choice::Nearest,
+        ReplicaSelection::All,
+        ReplicaSelection::Random,
+        ReplicaSelection::LeastLoaded,
+        ReplicaSelection::Nearest,
     ];
     Register {
         replicas,
-        read: replicas - write + 1 + below(write),
-        write,
-        versions: [Versions::Counter, Versions::Clock][usize::from(below(2))],
+        read_quorum: replicas - write_quorum + 1 + below(write_quorum),
+        write_quorum,
+        versioning: [Versioning::Counter, Versioning::Clock][usize::from(below(2))],
         read_repair: below(2) == 1,
         anti_entropy: below(2) == 1,
-        choice: choices[usize::from(below(4))],
-        spare: below(2),
+        selection: choices[usize::from(below(4))],
+        extra_replicas: below(2),
         speculate: below(2) == 1,
-        patience: Micros::from_millis([100, 250][usize::from(below(2))]),
+        timeout: Micros::from_millis([100, 250][usize::from(below(2))]),
         ..Register::atomic(nodes)
     }
 }

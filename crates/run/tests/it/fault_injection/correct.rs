@@ -3,7 +3,7 @@
 use quorate_check::consistency::Consistency;
 use quorate_protocols::paxos;
 use quorate_run::PROTOCOLS;
-use quorate_test_support::any_scenario::any_scenario;
+use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{par_map, scenario_with, tier};
 
 use super::configs::{
@@ -170,7 +170,7 @@ fn targets() -> Vec<Target> {
             continue;
         }
         let target = Target::new(protocol, (8, 60), move |seed| {
-            let trial = Trial::from_scenario(&any_scenario(protocol, seed, &[]), seed);
+            let trial = Trial::from_scenario(&random_scenario(protocol, seed, &[]), seed);
             trial.keys(2).appends(true).run(300)
         });
         let target = target.liveness(Liveness::IfGuaranteed);

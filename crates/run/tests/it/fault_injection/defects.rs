@@ -6,11 +6,11 @@
 use std::collections::BTreeSet;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::paxos::quorums::System;
-use quorate_protocols::raft::{Raft, Reads};
-use quorate_protocols::register::{Register, Versions};
+use quorate_protocols::paxos::quorums::QuorumSystem;
+use quorate_protocols::raft::{Raft, ReadMode};
+use quorate_protocols::register::{Register, Versioning};
 use quorate_protocols::{PropertyId, paxos, raft, register, vote};
-use quorate_run::spec_of;
+use quorate_run::protocol_info;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{par_map, scenario_with, tier};
 
@@ -45,9 +45,9 @@ fn defects() -> Vec<Defect> {
     // With large quorums, a second decision is rare. Losing one is detected immediately.
     const LOST: &[PropertyId] = &[PropertyId::Survival];
     const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::Survival, PropertyId::Agreement];
-    let (majority, grid) = (System::Majority, System::Grid);
-    let (sizes, weighted) = (System::Sizes { q1: 2, q2: 4 }, System::Weighted { weight: 3 });
-    let atomic = impatient_register();
+    let (majority, grid) = (QuorumSystem::Majority, QuorumSystem::Grid);
+    let (sizes, weighted) = (QuorumSystem::Sizes { q1: 2, q2: 4 }, QuorumSystem::Weighted { weight: 3 });
+    let atomic = short_timeout_register();
 
     vec![
         vote(Coordinator, "count_replies_only", &[0, 3]),
@@ -63,12 +63,12 @@ fn defects() -> Vec<Defect> {
         register_rule("no_choosing", &[0, 1]),
         register_rule("partial_failed", &[0]),
         register_rule("no_check", &[4]),
-        weak_register("disjoint quorums", Register { read: 1, write: 2, ..atomic }, &[1]),
+        weak_register("disjoint quorums", Register { read_quorum: 1, write_quorum: 2, ..atomic }, &[1]),
         weak_register("no write-back", Register { write_back: false, ..atomic }, &[0]),
-        weak_register("no write-back, W = N", Register { write_back: false, write: 3, ..atomic }, &[2]),
-        weak_register("no query phase", Register { ask_first: false, ..atomic }, &[2]),
-        weak_register("read-ahead", Register { ask_first: false, read_ahead: true, ..atomic }, &[2]),
-        weak_register("clock versions", Register { ask_first: false, versions: Versions::Clock, ..atomic }, &[0]),
+        weak_register("no write-back, W = N", Register { write_back: false, write_quorum: 3, ..atomic }, &[2]),
+        weak_register("no query phase", Register { query_before_write: false, ..atomic }, &[2]),
+        weak_register("read-ahead", Register { query_before_write: false, read_ahead: true, ..atomic }, &[2]),
+        weak_register("clock versions", Register { query_before_write: false, versioning: Versioning::Clock, ..atomic }, &[0]),
         weak_register("sloppy quorums", Register { nodes: 5, replicas: 3, sloppy: true, ..atomic }, &[0]),
 
         paxos(Decrees::Single, majority, "forget_promise", ALL, 2_100, &[3, 40, 286]),
@@ -91,7 +91,7 @@ fn defects() -> Vec<Defect> {
         raft("change_uncommitted", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("trust_lease", &[3], slow_leader_clock, 300, &[53]),
 
-        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_commit`, take a coordinated
+        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, take a coordinated
         // attack. The model checker finds those in `known_bugs`.
         variants("insync", "unclean", &[0]),
         variants("insync", "cut_at_commit", &[16]),
@@ -116,18 +116,22 @@ fn pinned_seeds_expose_every_defect() {
 /// If the remaining quorums still intersect, disabling a rule is harmless and documented as such.
 #[test]
 fn redundant_register_rules_violate_nothing() {
-    for (read, write, rule) in [
+    for (read_quorum, write_quorum, rule) in [
         (3, 2, "short_write"),
         (1, 3, "first_answer"),
         (1, 3, "no_choosing"),
     ] {
         let config = Register {
-            read,
-            write,
-            broken: register_rules(rule),
+            read_quorum,
+            write_quorum,
+            disabled: register_rules(rule),
             ..Register::atomic(3)
         };
-        assert_eq!(register_declares(config, rule), Properties::new(), "{rule}");
+        assert_eq!(
+            register_protected_properties(config, rule),
+            Properties::new(),
+            "{rule}"
+        );
         for seed in tier::seeds(10, 60) {
             let outcome = run_register(config, seed, FAULTS);
             assert!(outcome.violated.is_empty(), "{outcome:?}");
@@ -175,10 +179,12 @@ impl Defect {
 }
 
 /// Returns the properties that `rule` is documented to protect, if `scenario` has that rule.
-fn declared(scenario: &Scenario, rule: &str) -> Option<Properties> {
-    let rules = spec_of(scenario).expect("the scenario is valid").rules;
+fn protected_properties(scenario: &Scenario, rule: &str) -> Option<Properties> {
+    let rules = protocol_info(scenario)
+        .expect("the scenario is valid")
+        .rules;
     let rule = rules.iter().find(|known| known.id == rule)?;
-    Some(rule.breaks.iter().copied().collect())
+    Some(rule.violates.iter().copied().collect())
 }
 
 fn assert_violates_only(allowed: &Properties, outcome: Outcome) -> Outcome {
@@ -193,9 +199,9 @@ fn assert_answered(outcome: Outcome) -> Outcome {
 
 fn vote(mode: vote::Mode, rule: &str, pinned: &'static [u64]) -> Defect {
     let config = vote::Config {
-        broken: vote::Broken {
+        disabled: vote::DisabledRules {
             count_replies_only: rule == "count_replies_only",
-            believe_leaders: rule == "believe_leaders",
+            trust_leader_claims: rule == "believe_leaders",
             forget_on_restart: rule == "forget_on_restart",
         },
         ..vote_config(mode, 5)
@@ -204,43 +210,50 @@ fn vote(mode: vote::Mode, rule: &str, pinned: &'static [u64]) -> Defect {
     Defect {
         name: format!("vote, {mode:?}, {rule}"),
         run: Box::new(move |seed| run_vote(config, seed, FAULTS)),
-        expected: declared(&scenario, rule).expect("the rule exists"),
+        expected: protected_properties(&scenario, rule).expect("the rule exists"),
         pinned,
         soak_runs: 60,
     }
 }
 
 /// An atomic register whose coordinators time out before the clients do.
-fn impatient_register() -> Register {
+fn short_timeout_register() -> Register {
     Register {
-        patience: Micros::from_millis(100),
+        timeout: Micros::from_millis(100),
         ..Register::atomic(3)
     }
 }
 
-fn register_rules(disabled: &str) -> register::Broken {
-    register::Broken {
+fn register_rules(disabled: &str) -> register::DisabledRules {
+    register::DisabledRules {
         short_write: disabled == "short_write",
-        first_answer: disabled == "first_answer",
-        no_choosing: disabled == "no_choosing",
-        partial_failed: disabled == "partial_failed",
-        no_check: disabled == "no_check",
+        trust_first_reply: disabled == "first_answer",
+        ignore_versions: disabled == "no_choosing",
+        report_partial_as_failed: disabled == "partial_failed",
+        skip_version_check: disabled == "no_check",
     }
 }
 
-fn register_declares(config: Register, rule: &str) -> Properties {
-    let (read, write) = (config.read.to_string(), config.write.to_string());
+fn register_protected_properties(config: Register, rule: &str) -> Properties {
+    let (read, write) = (
+        config.read_quorum.to_string(),
+        config.write_quorum.to_string(),
+    );
     let scenario = scenario_with("register", &[("read", &read), ("write", &write)]);
-    declared(&scenario, rule).expect("the rule exists")
+    protected_properties(&scenario, rule).expect("the rule exists")
 }
 
 fn register_rule(rule: &str, pinned: &'static [u64]) -> Defect {
     let config = Register {
-        broken: register_rules(rule),
-        ..impatient_register()
+        disabled: register_rules(rule),
+        ..short_timeout_register()
     };
     let expected = Properties::from([PropertyId::Linearizable, PropertyId::Sequential]);
-    assert_eq!(register_declares(config, rule), expected, "{rule}");
+    assert_eq!(
+        register_protected_properties(config, rule),
+        expected,
+        "{rule}"
+    );
     Defect {
         expected,
         ..weak_register(rule, config, pinned)
@@ -265,17 +278,17 @@ enum Decrees {
 
 fn paxos(
     decrees: Decrees,
-    system: System,
+    system: QuorumSystem,
     rule: &str,
     expected: &[PropertyId],
     soak_runs: u64,
     pinned: &'static [u64],
 ) -> Defect {
     let mut config = paxos_config(5, system);
-    config.quorums.apart = rule == "quorums_apart";
-    config.broken = paxos::Broken {
+    config.quorums.allow_disjoint = rule == "quorums_apart";
+    config.disabled = paxos::DisabledRules {
         forget_promise: rule == "forget_promise",
-        ignore_learnt: rule == "ignore_learnt",
+        ignore_accepted: rule == "ignore_learnt",
     };
     let run = move |seed| {
         assert_answered(match decrees {
@@ -300,25 +313,25 @@ fn raft(
     soak_runs: u64,
     pinned: &'static [u64],
 ) -> Defect {
-    let broken = raft::Broken {
-        count_old_terms: rule == "count_old_terms",
+    let disabled_rules = raft::DisabledRules {
+        commit_old_terms: rule == "count_old_terms",
         forget_vote: rule == "forget_vote",
         no_log_check: rule == "no_log_check",
-        change_uncommitted: rule == "change_uncommitted",
-        trust_lease: rule == "trust_lease",
+        early_reconfig: rule == "change_uncommitted",
+        ignore_clock_drift: rule == "trust_lease",
     };
-    let reads = if broken.trust_lease {
-        Reads::Lease
+    let read_mode = if disabled_rules.ignore_clock_drift {
+        ReadMode::Lease
     } else {
-        Reads::Index
+        ReadMode::ReadIndex
     };
     let with_all_rules = scenario_with("raft", &[("reads", "lease")]);
-    let expected = declared(&with_all_rules, rule).expect("the rule exists");
+    let expected = protected_properties(&with_all_rules, rule).expect("the rule exists");
     let allowed = expected.clone();
     let run = move |seed: u64| {
         let config = raft::Config {
-            broken,
-            reads,
+            disabled: disabled_rules,
+            read_mode,
             ..raft::Config::plain(sizes[seed as usize % sizes.len()])
         };
         assert_violates_only(&allowed, raft_trial(config, seed).nudge(nudge).run(FAULTS))
@@ -339,8 +352,8 @@ fn variants(protocol: &str, rule: &str, pinned: &'static [u64]) -> Defect {
         .filter(|(id, _)| *id == protocol)
         .filter_map(|(_, params)| {
             let mut scenario = scenario_with(protocol, params);
-            let allowed = declared(&scenario, rule)?;
-            scenario.broken_rules = vec![rule.to_owned()];
+            let allowed = protected_properties(&scenario, rule)?;
+            scenario.disabled_rules = vec![rule.to_owned()];
             Some((scenario, allowed))
         })
         .collect();

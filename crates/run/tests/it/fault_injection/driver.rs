@@ -4,27 +4,27 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use quorate_check::consistency::Consistency;
-use quorate_core::ids::{ClientId, NodeId, Peer};
+use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_protocols::any::{AnyMessage, AnyProtocol};
-use quorate_protocols::inspect::Teach;
+use quorate_protocols::inspect::Inspect;
 use quorate_protocols::{PropertyId, pbft, zab};
-use quorate_run::protocol_of;
+use quorate_run::build_protocol;
 use quorate_sim::action::Action;
-use quorate_sim::rng::{Draw, For};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::chaos::{self, Chaos, Word};
+use quorate_test_support::chaos::{self, Chaos, MessageSubject};
 
 /// A protocol-specific sequence of faults that makes a rare interleaving likely.
-pub type Nudge<P> = fn(&mut Chaos<P>, &mut Draw);
+pub type Nudge<P> = fn(&mut Chaos<P>, &mut KeyedRng);
 
 /// The probability of a nudge after each random fault.
 const NUDGE_PERMILLE: u16 = 50;
 
 /// Byzantine nodes choose new targets after this many faults.
-const LIE_INTERVAL: usize = 100;
+const BYZANTINE_RETARGET_INTERVAL: usize = 100;
 
 /// One run that is about to start.
-pub struct Trial<P: Teach> {
+pub struct Trial<P: Inspect> {
     chaos: Chaos<P>,
     seed: u64,
     nudge: Option<Nudge<P>>,
@@ -54,13 +54,13 @@ pub struct Outcome {
     pub answers: u64,
 }
 
-impl<P: Teach> Trial<P> {
+impl<P: Inspect> Trial<P> {
     /// Creates a trial on one key whose clients read, write and swap, as far as supported.
     pub fn new(protocol: P, config: impl Debug, seed: u64) -> Self {
-        let spec = protocol.spec();
+        let spec = protocol.info();
         let mut chaos = Chaos::new(protocol, &chaos::scenario(seed));
-        chaos.reads = spec.reads;
-        chaos.swaps = spec.swaps;
+        chaos.reads = spec.supports_read;
+        chaos.swaps = spec.supports_swap;
         Trial {
             chaos,
             seed,
@@ -70,13 +70,13 @@ impl<P: Teach> Trial<P> {
     }
 
     pub fn keys(mut self, keys: u8) -> Self {
-        self.chaos.keys = keys;
+        self.chaos.key_count = keys;
         self
     }
 
     /// Replaces every other swap with an append, if `enabled` and supported.
     pub fn appends(mut self, enabled: bool) -> Self {
-        self.chaos.appends = enabled && self.chaos.world.protocol.spec().appends;
+        self.chaos.appends = enabled && self.chaos.world.protocol.info().supports_append;
         self
     }
 
@@ -87,16 +87,21 @@ impl<P: Teach> Trial<P> {
 
     /// Injects `faults` faults, heals the cluster and waits for it to recover.
     pub fn run(mut self, faults: usize) -> Outcome {
-        let mut draw = Draw::new(self.seed, For::Command, 3, 0);
-        while self.chaos.done.len() < faults {
-            if self.chaos.done.len().is_multiple_of(LIE_INTERVAL) {
-                self.start_lying();
-            }
-            self.chaos.one_intervention();
-            if let Some(nudge) = self.nudge
-                && draw.permille(NUDGE_PERMILLE)
+        let mut rng = KeyedRng::new(self.seed, RngPurpose::Command, 3, 0);
+        while self.chaos.actions.len() < faults {
+            if self
+                .chaos
+                .actions
+                .len()
+                .is_multiple_of(BYZANTINE_RETARGET_INTERVAL)
             {
-                nudge(&mut self.chaos, &mut draw);
+                self.assign_byzantine_nodes();
+            }
+            self.chaos.inject_random_action();
+            if let Some(nudge) = self.nudge
+                && rng.bernoulli_permille(NUDGE_PERMILLE)
+            {
+                nudge(&mut self.chaos, &mut rng);
             }
         }
         self.recover()
@@ -104,48 +109,57 @@ impl<P: Teach> Trial<P> {
 
     /// Makes as many nodes Byzantine as the protocol tolerates. Each equivocates to about half of
     /// its peers.
-    fn start_lying(&mut self) {
+    fn assign_byzantine_nodes(&mut self) {
         let chaos = &mut self.chaos;
-        for liar in (0..chaos.world.protocol.capabilities().max_byzantine).map(NodeId) {
-            let mut draw = Draw::new(self.seed, For::Up, liar.0.into(), chaos.done.len() as u64);
-            let nodes = (0..chaos.world.protocol.size()).map(|id| Peer::Node(NodeId(id)));
-            let clients = (0..chaos.world.clients.len() as u8).map(|id| Peer::Client(ClientId(id)));
+        for byzantine_node in (0..chaos.world.protocol.capabilities().max_byzantine).map(NodeId) {
+            let mut rng = KeyedRng::new(
+                self.seed,
+                RngPurpose::Up,
+                byzantine_node.0.into(),
+                chaos.actions.len() as u64,
+            );
+            let nodes = (0..chaos.world.protocol.size()).map(|id| Endpoint::Node(NodeId(id)));
+            let clients =
+                (0..chaos.world.clients.len() as u8).map(|id| Endpoint::Client(ClientId(id)));
             let to = nodes
                 .chain(clients)
-                .filter(|peer| *peer != liar.into() && draw.permille(500))
+                .filter(|peer| *peer != byzantine_node.into() && rng.bernoulli_permille(500))
                 .collect();
-            chaos.act(Action::Lie { node: liar, to });
+            chaos.act(Action::Equivocate {
+                node: byzantine_node,
+                to,
+            });
         }
     }
 
     fn recover(self) -> Outcome {
         let mut chaos = self.chaos;
-        let spec = chaos.world.protocol.spec();
+        let spec = chaos.world.protocol.info();
         let guarantees = |id: PropertyId| {
-            let mut promises = spec.promises.iter();
-            promises.any(|promise| promise.id == id && promise.guaranteed)
+            let mut properties = spec.properties.iter();
+            properties.any(|property| property.id == id && property.guaranteed)
         };
         // The network stays lossy.
         chaos.heal();
-        let answered = chaos.answer_all(spec.answer_within).is_some();
+        let answered = chaos.run_until_answered(spec.response_deadline).is_some();
         let converged = chaos.converges(&spec);
 
-        let (monitor, judge) = (&chaos.monitor, &chaos.judge);
+        let (monitor, consistency) = (&chaos.monitor, &chaos.consistency);
         let violated: BTreeSet<_> = [
-            (PropertyId::OneLeader, monitor.one_leader.is_some()),
+            (PropertyId::OneLeader, monitor.election_safety.is_some()),
             (PropertyId::Agreement, monitor.agreement.is_some()),
             (PropertyId::Survival, monitor.survival.is_some()),
-            (PropertyId::SpentOnce, monitor.unsound.is_some()),
-            (PropertyId::Fenced, monitor.unsound.is_some()),
-            (PropertyId::Once, monitor.unsound.is_some()),
-            (PropertyId::Final, monitor.taken_back.is_some()),
+            (PropertyId::SpentOnce, monitor.invariant.is_some()),
+            (PropertyId::Fenced, monitor.invariant.is_some()),
+            (PropertyId::Once, monitor.invariant.is_some()),
+            (PropertyId::Final, monitor.revoked.is_some()),
             (
                 PropertyId::Linearizable,
-                judge.verdict() == Consistency::Violated,
+                consistency.verdict() == Consistency::Violated,
             ),
             (
                 PropertyId::Sequential,
-                judge.sequential().0 == Consistency::Violated,
+                consistency.sequential().0 == Consistency::Violated,
             ),
         ]
         .into_iter()
@@ -155,17 +169,25 @@ impl<P: Teach> Trial<P> {
 
         let mut description = self.description;
         let violations = [
-            &monitor.one_leader,
+            &monitor.election_safety,
             &monitor.agreement,
             &monitor.survival,
-            &monitor.unsound,
-            &monitor.taken_back,
+            &monitor.invariant,
+            &monitor.revoked,
         ];
-        let reasons = violations.into_iter().flatten().map(|found| &found.why);
-        for reason in reasons.chain(judge.broken.iter().map(|found| &found.why)) {
+        let reasons = violations
+            .into_iter()
+            .flatten()
+            .map(|violation| &violation.message);
+        for reason in reasons.chain(
+            consistency
+                .violation
+                .iter()
+                .map(|violation| &violation.message),
+        ) {
             description += &format!("\n  {reason:?}");
         }
-        if let Some(messages) = &chaos.contradiction {
+        if let Some(messages) = &chaos.equivocation {
             description += &format!("\n  conflicting messages: {messages:?}");
         }
         Outcome {
@@ -174,12 +196,12 @@ impl<P: Teach> Trial<P> {
             guarantees_answers: guarantees(PropertyId::Answered),
             answered,
             converged,
-            equivocated: chaos.contradiction.is_some(),
-            committed_failed_request: chaos.refused_and_done.is_some(),
-            consistency: judge.verdict(),
+            equivocated: chaos.equivocation.is_some(),
+            committed_failed_request: chaos.rejected_but_decided.is_some(),
+            consistency: consistency.verdict(),
             commits: monitor.commits,
             writes: monitor.writes,
-            answers: judge.answers,
+            answers: consistency.response_count,
         }
     }
 }
@@ -187,15 +209,15 @@ impl<P: Teach> Trial<P> {
 impl Trial<AnyProtocol> {
     /// Creates a trial of the protocol, parameters and disabled rules of `scenario`.
     pub fn from_scenario(scenario: &Scenario, seed: u64) -> Self {
-        let protocol = protocol_of(scenario).expect("the scenario is valid");
+        let protocol = build_protocol(scenario).expect("the scenario is valid");
         let mut trial = Trial::new(protocol, (&scenario.protocol, &scenario.params), seed);
-        trial.chaos.once = message_identity;
+        trial.chaos.subject_of = message_subject;
         trial
     }
 }
 
 /// Identifies the messages that an honest node never sends twice with different contents.
-pub fn message_identity(message: &AnyMessage) -> Option<Word> {
+pub fn message_subject(message: &AnyMessage) -> Option<MessageSubject> {
     Some(match *message {
         AnyMessage::Pbft(ref message) => match *message {
             pbft::Message::PrePrepare { view, slot, .. } => ("pre-prepare", view, slot),
@@ -204,8 +226,8 @@ pub fn message_identity(message: &AnyMessage) -> Option<Word> {
             pbft::Message::NewView { view, .. } => ("new view", view, 0),
             _ => return None,
         },
-        AnyMessage::Zab(ref message) => match message.what {
-            zab::What::Propose(slot, _) => ("propose", message.epoch, slot),
+        AnyMessage::Zab(ref message) => match message.body {
+            zab::MessageBody::Propose(slot, _) => ("propose", message.epoch, slot),
             _ => return None,
         },
         _ => return None,

@@ -4,13 +4,13 @@ use quorate_check::consistency::Consistency;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::ParamKind;
-use quorate_run::{PROTOCOLS, protocol_of, spec_of};
+use quorate_run::{PROTOCOLS, build_protocol, protocol_info};
 use quorate_sim::action::Action;
-use quorate_sim::rng::{Draw, For};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_test_support::chaos::{self, Chaos};
 use quorate_test_support::{par_map, scenario_with, tier};
 
-use super::driver::message_identity;
+use super::driver::message_subject;
 
 /// No protocol guarantees anything once a disk is lost. But none may panic, even when it observes
 /// something impossible, such as a node that has forgotten what it acknowledged.
@@ -21,7 +21,7 @@ fn disk_loss_violates_properties_without_panicking() {
     seeds.extend(tier::seed_range(0, 60));
     par_map(PROTOCOLS, |&(id, ..)| {
         let default = scenario_with(id, &[]);
-        let spec = spec_of(&default).expect("the scenario is valid");
+        let spec = protocol_info(&default).expect("the scenario is valid");
         let mut scenarios = vec![default];
         for param in &spec.params {
             if let ParamKind::Choice(choices) = &param.kind {
@@ -30,17 +30,17 @@ fn disk_loss_violates_properties_without_panicking() {
             }
         }
         let mut violated = false;
-        for protocol in scenarios.iter().flat_map(protocol_of) {
+        for protocol in scenarios.iter().flat_map(build_protocol) {
             for &seed in &seeds {
                 let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
-                (chaos.reads, chaos.swaps) = (spec.reads, spec.swaps);
+                (chaos.reads, chaos.swaps) = (spec.supports_read, spec.supports_swap);
                 for round in 0..40 {
                     for _ in 0..8 {
-                        chaos.one_intervention();
+                        chaos.inject_random_action();
                     }
                     chaos.act(Action::LoseDisk(NodeId(((seed + round) % 5) as u8)));
                 }
-                violated |= chaos.judge.verdict() == Consistency::Violated
+                violated |= chaos.consistency.verdict() == Consistency::Violated
                     || chaos.monitor.survival.is_some();
             }
         }
@@ -55,7 +55,7 @@ fn disk_loss_violates_properties_without_panicking() {
 #[test]
 fn lagging_pbft_primary_starts_its_view_once() {
     let scenario = scenario_with("pbft", &[("kept", "1")]);
-    let protocol = protocol_of(&scenario).expect("the scenario is valid");
+    let protocol = build_protocol(&scenario).expect("the scenario is valid");
     let [old_primary, next_primary, backup] = [0, 1, 2].map(NodeId);
     let write = |client, node| Action::Request {
         client: ClientId(client),
@@ -67,14 +67,14 @@ fn lagging_pbft_primary_starts_its_view_once() {
     };
     let mut view_changes = 0;
     for seed in tier::seeds(300, 300) {
-        let mut draw = Draw::new(seed, For::Up, 0, 0);
+        let mut rng = KeyedRng::new(seed, RngPurpose::Up, 0, 0);
         let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
-        chaos.once = message_identity;
+        chaos.subject_of = message_subject;
         chaos.act(Action::Isolate(next_primary));
         for _ in 0..4 {
             chaos.act(write(0, old_primary));
         }
-        chaos.answer_all(Micros::from_millis(60_000));
+        chaos.run_until_answered(Micros::from_millis(60_000));
         chaos.act(Action::Pause(old_primary));
         chaos.act(write(1, backup));
         for (max_wait_ms, action) in [
@@ -82,15 +82,15 @@ fn lagging_pbft_primary_starts_its_view_once() {
             (800, Action::Resume(old_primary)),
             (3_000, Action::HealAll),
         ] {
-            let wait = Micros::from_millis(draw.between(0, max_wait_ms));
-            let until = chaos.world.now().plus(wait);
-            while chaos.world.next_at().is_some_and(|at| at <= until) {
+            let wait = Micros::from_millis(rng.between(0, max_wait_ms));
+            let until = chaos.world.now().saturating_add(wait);
+            while chaos.world.next_event_time().is_some_and(|at| at <= until) {
                 chaos.step();
             }
             chaos.act(action);
         }
-        view_changes += u32::from(chaos.monitor.led > 1);
-        assert_eq!(chaos.contradiction, None);
+        view_changes += u32::from(chaos.monitor.terms_with_leader > 1);
+        assert_eq!(chaos.equivocation, None);
     }
     println!("{view_changes} view changes");
     assert!(view_changes > 30);

@@ -5,83 +5,82 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_run::view_model::BranchId;
-use quorate_run::{open, open_tree};
+use quorate_run::{open, restore_run};
 use quorate_sim::action::Action;
-use quorate_sim::rng::{Draw, For};
-use quorate_sim::scenario::catalog::ENTRIES;
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
 use quorate_sim::scenario::permalink;
-use quorate_sim::scenario::tree::Tree;
+use quorate_sim::scenario::tree::BranchTree;
 use quorate_test_support::tier;
 
-use super::spoil;
+use super::mutate_bytes;
 
 /// Returns the seed corpus: the encoded trees of runs with several branches.
-fn trees() -> Vec<Vec<u8>> {
+fn tree_corpus() -> Vec<Vec<u8>> {
     let kill = |node| Action::Kill(NodeId(node));
-    let trees = ["majority-survives", "raft-returns", "register-sloppy"].map(|id| {
-        let entry = ENTRIES.iter().find(|entry| entry.id == id);
-        let mut player =
+    let links = ["majority-survives", "raft-returns", "register-sloppy"].map(|id| {
+        let entry = EMBEDDED_SCENARIOS.iter().find(|entry| entry.id == id);
+        let mut run =
             open(&entry.expect("the scenario exists").scenario()).expect("the scenario is valid");
-        player.advance_to(Micros::from_millis(900));
+        run.advance_to(Micros::from_millis(900));
         for (at, node) in [(300, 0), (420, 1), (100, 2)] {
-            player.go_to_time(Micros::from_millis(at));
+            run.seek_to_time(Micros::from_millis(at));
             // If the node is already down, the tree just has one branch fewer.
-            let _ = player.act(kill(node));
-            player.advance_to(Micros::from_millis(at + 200));
+            let _ = run.act(kill(node));
+            run.advance_to(Micros::from_millis(at + 200));
         }
-        let _ = player.undo();
-        player
-            .call_lane(BranchId(1), "二号")
+        let _ = run.undo();
+        run.rename_branch(BranchId(1), "二号")
             .expect("the name is valid");
-        permalink::encode_tree(&player.tree())
+        permalink::encode_tree(&run.to_tree())
     });
-    let sound = |link| URL_SAFE_NO_PAD.decode(link).expect("the link is base64");
-    trees.map(sound).to_vec()
+    let decode = |link| URL_SAFE_NO_PAD.decode(link).expect("the link is base64");
+    links.map(decode).to_vec()
 }
 
 /// Asserts that an accepted tree round-trips, both before and after using each of its branches.
 /// Returns `false` if it does not open.
-fn grows(tree: &Tree) -> bool {
-    let again = permalink::decode_tree(&permalink::encode_tree(tree));
-    assert_eq!(again.as_ref(), Ok(tree), "the tree round-trips");
-    let Ok(grown) = open_tree(tree, 2_000) else {
+fn try_run_tree(tree: &BranchTree) -> bool {
+    let decoded = permalink::decode_tree(&permalink::encode_tree(tree));
+    assert_eq!(decoded.as_ref(), Ok(tree), "the tree round-trips");
+    let Ok(opened) = restore_run(tree, 2_000) else {
         return false;
     };
-    let mut player = grown.run;
-    for lane in player.lanes() {
-        player.switch_lane(lane.id);
-        let soon = player.moment().at.plus(Micros::from_millis(20));
-        player.advance_to(soon);
-        let _ = player.undo();
-        let _ = player.act(Action::HealAll);
+    let mut run = opened.run;
+    for branch in run.branch_summaries() {
+        run.switch_branch(branch.id);
+        let soon = run.position().at.saturating_add(Micros::from_millis(20));
+        run.advance_to(soon);
+        let _ = run.undo();
+        let _ = run.act(Action::HealAll);
     }
-    let again = permalink::decode_tree(&permalink::encode_tree(&player.tree()));
-    assert_eq!(again, Ok(player.tree()), "the modified tree round-trips");
+    let decoded = permalink::decode_tree(&permalink::encode_tree(&run.to_tree()));
+    assert_eq!(decoded, Ok(run.to_tree()), "the modified tree round-trips");
     true
 }
 
 #[test]
 fn corrupted_trees_are_rejected_or_run() {
-    let seeds = trees();
-    let (mut refused, mut opened, mut grew) = (0u64, 0u64, 0u64);
-    for number in tier::seeds(30_000, 1_000_000) {
-        let mut draw = Draw::new(number, For::Command, 9, 0);
-        let mut bytes = seeds[(number % seeds.len() as u64) as usize].clone();
-        spoil(&mut bytes, &mut draw);
+    let corpus = tree_corpus();
+    let (mut rejected, mut accepted, mut ran) = (0u64, 0u64, 0u64);
+    for seed in tier::seeds(30_000, 1_000_000) {
+        let mut rng = KeyedRng::new(seed, RngPurpose::Command, 9, 0);
+        let mut bytes = corpus[(seed % corpus.len() as u64) as usize].clone();
+        mutate_bytes(&mut bytes, &mut rng);
         match permalink::decode_tree(&URL_SAFE_NO_PAD.encode(&bytes)) {
-            Err(why) => {
-                assert!(!render(&why, Lang::En).is_empty());
-                refused += 1;
+            Err(error) => {
+                assert!(!render(&error, Lang::En).is_empty());
+                rejected += 1;
             }
-            Ok(tree) if opened.is_multiple_of(32) => {
-                opened += 1;
-                grew += u64::from(grows(&tree));
+            Ok(tree) if accepted.is_multiple_of(32) => {
+                accepted += 1;
+                ran += u64::from(try_run_tree(&tree));
             }
-            Ok(_) => opened += 1,
+            Ok(_) => accepted += 1,
         }
     }
     assert!(
-        refused > 0 && grew > 0,
-        "expected both outcomes: {refused} rejected, {opened} accepted, {grew} run"
+        rejected > 0 && ran > 0,
+        "expected both outcomes: {rejected} rejected, {accepted} accepted, {ran} run"
     );
 }

@@ -1,30 +1,32 @@
 //! Known bugs of Bracha's reliable broadcast. Each search starts when the Byzantine sender
 //! equivocates, by sending node 3 a different value.
 
-use crate::known_bugs::harness::Line;
+use crate::known_bugs::harness::CheckCase;
 
-fn two_stories() -> Line {
-    Line::of_catalogue("broadcast-two-stories", 20)
+fn equivocating_sender() -> CheckCase {
+    CheckCase::from_catalog("broadcast-two-stories", 20)
 }
 
 #[test]
-fn two_halves_that_have_only_a_liar_in_common() {
-    let right = two_stories().about(&["agreement"]);
-    let broken = right.clone().breaking("too_few");
-    broken.is_found("agreement", 6, &right);
+fn quorums_sharing_only_a_byzantine_node_violate_agreement() {
+    let correct = equivocating_sender().properties(&["agreement"]);
+    let buggy = correct.clone().disable_rule("too_few");
+    buggy.assert_counterexample("agreement", 6, &correct);
 }
 
 #[test]
-fn one_honest_word_is_not_enough() {
-    let broken = Line::of_catalogue("broadcast-one-honest", 20).about(&["agreement"]);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("agreement", 6, &right);
+fn delivering_on_f_plus_one_messages_violates_agreement() {
+    let buggy = CheckCase::from_catalog("broadcast-one-honest", 20).properties(&["agreement"]);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("agreement", 6, &correct);
 }
 
 /// No two nodes deliver different values, but some deliver nothing.
 #[test]
-fn without_ready_some_are_left_behind() {
-    let right = two_stories().about(&["converges"]).ahead();
-    let broken = right.clone().breaking("no_ready");
-    broken.goes_on_for_ever("converges", 3, &right);
+fn skipping_ready_phase_violates_totality() {
+    let correct = equivocating_sender()
+        .properties(&["converges"])
+        .check_liveness();
+    let buggy = correct.clone().disable_rule("no_ready");
+    buggy.assert_liveness_violation("converges", 3, &correct);
 }

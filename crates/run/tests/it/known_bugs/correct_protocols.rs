@@ -2,87 +2,91 @@
 //!
 //! `tests/mutants.txt` refers to these tests by name: each must detect the mutants of its protocol.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// Two clients write, one at the first of three nodes and one at the last.
-fn two_write(protocol: &str, params: &[(&str, &str)]) -> Line {
-    small(protocol, 3, params).writes(0, 0, 4).writes(1, 2, 9)
+fn two_writers(protocol: &str, params: &[(&str, &str)]) -> CheckCase {
+    small_cluster(protocol, 3, params)
+        .write(0, 0, 4)
+        .write(1, 2, 9)
 }
 
-const VALUES: &[&str] = &["agreement", "survival"];
+const SAFETY_PROPERTIES: &[&str] = &["agreement", "survival"];
 
 #[test]
 fn coordinator() {
-    let line = two_write("vote", &[("mode", "coordinator")]).about(VALUES);
-    line.spending(Cost::Timeout, 2).holds(10);
+    let case = two_writers("vote", &[("mode", "coordinator")]).properties(SAFETY_PROPERTIES);
+    case.budget(BudgetKind::Timeout, 2).assert_holds(10);
 }
 
 #[test]
 fn leaderless() {
-    let line = two_write("vote", &[("mode", "leaderless")]).about(VALUES);
-    line.spending(Cost::Timeout, 1).holds(14);
+    let case = two_writers("vote", &[("mode", "leaderless")]).properties(SAFETY_PROPERTIES);
+    case.budget(BudgetKind::Timeout, 1).assert_holds(14);
 }
 
 #[test]
 fn peers() {
-    let line = two_write("vote", &[("mode", "peer")]).about(VALUES);
-    line.spending(Cost::Timeout, 1).holds(10);
+    let case = two_writers("vote", &[("mode", "peer")]).properties(SAFETY_PROPERTIES);
+    case.budget(BudgetKind::Timeout, 1).assert_holds(10);
 }
 
 #[test]
 fn register() {
-    let line = small("register", 3, &[])
-        .writes(0, 0, 4)
-        .reads(1, 1)
-        .reads(1, 2);
-    line.about(&["linearizable"]).holds(18);
+    let case = small_cluster("register", 3, &[])
+        .write(0, 0, 4)
+        .read(1, 1)
+        .read(1, 2);
+    case.properties(&["linearizable"]).assert_holds(18);
 }
 
 /// One client writes twice and then reads. One message may be duplicated.
 #[test]
 fn register_in_order() {
     let params = [("read", "1"), ("write", "2"), ("ask_first", "no")];
-    let line = small("register", 2, &params)
-        .writes(0, 0, 4)
-        .writes(0, 0, 7)
-        .reads(0, 1);
-    let line = line.about(&["linearizable"]);
-    line.spending(Cost::Duplicate, 1).holds(19);
+    let case = small_cluster("register", 2, &params)
+        .write(0, 0, 4)
+        .write(0, 0, 7)
+        .read(0, 1);
+    let case = case.properties(&["linearizable"]);
+    case.budget(BudgetKind::Duplicate, 1).assert_holds(19);
 }
 
 #[test]
 fn single_paxos() {
-    let line = two_write("paxos", &[("mode", "single")]).about(VALUES);
-    line.holds(15);
+    let case = two_writers("paxos", &[("mode", "single")]).properties(SAFETY_PROPERTIES);
+    case.assert_holds(15);
 }
 
 #[test]
 fn multi_paxos() {
-    let line = two_write("paxos", &[("mode", "multi")]).about(VALUES);
-    line.spending(Cost::Timeout, 2).holds(11);
+    let case = two_writers("paxos", &[("mode", "multi")]).properties(SAFETY_PROPERTIES);
+    case.budget(BudgetKind::Timeout, 2).assert_holds(11);
 }
 
 #[test]
 fn raft() {
-    let line = two_write("raft", &[("timers", "spread")]);
-    let line = line.about(&["one_leader", "survival"]);
-    line.spending(Cost::Timeout, 2).holds(13);
+    let case = two_writers("raft", &[("timers", "spread")]);
+    let case = case.properties(&["one_leader", "survival"]);
+    case.budget(BudgetKind::Timeout, 2).assert_holds(13);
 }
 
 /// The sender equivocates to node 3. The depth covers the whole state space.
 #[test]
 fn broadcast() {
-    let line = Line::of_catalogue("broadcast-two-stories", 20);
-    line.about(&["agreement", "converges"]).ahead().holds(30);
+    let case = CheckCase::from_catalog("broadcast-two-stories", 20);
+    case.properties(&["agreement", "converges"])
+        .check_liveness()
+        .assert_holds(30);
 }
 
 /// Server 3 is the leader, and a client writes at server 1.
 #[test]
 fn zab() {
-    let line = Line::of_catalogue("zab-highest-zxid", 900).about(VALUES);
-    line.spending(Cost::Timeout, 2).holds(12);
+    let case = CheckCase::from_catalog("zab-highest-zxid", 900).properties(SAFETY_PROPERTIES);
+    case.budget(BudgetKind::Timeout, 2).assert_holds(12);
 }
 
 /// Starts from three states: a partition in which neither side has enough votes; five of seven
@@ -90,10 +94,19 @@ fn zab() {
 /// finalized a payment.
 #[test]
 fn finality() {
-    let halves = Line::of_catalogue("chain-half", 2_150).keeping_all_rules();
-    halves.about(VALUES).spending(Cost::Timeout, 2).holds(4);
-    let voted = Line::of_catalogue("ethereum-partition", 3_390);
-    voted.about(VALUES).spending(Cost::Timeout, 2).holds(5);
-    let done = Line::of_catalogue("ethereum-partition", 4_810);
-    done.about(VALUES).spending(Cost::Timeout, 1).holds(4);
+    let even_split = CheckCase::from_catalog("chain-half", 2_150).enable_all_rules();
+    even_split
+        .properties(SAFETY_PROPERTIES)
+        .budget(BudgetKind::Timeout, 2)
+        .assert_holds(4);
+    let voted = CheckCase::from_catalog("ethereum-partition", 3_390);
+    voted
+        .properties(SAFETY_PROPERTIES)
+        .budget(BudgetKind::Timeout, 2)
+        .assert_holds(5);
+    let finalized = CheckCase::from_catalog("ethereum-partition", 4_810);
+    finalized
+        .properties(SAFETY_PROPERTIES)
+        .budget(BudgetKind::Timeout, 1)
+        .assert_holds(4);
 }

@@ -1,17 +1,17 @@
 //! Known bugs of a lease-based lock whose store ignores fencing tokens.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::small;
+use crate::known_bugs::harness::small_cluster;
 
 /// The first holder's lease expires, a second holder acquires the lock, and both write.
 #[test]
-fn a_write_under_an_old_lock() {
-    let right = small("lock", 2, &[])
-        .writes(0, 0, 4)
-        .writes(1, 1, 7)
-        .about(&["fenced"])
-        .spending(Cost::Timeout, 3);
-    let broken = right.clone().breaking("no_fencing");
-    broken.is_found("fenced", 11, &right);
+fn store_without_fencing_accepts_stale_holder() {
+    let correct = small_cluster("lock", 2, &[])
+        .write(0, 0, 4)
+        .write(1, 1, 7)
+        .properties(&["fenced"])
+        .budget(BudgetKind::Timeout, 3);
+    let buggy = correct.clone().disable_rule("no_fencing");
+    buggy.assert_counterexample("fenced", 11, &correct);
 }

@@ -1,18 +1,20 @@
 //! A builder for model checker test cases.
 
-use quorate_check::cluster::budgets::{Budgets, Cost};
-use quorate_check::cluster::schedule::lay_out_so_that;
-use quorate_check::cluster::scripted_clients::Planned;
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::schedule::schedule_trace_with;
+use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, scenario};
-use quorate_check::model_checker::search::{Covered, Explorer, Finding, Limits, Order};
+use quorate_check::model_checker::search::{
+    Limits, ModelChecker, PropertyViolation, SearchCoverage, SearchStrategy,
+};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::params::ParamValue;
-use quorate_run::view_model::Standing;
-use quorate_run::{open, protocol_of};
-use quorate_sim::action::{Action, Intervention};
+use quorate_run::view_model::PropertyStatus;
+use quorate_run::{build_protocol, open};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;
 
@@ -21,38 +23,38 @@ const QUICK_MAX_STATES: u32 = 20_000;
 
 /// A scenario to model check, with the properties, fault budgets and search limits.
 #[derive(Clone)]
-pub struct Line {
+pub struct CheckCase {
     pub scenario: Scenario,
     /// The properties to check. If empty, the model's defaults are checked.
-    about: Vec<PropertyId>,
+    properties: Vec<PropertyId>,
     budgets: Budgets,
     /// The time in the scenario's run at which the search starts, or `None` for the initial state.
-    from: Option<Micros>,
-    ahead: bool,
-    order: Order,
+    start: Option<Micros>,
+    check_liveness: bool,
+    strategy: SearchStrategy,
     limits: Limits,
 }
 
 /// A finished search.
-pub struct Found {
-    explorer: Explorer<Cluster<AnyProtocol, Planned>>,
-    pub covered: Option<Covered>,
+pub struct CheckResult {
+    checker: ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
+    pub covered: Option<SearchCoverage>,
 }
 
 /// Returns a case with no requests, no disabled rules and empty fault budgets.
-pub fn small(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Line {
-    let mut scenario = catalog::plain(protocol);
+pub fn small_cluster(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> CheckCase {
+    let mut scenario = catalog::default_for_protocol(protocol);
     scenario.plan.clear();
     scenario
         .params
         .insert("nodes".to_owned(), ParamValue::Number(nodes));
-    let line = Line {
+    let case = CheckCase {
         scenario,
-        about: Vec::new(),
+        properties: Vec::new(),
         budgets: Budgets::NONE,
-        from: None,
-        ahead: false,
-        order: Order::Breadth,
+        start: None,
+        check_liveness: false,
+        strategy: SearchStrategy::BreadthFirst,
         limits: Limits {
             states: 1_500_000,
             ..Limits::NONE
@@ -60,53 +62,53 @@ pub fn small(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Line {
     };
     params
         .iter()
-        .fold(line, |line, (key, value)| line.set(key, value))
+        .fold(case, |case, (key, value)| case.with_param(key, value))
 }
 
-impl Line {
+impl CheckCase {
     /// Starts from the state of a bundled scenario at `from_ms`.
-    pub fn of_catalogue(id: &str, from_ms: u64) -> Line {
-        let mut entries = catalog::ENTRIES.iter();
+    pub fn from_catalog(id: &str, from_ms: u64) -> CheckCase {
+        let mut entries = catalog::EMBEDDED_SCENARIOS.iter();
         let entry = entries.find(|entry| entry.id == id);
-        Line {
+        CheckCase {
             scenario: entry.expect("the scenario exists").scenario(),
-            from: Some(Micros::from_millis(from_ms)),
-            ..small("vote", 3, &[])
+            start: Some(Micros::from_millis(from_ms)),
+            ..small_cluster("vote", 3, &[])
         }
     }
 
-    pub fn set(mut self, key: &str, value: &str) -> Line {
+    pub fn with_param(mut self, key: &str, value: &str) -> CheckCase {
         let value = match value.parse() {
             Ok(number) => ParamValue::Number(number),
-            Err(_) => ParamValue::Word(value.to_owned()),
+            Err(_) => ParamValue::Text(value.to_owned()),
         };
         self.scenario.params.insert(key.to_owned(), value);
         self
     }
 
-    pub fn breaking(mut self, rule: &str) -> Line {
-        self.scenario.broken_rules = vec![rule.to_owned()];
+    pub fn disable_rule(mut self, rule: &str) -> CheckCase {
+        self.scenario.disabled_rules = vec![rule.to_owned()];
         self
     }
 
-    pub fn keeping_all_rules(mut self) -> Line {
-        self.scenario.broken_rules.clear();
+    pub fn enable_all_rules(mut self) -> CheckCase {
+        self.scenario.disabled_rules.clear();
         self
     }
 
-    pub fn writes(self, client: u8, node: u8, value: u32) -> Line {
+    pub fn write(self, client: u8, node: u8, value: u32) -> CheckCase {
         let key = Key(0);
-        self.asks(client, node, Command::Write { key, value })
+        self.request(client, node, Command::Write { key, value })
     }
 
-    pub fn reads(self, client: u8, node: u8) -> Line {
-        self.asks(client, node, Command::Read { key: Key(0) })
+    pub fn read(self, client: u8, node: u8) -> CheckCase {
+        self.request(client, node, Command::Read { key: Key(0) })
     }
 
-    fn asks(mut self, client: u8, node: u8, command: Command) -> Line {
+    fn request(mut self, client: u8, node: u8, command: Command) -> CheckCase {
         let clients = &mut self.scenario.clients.count;
         *clients = (*clients).max(client + 1);
-        self.scenario.plan.push(Intervention {
+        self.scenario.plan.push(TimedAction {
             at: Micros::from_millis(100),
             action: Action::Request {
                 client: ClientId(client),
@@ -117,142 +119,171 @@ impl Line {
         self
     }
 
-    pub fn about(mut self, names: &[&str]) -> Line {
+    pub fn properties(mut self, names: &[&str]) -> CheckCase {
         let ids = names.iter().map(|name| name.parse());
-        self.about = ids.collect::<Result<_, _>>().expect("the properties exist");
+        self.properties = ids.collect::<Result<_, _>>().expect("the properties exist");
         self
     }
 
-    pub fn spending(mut self, cost: Cost, most: u8) -> Line {
-        self.budgets = self.budgets.with(cost, most);
+    pub fn budget(mut self, kind: BudgetKind, limit: u8) -> CheckCase {
+        self.budgets = self.budgets.with(kind, limit);
         self
     }
 
     /// Also checks liveness, by simulating a fair execution from every state.
-    pub fn ahead(mut self) -> Line {
-        self.ahead = true;
+    pub fn check_liveness(mut self) -> CheckCase {
+        self.check_liveness = true;
         self
     }
 
     /// Starts from the state of the scenario's run at the given time.
-    pub fn from(mut self, millis: u64) -> Line {
-        self.from = Some(Micros::from_millis(millis));
+    pub fn start(mut self, millis: u64) -> CheckCase {
+        self.start = Some(Micros::from_millis(millis));
         self
     }
 
-    pub fn at_most(mut self, states: u32) -> Line {
+    pub fn max_states(mut self, states: u32) -> CheckCase {
         self.limits.states = states;
         self
     }
 
-    fn down_to(mut self, depth: u32) -> Line {
+    fn max_depth(mut self, depth: u32) -> CheckCase {
         self.limits.depth = depth;
         self
     }
 
-    pub fn search(&self) -> Found {
-        let protocol = protocol_of(&self.scenario).expect("the scenario is valid");
-        let model = match (self.from, &self.about[..]) {
-            (Some(from), about) => {
-                let about = (!about.is_empty()).then_some(about);
-                scenario::model_from(protocol, &self.scenario, from, self.budgets, about)
+    pub fn search(&self) -> CheckResult {
+        let protocol = build_protocol(&self.scenario).expect("the scenario is valid");
+        let model = match (self.start, &self.properties[..]) {
+            (Some(start), properties) => {
+                let properties = (!properties.is_empty()).then_some(properties);
+                scenario::model_from(protocol, &self.scenario, start, self.budgets, properties)
             }
             (None, []) => scenario::model(protocol, &self.scenario, self.budgets),
-            (None, about) => scenario::model_about(protocol, &self.scenario, self.budgets, about),
+            (None, properties) => {
+                scenario::model_for_properties(protocol, &self.scenario, self.budgets, properties)
+            }
         };
-        let model = match self.ahead {
-            true => model.looking_ahead(),
+        let model = match self.check_liveness {
+            true => model.with_liveness_in_all_states(),
             false => model,
         };
-        let mut explorer = Explorer::new(model, self.order, self.limits);
-        explorer.run(u64::MAX);
-        Found {
-            covered: explorer.covered(),
-            explorer,
+        let mut checker = ModelChecker::new(model, self.strategy, self.limits);
+        checker.run(u64::MAX);
+        CheckResult {
+            covered: checker.coverage(),
+            checker,
         }
     }
 
     /// Searches until the first counterexample.
-    fn search_for_one(&self) -> Found {
-        let mut line = self.clone();
-        line.limits.first = true;
-        line.search()
+    fn search_until_violation(&self) -> CheckResult {
+        let mut case = self.clone();
+        case.limits.stop_at_first = true;
+        case.search()
     }
 
     /// Returns whether the counterexample can be turned into a timed run that violates the same
     /// property.
-    fn replays(&self, found: &mut Found, finding: Finding) -> bool {
-        let explorer = &mut found.explorer;
-        let way = explorer
-            .way_of(finding)
+    fn replays(&self, result: &mut CheckResult, counterexample: PropertyViolation) -> bool {
+        let checker = &mut result.checker;
+        let trace = checker
+            .counterexample(counterexample)
             .expect("the counterexample has a trace");
-        let model = explorer.model();
-        let steps: Vec<_> = way.into_iter().map(|choice| model.step(choice)).collect();
-        let breaks = |laid_out: &Scenario| {
-            let last = laid_out.plan.last().map_or(Micros::ZERO, |last| last.at);
-            let mut player = open(laid_out).expect("the schedule is valid");
-            player.advance_to(last.plus(Micros(1)));
-            let mut states = player.promises().into_iter();
-            states.find(|s| s.promise.id == finding.promise && s.standing == Standing::Broken)
+        let model = checker.model();
+        let steps: Vec<_> = trace
+            .into_iter()
+            .map(|transition| model.step(transition))
+            .collect();
+        let find_violation = |timed: &Scenario| {
+            let last = timed.plan.last().map_or(Micros::ZERO, |last| last.at);
+            let mut run = open(timed).expect("the schedule is valid");
+            run.advance_to(last.saturating_add(Micros(1)));
+            let mut states = run.properties().into_iter();
+            states.find(|state| {
+                state.property.id == counterexample.property
+                    && state.status == PropertyStatus::Violated
+            })
         };
         let (protocol, clients) = (model.protocol(), model.clients());
-        lay_out_so_that(protocol, clients, &self.scenario, self.from, &steps, breaks).is_some()
+        schedule_trace_with(
+            protocol,
+            clients,
+            &self.scenario,
+            self.start,
+            &steps,
+            find_violation,
+        )
+        .is_some()
     }
 
     /// Asserts that the shortest counterexample to the property has `steps` steps and replays in
-    /// the simulator, and that `right` has no counterexample up to a slightly greater depth.
-    pub fn is_found(&self, promise: &str, steps: usize, right: &Line) {
-        let mut found = self.search_for_one();
-        assert_eq!(found.names(), [(promise.to_owned(), steps)]);
-        let finding = found.explorer.findings()[0];
+    /// the simulator, and that `correct` has no counterexample up to a slightly greater depth.
+    pub fn assert_counterexample(&self, property: &str, steps: usize, correct: &CheckCase) {
+        let mut result = self.search_until_violation();
+        assert_eq!(result.violations(), [(property.to_owned(), steps)]);
+        let counterexample = result.checker.violations()[0];
         assert!(
-            self.replays(&mut found, finding),
+            self.replays(&mut result, counterexample),
             "the counterexample replays in the simulator"
         );
-        right.holds(steps as u32 + 2);
+        correct.assert_holds(steps as u32 + 2);
     }
 
-    /// Like [`Self::is_found`] for a liveness property, but without the replay. Returns the period
+    /// Like [`Self::assert_counterexample`] for a liveness property, but without the replay. Returns the period
     /// of the livelock, if the execution cycles.
-    pub fn goes_on_for_ever(&self, promise: &str, steps: usize, right: &Line) -> Option<Micros> {
-        let mut found = self.search_for_one();
-        assert_eq!(found.names(), [(promise.to_owned(), steps)]);
-        let lap = found.explorer.model().lap();
-        right.holds(steps as u32 + 2);
-        lap
+    pub fn assert_liveness_violation(
+        &self,
+        property: &str,
+        steps: usize,
+        correct: &CheckCase,
+    ) -> Option<Micros> {
+        let mut result = self.search_until_violation();
+        assert_eq!(result.violations(), [(property.to_owned(), steps)]);
+        let period = result.checker.model().livelock_period();
+        correct.assert_holds(steps as u32 + 2);
+        period
     }
 
     /// Asserts that no property is violated within `depth` steps.
-    pub fn holds(&self, depth: u32) {
+    pub fn assert_holds(&self, depth: u32) {
         let max_states = self.limits.states;
         let max_states = tier::scaled(max_states.min(QUICK_MAX_STATES), max_states);
-        let line = self.clone().down_to(depth).at_most(max_states);
-        let mut found = line.search_for_one();
-        let violations: Vec<String> = found
-            .names()
+        let case = self.clone().max_depth(depth).max_states(max_states);
+        let mut result = case.search_until_violation();
+        let violations: Vec<String> = result
+            .violations()
             .iter()
             .map(|(id, steps)| format!("{id} after {steps} steps"))
             .collect();
         assert!(violations.is_empty(), "found: {}", violations.join(", "));
-        let covered = found.covered.expect("the search has finished");
-        let is_exhaustive = matches!(covered, Covered::All | Covered::Depth);
+        let covered = result.covered.expect("the search has finished");
+        let is_exhaustive = matches!(
+            covered,
+            SearchCoverage::Exhaustive | SearchCoverage::DepthLimit
+        );
         assert!(is_exhaustive || !tier::is_soak(), "{covered:?}");
     }
 }
 
-impl Found {
+impl CheckResult {
     /// Returns each violated property with the length of its counterexample.
-    pub fn names(&mut self) -> Vec<(String, usize)> {
-        let findings = self.explorer.findings().to_vec();
-        let named = findings.into_iter().map(|finding| {
-            let way = finding.state.map(|state| self.explorer.way_to(state));
-            (finding.promise.to_string(), way.map_or(0, |way| way.len()))
+    pub fn violations(&mut self) -> Vec<(String, usize)> {
+        let counterexamples = self.checker.violations().to_vec();
+        let violations = counterexamples.into_iter().map(|counterexample| {
+            let trace = counterexample
+                .state
+                .map(|state| self.checker.trace_to(state));
+            (
+                counterexample.property.to_string(),
+                trace.map_or(0, |trace| trace.len()),
+            )
         });
-        named.collect()
+        violations.collect()
     }
 
     /// Returns the budgets that limited the search.
-    pub fn ran_out(&self) -> Vec<Cost> {
-        self.explorer.model().ran_out().collect()
+    pub fn exhausted_budgets(&self) -> Vec<BudgetKind> {
+        self.checker.model().exhausted_budgets().collect()
     }
 }

@@ -1,42 +1,42 @@
 //! Known bugs of Kafka's in-sync replica (ISR) protocol.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// The follower is removed from the ISR, the leader commits a write alone, and the follower then
 /// takes over.
 #[test]
-fn a_leader_that_was_not_on_the_list() {
-    let right = small("insync", 2, &[])
-        .writes(0, 0, 4)
-        .about(&["survival"])
-        .spending(Cost::Timeout, 4);
-    let broken = right.clone().breaking("unclean");
-    broken.is_found("survival", 9, &right);
+fn unclean_election_loses_committed_write() {
+    let correct = small_cluster("insync", 2, &[])
+        .write(0, 0, 4)
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 4);
+    let buggy = correct.clone().disable_rule("unclean");
+    buggy.assert_counterexample("survival", 9, &correct);
 }
 
 /// With four replicas, node 3 has just become leader and does not know that x = 7 is committed.
 /// Node 1 lacks that write.
 #[test]
-fn a_replica_that_is_back_too_early() {
-    let broken = Line::of_catalogue("insync-rejoin", 2_200)
-        .about(&["agreement"])
-        .spending(Cost::Timeout, 3);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("agreement", 15, &right);
+fn rejoining_isr_too_early_violates_agreement() {
+    let buggy = CheckCase::from_catalog("insync-rejoin", 2_200)
+        .properties(&["agreement"])
+        .budget(BudgetKind::Timeout, 3);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("agreement", 15, &correct);
 }
 
 /// Two replicas have a write but do not know yet that it is committed. After the leader fails, one
 /// of them truncates the write on following the new leader, and then becomes leader itself.
 #[test]
-fn a_log_cut_off_at_the_last_known_commit() {
-    let right = small("insync", 3, &[])
-        .writes(0, 0, 4)
-        .writes(1, 2, 9)
-        .from(99)
-        .about(&["agreement"])
-        .spending(Cost::Timeout, 2);
-    let broken = right.clone().breaking("cut_at_commit");
-    broken.is_found("agreement", 10, &right);
+fn truncating_to_high_watermark_violates_agreement() {
+    let correct = small_cluster("insync", 3, &[])
+        .write(0, 0, 4)
+        .write(1, 2, 9)
+        .start(99)
+        .properties(&["agreement"])
+        .budget(BudgetKind::Timeout, 2);
+    let buggy = correct.clone().disable_rule("cut_at_commit");
+    buggy.assert_counterexample("agreement", 10, &correct);
 }

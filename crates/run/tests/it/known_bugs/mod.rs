@@ -20,12 +20,12 @@ mod vote;
 mod zab;
 
 use quorate_core::i18n::TextKey;
-use quorate_sim::scenario::catalog::ENTRIES;
+use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
 
 /// Every rule must be covered by a test in its protocol's file, which either disables the rule by
 /// name or starts from a bundled scenario that disables it.
 #[test]
-fn every_rule_is_found_out() {
+fn every_rule_has_a_counterexample_test() {
     let files = [
         ("broadcast", include_str!("bracha.rs")),
         ("chain", include_str!("nakamoto.rs")),
@@ -50,12 +50,15 @@ fn every_rule_is_found_out() {
     );
     for (protocol, rule) in rules {
         let file = files.iter().find(|(name, _)| *name == protocol);
-        let (_, searches) = file.unwrap_or_else(|| panic!("{protocol} has no file"));
-        let in_a_story = ENTRIES.iter().any(|entry| {
-            let breaks = || entry.scenario().broken_rules.iter().any(|it| it == rule);
-            searches.contains(&format!("\"{}\"", entry.id)) && breaks()
+        let (_, source) = file.unwrap_or_else(|| panic!("{protocol} has no file"));
+        let by_scenario = EMBEDDED_SCENARIOS.iter().any(|entry| {
+            let disables_rule = || entry.scenario().disabled_rules.iter().any(|id| id == rule);
+            source.contains(&format!("\"{}\"", entry.id)) && disables_rule()
         });
-        let by_name = searches.contains(&format!("(\"{rule}\")"));
-        assert!(by_name || in_a_story, "no test disables {protocol}: {rule}");
+        let by_name = source.contains(&format!("(\"{rule}\")"));
+        assert!(
+            by_name || by_scenario,
+            "no test disables {protocol}: {rule}"
+        );
     }
 }

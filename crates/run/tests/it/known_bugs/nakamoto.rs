@@ -1,26 +1,26 @@
 //! Known bugs of Nakamoto consensus and of its finality gadget.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// The same payment is included in two consecutive blocks.
 #[test]
-fn a_payment_without_a_look_at_the_coin() {
-    let right = small("chain", 2, &[])
-        .writes(0, 0, 4)
-        .about(&["spent_once"])
-        .spending(Cost::Timeout, 3);
-    let broken = right.clone().breaking("unchecked");
-    broken.is_found("spent_once", 3, &right);
+fn unvalidated_payment_is_spent_twice() {
+    let correct = small_cluster("chain", 2, &[])
+        .write(0, 0, 4)
+        .properties(&["spent_once"])
+        .budget(BudgetKind::Timeout, 3);
+    let buggy = correct.clone().disable_rule("unchecked");
+    buggy.assert_counterexample("spent_once", 3, &correct);
 }
 
 /// In a 2-2 partition each side mines one more block, and then has half of the votes in its chain.
 #[test]
-fn half_of_the_votes() {
-    let broken = Line::of_catalogue("chain-half", 2_150)
-        .about(&["agreement"])
-        .spending(Cost::Timeout, 2);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("agreement", 2, &right);
+fn finalizing_with_half_of_the_votes_violates_agreement() {
+    let buggy = CheckCase::from_catalog("chain-half", 2_150)
+        .properties(&["agreement"])
+        .budget(BudgetKind::Timeout, 2);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("agreement", 2, &correct);
 }

@@ -1,52 +1,52 @@
 //! Known bugs of single-decree Paxos.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
-const VALUES: &[&str] = &["agreement", "survival"];
+const SAFETY_PROPERTIES: &[&str] = &["agreement", "survival"];
 
 /// Two clients write, one at the first node and one at the last.
-fn two_write(nodes: u32, params: &[(&str, &str)]) -> Line {
-    small("paxos", nodes, params)
-        .set("mode", "single")
-        .writes(0, 0, 4)
-        .writes(1, nodes as u8 - 1, 9)
-        .about(VALUES)
+fn two_writers(nodes: u32, params: &[(&str, &str)]) -> CheckCase {
+    small_cluster("paxos", nodes, params)
+        .with_param("mode", "single")
+        .write(0, 0, 4)
+        .write(1, nodes as u8 - 1, 9)
+        .properties(SAFETY_PROPERTIES)
 }
 
 #[test]
-fn an_acceptor_that_forgets() {
-    let right = two_write(3, &[])
-        .spending(Cost::Kill, 1)
-        .spending(Cost::Restart, 1);
-    let broken = right.clone().breaking("forget_promise");
-    broken.is_found("survival", 7, &right);
+fn forgetful_acceptor_loses_chosen_value() {
+    let correct = two_writers(3, &[])
+        .budget(BudgetKind::Kill, 1)
+        .budget(BudgetKind::Restart, 1);
+    let buggy = correct.clone().disable_rule("forget_promise");
+    buggy.assert_counterexample("survival", 7, &correct);
 }
 
 #[test]
-fn a_proposer_that_ignores_what_it_learns() {
-    let right = two_write(3, &[]);
-    let broken = right.clone().breaking("ignore_learnt");
-    broken.is_found("survival", 8, &right);
+fn ignoring_accepted_values_loses_chosen_value() {
+    let correct = two_writers(3, &[]);
+    let buggy = correct.clone().disable_rule("ignore_learnt");
+    buggy.assert_counterexample("survival", 8, &correct);
 }
 
 /// Among four nodes, quorums of 2 and 2 can be disjoint, but quorums of 3 and 2 always intersect.
 #[test]
-fn quorums_that_do_not_meet_beside_ones_that_do() {
-    let sizes = |q1, q2| two_write(4, &[("quorums", "sizes"), ("q1", q1), ("q2", q2)]);
-    let broken = sizes("2", "2").breaking("quorums_apart");
-    broken.is_found("survival", 5, &sizes("3", "2"));
+fn disjoint_quorums_lose_chosen_value() {
+    let sizes = |q1, q2| two_writers(4, &[("quorums", "sizes"), ("q1", q1), ("q2", q2)]);
+    let buggy = sizes("2", "2").disable_rule("quorums_apart");
+    buggy.assert_counterexample("survival", 5, &sizes("3", "2"));
 }
 
 /// No value is ever chosen, although no message is lost and no node crashes.
 #[test]
-fn proposers_that_duel() {
-    let right = two_write(3, &[])
-        .about(&["answered"])
-        .ahead()
-        .at_most(4_000);
-    let broken = right.clone().set("back_off", "no");
-    let lap = broken.goes_on_for_ever("answered", 0, &right);
-    assert!(lap.is_some(), "the execution is a livelock");
+fn dueling_proposers_livelock_without_backoff() {
+    let correct = two_writers(3, &[])
+        .properties(&["answered"])
+        .check_liveness()
+        .max_states(4_000);
+    let buggy = correct.clone().with_param("back_off", "no");
+    let period = buggy.assert_liveness_violation("answered", 0, &correct);
+    assert!(period.is_some(), "the execution is a livelock");
 }

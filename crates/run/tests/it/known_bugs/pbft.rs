@@ -1,31 +1,31 @@
 //! Known bugs of PBFT. Each search starts after the Byzantine node has equivocated.
 
-use crate::known_bugs::harness::Line;
+use crate::known_bugs::harness::CheckCase;
 
 #[test]
-fn two_halves_that_have_only_a_liar_in_common() {
-    let broken = Line::of_catalogue("pbft-too-few", 150).about(&["agreement"]);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("agreement", 4, &right);
+fn quorums_sharing_only_a_byzantine_node_violate_agreement() {
+    let buggy = CheckCase::from_catalog("pbft-too-few", 150).properties(&["agreement"]);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("agreement", 4, &correct);
 }
 
 #[test]
-fn prepared_is_not_done() {
-    let broken = Line::of_catalogue("pbft-skip-commit", 350).about(&["agreement"]);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("agreement", 5, &right);
+fn skipping_commit_phase_violates_agreement() {
+    let buggy = CheckCase::from_catalog("pbft-skip-commit", 350).properties(&["agreement"]);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("agreement", 5, &correct);
 }
 
 #[test]
-fn what_a_node_was_told_is_no_proof() {
-    let broken = Line::of_catalogue("pbft-no-proof", 350).about(&["agreement"]);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("agreement", 8, &right);
+fn view_change_without_certificates_violates_agreement() {
+    let buggy = CheckCase::from_catalog("pbft-no-proof", 350).properties(&["agreement"]);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("agreement", 8, &correct);
 }
 
 #[test]
-fn one_answer_can_be_a_lie() {
-    let broken = Line::of_catalogue("pbft-first-answer", 300).about(&["linearizable"]);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("linearizable", 3, &right);
+fn trusting_first_reply_violates_linearizability() {
+    let buggy = CheckCase::from_catalog("pbft-first-answer", 300).properties(&["linearizable"]);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("linearizable", 3, &correct);
 }

@@ -1,16 +1,16 @@
 //! Known bugs of an at-least-once queue whose store does not deduplicate.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::small;
+use crate::known_bugs::harness::small_cluster;
 
 /// A job is processed but not acknowledged in time, so it is redelivered.
 #[test]
-fn work_that_is_done_twice() {
-    let right = small("queue", 2, &[])
-        .writes(0, 2, 4)
-        .about(&["once"])
-        .spending(Cost::Timeout, 3);
-    let broken = right.clone().breaking("forgetful");
-    broken.is_found("once", 6, &right);
+fn redelivery_without_deduplication_runs_job_twice() {
+    let correct = small_cluster("queue", 2, &[])
+        .write(0, 2, 4)
+        .properties(&["once"])
+        .budget(BudgetKind::Timeout, 3);
+    let buggy = correct.clone().disable_rule("forgetful");
+    buggy.assert_counterexample("once", 6, &correct);
 }

@@ -1,106 +1,106 @@
 //! Known safety and liveness bugs of Raft.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// Three nodes, and client A writes at node 1.
-fn one_writes(params: &[(&str, &str)]) -> Line {
-    small("raft", 3, &[("timers", "spread")])
-        .writes(0, 0, 4)
+fn one_writer(params: &[(&str, &str)]) -> CheckCase {
+    small_cluster("raft", 3, &[("timers", "spread")])
+        .write(0, 0, 4)
         .with_params(params)
 }
 
-impl Line {
-    fn with_params(self, params: &[(&str, &str)]) -> Line {
+impl CheckCase {
+    fn with_params(self, params: &[(&str, &str)]) -> CheckCase {
         params
             .iter()
-            .fold(self, |line, (key, value)| line.set(key, value))
+            .fold(self, |case, (key, value)| case.with_param(key, value))
     }
 }
 
 #[test]
-fn a_vote_forgotten_on_restart() {
-    let right = one_writes(&[])
-        .about(&["one_leader"])
-        .spending(Cost::Timeout, 2)
-        .spending(Cost::Kill, 1)
-        .spending(Cost::Restart, 1);
-    let broken = right.clone().breaking("forget_vote");
-    broken.is_found("one_leader", 8, &right);
+fn forgetting_vote_elects_two_leaders() {
+    let correct = one_writer(&[])
+        .properties(&["one_leader"])
+        .budget(BudgetKind::Timeout, 2)
+        .budget(BudgetKind::Kill, 1)
+        .budget(BudgetKind::Restart, 1);
+    let buggy = correct.clone().disable_rule("forget_vote");
+    buggy.assert_counterexample("one_leader", 8, &correct);
 }
 
 #[test]
-fn a_vote_for_a_log_that_lacks_what_is_committed() {
-    let right = one_writes(&[])
-        .about(&["survival"])
-        .spending(Cost::Timeout, 2);
-    let broken = right.clone().breaking("no_log_check");
-    broken.is_found("survival", 12, &right);
+fn voting_without_log_check_loses_committed_entry() {
+    let correct = one_writer(&[])
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 2);
+    let buggy = correct.clone().disable_rule("no_log_check");
+    buggy.assert_counterexample("survival", 12, &correct);
 }
 
 /// Starts at panel (c) of figure 8 in the Raft paper. Node 1 has an entry from term 1 and campaigns
 /// in term 3, node 2 has an entry from term 2 and is down, and node 3 has an empty log.
 #[test]
-fn an_entry_of_an_old_term_counted_as_committed() {
-    let broken = Line::of_catalogue("raft-figure-8", 1_010)
-        .about(&["survival"])
-        .spending(Cost::Timeout, 2)
-        .spending(Cost::Restart, 1);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("survival", 14, &right);
+fn committing_old_term_entry_by_count_loses_it() {
+    let buggy = CheckCase::from_catalog("raft-figure-8", 1_010)
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 2)
+        .budget(BudgetKind::Restart, 1);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("survival", 14, &correct);
 }
 
 /// Node 1 appended the removal of node 2 but was partitioned before replicating it. Node 2 is now
 /// the leader.
 #[test]
-fn members_changed_before_anything_of_the_term_is_committed() {
-    let broken = Line::of_catalogue("raft-early-change", 490)
-        .about(&["survival"])
-        .spending(Cost::Timeout, 2)
-        .spending(Cost::Order, 1);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("survival", 14, &right);
+fn membership_change_before_first_commit_loses_entry() {
+    let buggy = CheckCase::from_catalog("raft-early-change", 490)
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 2)
+        .budget(BudgetKind::Admin, 1);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("survival", 14, &correct);
 }
 
 #[test]
-fn a_node_that_returns_and_disturbs() {
-    let broken = one_writes(&[])
-        .from(5_000)
-        .about(&["undisturbed"])
-        .ahead()
-        .spending(Cost::Timeout, 1);
-    let right = broken.clone().set("pre_vote", "yes");
-    broken.goes_on_for_ever("undisturbed", 1, &right);
+fn rejoining_node_disrupts_leader_without_pre_vote() {
+    let buggy = one_writer(&[])
+        .start(5_000)
+        .properties(&["undisturbed"])
+        .check_liveness()
+        .budget(BudgetKind::Timeout, 1);
+    let correct = buggy.clone().with_param("pre_vote", "yes");
+    buggy.assert_liveness_violation("undisturbed", 1, &correct);
 }
 
 #[test]
-fn a_one_way_cut_that_keeps_electing() {
-    let broken = one_writes(&[])
-        .from(5_000)
-        .about(&["steady"])
-        .ahead()
-        .spending(Cost::Cut, 2);
-    let right = broken.clone().set("check_quorum", "yes");
-    broken.goes_on_for_ever("steady", 2, &right);
+fn asymmetric_partition_repeats_elections_without_check_quorum() {
+    let buggy = one_writer(&[])
+        .start(5_000)
+        .properties(&["steady"])
+        .check_liveness()
+        .budget(BudgetKind::Cut, 2);
+    let correct = buggy.clone().with_param("check_quorum", "yes");
+    buggy.assert_liveness_violation("steady", 2, &correct);
 }
 
 /// With identical election timeouts, every node votes for itself in every term.
 #[test]
-fn a_vote_that_is_split_evenly_for_ever() {
-    let broken = one_writes(&[])
-        .set("timers", "aligned")
-        .about(&["answered"])
-        .ahead();
-    let right = broken.clone().set("timers", "random");
-    let lap = broken.goes_on_for_ever("answered", 0, &right);
-    assert!(lap.is_some(), "the execution is a livelock");
+fn identical_timeouts_split_votes_forever() {
+    let buggy = one_writer(&[])
+        .with_param("timers", "aligned")
+        .properties(&["answered"])
+        .check_liveness();
+    let correct = buggy.clone().with_param("timers", "random");
+    let period = buggy.assert_liveness_violation("answered", 0, &correct);
+    assert!(period.is_some(), "the execution is a livelock");
 }
 
 /// Node 1 is a partitioned former leader whose clock runs at half speed. Node 2 is now the leader.
 #[test]
-fn a_lease_that_outlives_its_leader() {
-    let broken = Line::of_catalogue("raft-slow-clock", 2_040).about(&["linearizable"]);
-    let right = broken.clone().keeping_all_rules();
-    broken.is_found("linearizable", 8, &right);
+fn slow_clock_lease_serves_stale_read() {
+    let buggy = CheckCase::from_catalog("raft-slow-clock", 2_040).properties(&["linearizable"]);
+    let correct = buggy.clone().enable_all_rules();
+    buggy.assert_counterexample("linearizable", 8, &correct);
 }

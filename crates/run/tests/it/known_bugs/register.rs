@@ -1,100 +1,100 @@
 //! Known linearizability violations of the leaderless quorum register.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
-const HISTORY: &[&str] = &["linearizable"];
+const LINEARIZABLE: &[&str] = &["linearizable"];
 
 /// One client writes at node 1 and another reads at node 2.
-fn write_then_read(nodes: u32, params: &[(&str, &str)]) -> Line {
-    small("register", nodes, params)
-        .writes(0, 0, 4)
-        .reads(1, 1)
-        .about(HISTORY)
+fn write_then_read(nodes: u32, params: &[(&str, &str)]) -> CheckCase {
+    small_cluster("register", nodes, params)
+        .write(0, 0, 4)
+        .read(1, 1)
+        .properties(LINEARIZABLE)
 }
 
 #[test]
-fn a_stale_read_where_quorums_need_not_meet() {
-    let broken = write_then_read(2, &[("read", "1"), ("write", "1")]);
-    let right = broken.clone().set("write", "2");
-    broken.is_found("linearizable", 6, &right);
+fn disjoint_quorums_allow_stale_read() {
+    let buggy = write_then_read(2, &[("read", "1"), ("write", "1")]);
+    let correct = buggy.clone().with_param("write", "2");
+    buggy.assert_counterexample("linearizable", 6, &correct);
 }
 
 #[test]
-fn quorums_that_meet_are_not_enough() {
-    let broken =
-        write_then_read(3, &[("read", "2"), ("write", "2"), ("write_back", "no")]).reads(1, 2);
-    let right = broken.clone().set("write_back", "yes");
-    broken.is_found("linearizable", 14, &right);
+fn missing_write_back_allows_new_old_inversion() {
+    let buggy =
+        write_then_read(3, &[("read", "2"), ("write", "2"), ("write_back", "no")]).read(1, 2);
+    let correct = buggy.clone().with_param("write_back", "yes");
+    buggy.assert_counterexample("linearizable", 14, &correct);
 }
 
 #[test]
-fn a_failed_write_that_comes_back() {
-    let right = small("register", 2, &[])
-        .writes(0, 0, 4)
-        .reads(0, 1)
-        .spending(Cost::Timeout, 4)
-        .about(HISTORY);
-    let broken = right.clone().breaking("partial_failed");
-    broken.is_found("linearizable", 14, &right);
+fn partial_write_reported_as_failed_becomes_visible() {
+    let correct = small_cluster("register", 2, &[])
+        .write(0, 0, 4)
+        .read(0, 1)
+        .budget(BudgetKind::Timeout, 4)
+        .properties(LINEARIZABLE);
+    let buggy = correct.clone().disable_rule("partial_failed");
+    buggy.assert_counterexample("linearizable", 14, &correct);
 }
 
 #[test]
-fn the_last_write_wins_and_an_update_is_lost() {
-    let broken = small("register", 2, &[("versions", "clock"), ("ask_first", "no")])
-        .writes(0, 1, 4)
-        .writes(1, 0, 7)
-        .reads(1, 0)
-        .about(HISTORY);
-    let right = broken.clone().set("ask_first", "yes");
-    broken.is_found("linearizable", 15, &right);
+fn last_write_wins_loses_update() {
+    let buggy = small_cluster("register", 2, &[("versions", "clock"), ("ask_first", "no")])
+        .write(0, 1, 4)
+        .write(1, 0, 7)
+        .read(1, 0)
+        .properties(LINEARIZABLE);
+    let correct = buggy.clone().with_param("ask_first", "yes");
+    buggy.assert_counterexample("linearizable", 15, &correct);
 }
 
 #[test]
-fn a_sloppy_quorum_is_read_past() {
-    let broken = small("register", 2, &[("copies", "1"), ("sloppy", "yes")])
-        .writes(0, 1, 4)
-        .reads(1, 0)
-        .spending(Cost::Timeout, 2)
-        .about(HISTORY);
-    let right = broken.clone().set("sloppy", "no");
-    broken.is_found("linearizable", 8, &right);
+fn sloppy_quorum_allows_stale_read() {
+    let buggy = small_cluster("register", 2, &[("copies", "1"), ("sloppy", "yes")])
+        .write(0, 1, 4)
+        .read(1, 0)
+        .budget(BudgetKind::Timeout, 2)
+        .properties(LINEARIZABLE);
+    let correct = buggy.clone().with_param("sloppy", "no");
+    buggy.assert_counterexample("linearizable", 8, &correct);
 }
 
 #[test]
-fn a_write_done_too_early() {
-    let right = write_then_read(3, &[]);
-    let broken = right.clone().breaking("short_write");
-    broken.is_found("linearizable", 10, &right);
+fn acknowledging_write_early_allows_stale_read() {
+    let correct = write_then_read(3, &[]);
+    let buggy = correct.clone().disable_rule("short_write");
+    buggy.assert_counterexample("linearizable", 10, &correct);
 }
 
 #[test]
-fn a_read_that_takes_the_first_answer() {
-    let right = write_then_read(3, &[]).at_most(1_000_000);
-    let broken = right.clone().breaking("first_answer");
-    broken.is_found("linearizable", 10, &right);
+fn returning_first_reply_allows_stale_read() {
+    let correct = write_then_read(3, &[]).max_states(1_000_000);
+    let buggy = correct.clone().disable_rule("first_answer");
+    buggy.assert_counterexample("linearizable", 10, &correct);
 }
 
 #[test]
-fn a_read_that_does_not_choose() {
-    let right = write_then_read(3, &[]);
-    let broken = right.clone().breaking("no_choosing");
-    broken.is_found("linearizable", 12, &right);
+fn ignoring_versions_on_read_allows_stale_read() {
+    let correct = write_then_read(3, &[]);
+    let buggy = correct.clone().disable_rule("no_choosing");
+    buggy.assert_counterexample("linearizable", 12, &correct);
 }
 
 #[test]
-fn an_old_write_that_overwrites_a_new_one() {
-    let right = small(
+fn missing_version_check_lets_old_write_win() {
+    let correct = small_cluster(
         "register",
         2,
         &[("read", "1"), ("write", "2"), ("ask_first", "no")],
     )
-    .writes(0, 0, 4)
-    .writes(0, 0, 7)
-    .reads(0, 1)
-    .spending(Cost::Duplicate, 1)
-    .about(HISTORY);
-    let broken = right.clone().breaking("no_check");
-    broken.is_found("linearizable", 17, &right);
+    .write(0, 0, 4)
+    .write(0, 0, 7)
+    .read(0, 1)
+    .budget(BudgetKind::Duplicate, 1)
+    .properties(LINEARIZABLE);
+    let buggy = correct.clone().disable_rule("no_check");
+    buggy.assert_counterexample("linearizable", 17, &correct);
 }

@@ -3,33 +3,34 @@
 
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
-use quorate_run::search::{Hunt, Job, attacks};
+use quorate_run::search::{CounterexampleSearch, SearchJob, verification_jobs};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{ENTRIES, named, plain};
+use quorate_sim::scenario::catalog::{EMBEDDED_SCENARIOS, by_id, default_for_protocol};
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
 
 /// Returns the first property that is found to be violated in a bundled example.
-fn found(id: &str) -> Option<PropertyId> {
-    let scenario = named(id).unwrap_or_else(|| panic!("no bundled scenario has the id {id}"));
-    found_in(&scenario, id)
+fn first_violation(id: &str) -> Option<PropertyId> {
+    let scenario = by_id(id).unwrap_or_else(|| panic!("no bundled scenario has the id {id}"));
+    first_violation_in(&scenario, id)
 }
 
-fn found_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
-    for job in attacks(scenario).expect("the program is valid") {
+fn first_violation_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
+    for job in verification_jobs(scenario).expect("the program is valid") {
         // Liveness checks simulate a fair execution from each state, so they get a smaller limit.
-        let states = match job.only {
-            _ if job.ahead => 6_000,
-            Some(_) => job.states,
+        let max_states = match job.single_pass {
+            _ if job.check_liveness => 6_000,
+            Some(_) => job.max_states,
             None => 40_000,
         };
-        let mut hunt = Hunt::new(Job { states, ..job }).expect("the job is valid");
-        while !hunt.is_done() {
-            if let Some(finding) = hunt.run_for(1_000).into_iter().next() {
+        let mut search =
+            CounterexampleSearch::new(SearchJob { max_states, ..job }).expect("the job is valid");
+        while !search.is_done() {
+            if let Some(counterexample) = search.run_for(1_000).into_iter().next() {
                 assert!(
-                    finding.schedule.is_some(),
+                    counterexample.schedule.is_some(),
                     "{id}: the counterexample does not replay"
                 );
-                return Some(finding.promise);
+                return Some(counterexample.property);
             }
         }
     }
@@ -42,14 +43,14 @@ fn check_student_programs(dir: &str, has_bug: bool) {
         let name = path.display().to_string();
         let program = read_repo_file(path);
         let is_single_server = program.contains("one server");
-        let mut scenario = plain("own");
+        let mut scenario = default_for_protocol("own");
         scenario.clients.count = 2;
-        let program = ParamValue::Word(program);
+        let program = ParamValue::Text(program);
         scenario.params.insert("program".to_owned(), program);
         // A program that runs on one server is expected to stop answering when that server fails.
-        let found = found_in(&scenario, &name)
+        let violated = first_violation_in(&scenario, &name)
             .filter(|id| !(is_single_server && *id == PropertyId::Answered));
-        assert_eq!(found.is_some(), has_bug, "{name}: {found:?}");
+        assert_eq!(violated.is_some(), has_bug, "{name}: {violated:?}");
     });
 }
 
@@ -70,12 +71,14 @@ const CORRECT_EXAMPLES: [&str; 3] = ["own-abd", "own-leader", "own-paxos"];
 #[test]
 #[ignore = "soak"]
 fn correct_examples_have_no_counterexamples() {
-    par_map(CORRECT_EXAMPLES, |id| assert_eq!(found(id), None, "{id}"));
+    par_map(CORRECT_EXAMPLES, |id| {
+        assert_eq!(first_violation(id), None, "{id}")
+    });
 }
 
 #[test]
 fn buggy_examples_violate_the_expected_property() {
-    let breaks = [
+    let expected = [
         ("own-backup", PropertyId::Linearizable),
         ("own-elect-document", PropertyId::Answered),
         ("own-lock", PropertyId::Asserted),
@@ -88,13 +91,15 @@ fn buggy_examples_violate_the_expected_property() {
         ("own-two-phase", PropertyId::Answered),
         ("own-vote-document", PropertyId::Linearizable),
     ];
-    let examples = ENTRIES.iter().filter(|entry| entry.id.starts_with("own-"));
-    assert_eq!(examples.count(), breaks.len() + CORRECT_EXAMPLES.len());
+    let examples = EMBEDDED_SCENARIOS
+        .iter()
+        .filter(|entry| entry.id.starts_with("own-"));
+    assert_eq!(examples.count(), expected.len() + CORRECT_EXAMPLES.len());
     // Liveness is searched last, after all safety searches have been exhausted.
-    let selected = breaks
+    let selected = expected
         .into_iter()
         .filter(|&(_, property)| tier::is_soak() || property != PropertyId::Answered);
     par_map(selected, |(id, property)| {
-        assert_eq!(found(id), Some(property), "{id}");
+        assert_eq!(first_violation(id), Some(property), "{id}");
     });
 }

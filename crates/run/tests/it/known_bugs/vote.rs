@@ -1,60 +1,63 @@
 //! Known bugs of the majority vote.
 
-use quorate_check::cluster::budgets::Cost;
-use quorate_check::model_checker::search::Covered;
+use quorate_check::cluster::budgets::BudgetKind;
+use quorate_check::model_checker::search::SearchCoverage;
 
-use crate::known_bugs::harness::{Line, small};
+use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// Two clients write, one at the first node and one at the last.
-fn two_write(nodes: u32, mode: &str) -> Line {
-    small("vote", nodes, &[("mode", mode)])
-        .writes(0, 0, 4)
-        .writes(1, nodes as u8 - 1, 9)
-        .about(&["agreement", "survival"])
+fn two_writers(nodes: u32, mode: &str) -> CheckCase {
+    small_cluster("vote", nodes, &[("mode", mode)])
+        .write(0, 0, 4)
+        .write(1, nodes as u8 - 1, 9)
+        .properties(&["agreement", "survival"])
 }
 
 #[test]
-fn votes_counted_among_replies_only() {
-    let right = two_write(4, "leaderless").spending(Cost::Timeout, 2);
-    let broken = right.clone().breaking("count_replies_only");
-    broken.is_found("survival", 2, &right);
-    let (right, broken) = (right.about(&["agreement"]), broken.about(&["agreement"]));
-    broken.is_found("agreement", 4, &right);
+fn majority_of_replies_violates_safety() {
+    let correct = two_writers(4, "leaderless").budget(BudgetKind::Timeout, 2);
+    let buggy = correct.clone().disable_rule("count_replies_only");
+    buggy.assert_counterexample("survival", 2, &correct);
+    let (correct, buggy) = (
+        correct.properties(&["agreement"]),
+        buggy.properties(&["agreement"]),
+    );
+    buggy.assert_counterexample("agreement", 4, &correct);
 }
 
 #[test]
-fn two_leaders_by_self_belief() {
-    let right = two_write(3, "coordinator").spending(Cost::Timeout, 2);
-    let broken = right.clone().breaking("believe_leaders");
-    broken.is_found("survival", 5, &right);
+fn self_declared_leaders_lose_committed_value() {
+    let correct = two_writers(3, "coordinator").budget(BudgetKind::Timeout, 2);
+    let buggy = correct.clone().disable_rule("believe_leaders");
+    buggy.assert_counterexample("survival", 5, &correct);
 }
 
 #[test]
-fn a_vote_forgotten_on_restart() {
-    let right = two_write(3, "leaderless")
-        .spending(Cost::Kill, 1)
-        .spending(Cost::Restart, 1);
-    let broken = right.clone().breaking("forget_on_restart");
-    broken.is_found("survival", 5, &right);
+fn forgetting_vote_loses_committed_value() {
+    let correct = two_writers(3, "leaderless")
+        .budget(BudgetKind::Kill, 1)
+        .budget(BudgetKind::Restart, 1);
+    let buggy = correct.clone().disable_rule("forget_on_restart");
+    buggy.assert_counterexample("survival", 5, &correct);
 }
 
 /// If a bug needs a fault that is not in the budget, the search completes without a counterexample
 /// and names the exhausted budget.
 #[test]
-fn a_budget_too_small_is_said_to_be_too_small() {
-    let line = two_write(3, "leaderless")
-        .spending(Cost::Kill, 1)
-        .breaking("forget_on_restart");
-    let mut found = line.search();
+fn insufficient_budget_is_reported() {
+    let case = two_writers(3, "leaderless")
+        .budget(BudgetKind::Kill, 1)
+        .disable_rule("forget_on_restart");
+    let mut result = case.search();
     assert_eq!(
-        (found.names().len(), found.covered),
-        (0, Some(Covered::All))
+        (result.violations().len(), result.covered),
+        (0, Some(SearchCoverage::Exhaustive))
     );
-    assert!(found.ran_out().contains(&Cost::Restart));
-    let cut = line.spending(Cost::Restart, 1).at_most(100);
-    let mut found = cut.search();
+    assert!(result.exhausted_budgets().contains(&BudgetKind::Restart));
+    let limited = case.budget(BudgetKind::Restart, 1).max_states(100);
+    let mut result = limited.search();
     assert_eq!(
-        (found.names().len(), found.covered),
-        (0, Some(Covered::States))
+        (result.violations().len(), result.covered),
+        (0, Some(SearchCoverage::StateLimit))
     );
 }

@@ -3,7 +3,7 @@
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_check::model_checker::Model;
-use quorate_check::model_checker::search::{Explorer, Limits, Order};
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_check::models::abd::Abd;
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
@@ -15,10 +15,10 @@ use quorate_protocols::Protocol;
 pub type Counts = (u32, u64, u32);
 
 fn counts(model: impl Model) -> Counts {
-    let mut explorer = Explorer::new(model, Order::Breadth, Limits::NONE);
-    let progress = explorer.run(u64::MAX);
-    assert!(progress.complete, "the search is exhaustive");
-    (progress.unique, progress.generated, progress.depth)
+    let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
+    let stats = checker.run(u64::MAX);
+    assert!(stats.complete, "the search is exhaustive");
+    (stats.unique, stats.generated, stats.depth)
 }
 
 pub fn register_counts(servers: impl Protocol, clients: u8) -> Counts {
@@ -28,8 +28,8 @@ pub fn register_counts(servers: impl Protocol, clients: u8) -> Counts {
 /// Checks a table of `((servers, clients), expected counts)`.
 fn check<P: Protocol>(protocol: impl Fn(u8) -> P, table: &[((u8, u8), Counts)]) {
     for &((servers, clients), expected) in table {
-        let found = register_counts(protocol(servers), clients);
-        assert_eq!(found, expected, "{servers} servers, {clients} clients");
+        let actual = register_counts(protocol(servers), clients);
+        assert_eq!(actual, expected, "{servers} servers, {clients} clients");
     }
 }
 
@@ -43,13 +43,17 @@ fn two_phase_commit() {
         (8_832, 58_146, 17),
         (50_816, 402_306, 20),
     ];
-    for (rms, expected) in (1..).zip(table) {
-        assert_eq!(counts(TwoPhase::new(rms)), expected, "{rms} managers");
+    for (managers, expected) in (1..).zip(table) {
+        assert_eq!(
+            counts(TwoPhase::new(managers)),
+            expected,
+            "{managers} managers"
+        );
     }
 }
 
 #[test]
-fn single_copies() {
+fn single_copy_register() {
     let table = [
         ((1, 1), (5, 5, 5)),
         ((1, 2), (93, 121, 9)),
@@ -64,7 +68,7 @@ fn single_copies() {
 }
 
 #[test]
-fn shared_registers() {
+fn abd_register() {
     let table = [
         ((1, 1), (2, 2, 2)),
         ((1, 2), (3, 3, 2)),
@@ -77,7 +81,7 @@ fn shared_registers() {
 }
 
 #[test]
-fn single_decrees() {
+fn single_decree_paxos() {
     let table = [
         ((1, 1), (2, 2, 2)),
         ((1, 2), (3, 3, 2)),

@@ -60,7 +60,7 @@ where
                         RegisterMsg::Internal(message),
                     );
                 }
-                Output::Answer { id, response } => {
+                Output::Respond { id, response } => {
                     let client = usize::from(self.0.size()) + id.client.index();
                     let number = u64::from(id.number);
                     let Response::Done { value } = response else {
@@ -91,7 +91,7 @@ where
     type Storage = ();
 
     fn on_start(&self, id: Id, _: &Option<()>, out: &mut Out<Self>) -> Self::State {
-        let mut durable = self.0.blank();
+        let mut durable = self.0.initial_durable();
         let mut outbox = Outbox::default();
         let me = NodeId(usize::from(id) as u8);
         let volatile = self.0.start(me, &mut durable, false, &mut outbox);

@@ -5,15 +5,15 @@
 use std::collections::BTreeSet;
 
 use quorate_check::model_checker::fingerprint::Fingerprint;
-use quorate_check::model_checker::search::{Explorer, Limits, Order};
-use quorate_check::model_checker::symmetry::Folded;
-use quorate_check::model_checker::{Model, Take};
-use quorate_check::models::two_phase::{Choice, TwoPhase};
+use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
+use quorate_check::model_checker::symmetry::SymmetryReduced;
+use quorate_check::model_checker::{Model, SuccessorSink};
+use quorate_check::models::two_phase::{TwoPhase, TwoPhaseAction};
 
-struct Collected(Vec<Vec<u8>>);
+struct SuccessorList(Vec<Vec<u8>>);
 
-impl Take<Choice> for Collected {
-    fn take(&mut self, _: Choice, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+impl SuccessorSink<TwoPhaseAction> for SuccessorList {
+    fn add(&mut self, _: TwoPhaseAction, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
         let mut bytes = Vec::new();
         state(&mut bytes);
         self.0.push(bytes);
@@ -21,64 +21,92 @@ impl Take<Choice> for Collected {
 }
 
 /// Returns all reachable states, without reduction.
-fn all(mut model: TwoPhase) -> BTreeSet<Vec<u8>> {
-    let mut waiting: Vec<Vec<u8>> = model.start().into_iter().map(|start| start.1).collect();
-    let mut seen = BTreeSet::new();
-    while let Some(state) = waiting.pop() {
-        if seen.insert(state.clone()) {
-            let mut next = Collected(Vec::new());
-            model.look(&state);
+fn reachable_states(mut model: TwoPhase) -> BTreeSet<Vec<u8>> {
+    let mut stack: Vec<Vec<u8>> = model
+        .initial_states()
+        .into_iter()
+        .map(|start| start.1)
+        .collect();
+    let mut visited = BTreeSet::new();
+    while let Some(state) = stack.pop() {
+        if visited.insert(state.clone()) {
+            let mut next = SuccessorList(Vec::new());
+            model.load(&state);
             model.expand(&mut next);
-            waiting.extend(next.0);
+            stack.extend(next.0);
         }
     }
-    seen
+    visited
 }
 
 /// Moves resource manager `i` to position `names[i]`.
-fn renamed(state: &[u8], names: &[usize]) -> Vec<u8> {
-    let mut to = state.to_vec();
-    to[..8].fill(0);
-    for (from, &name) in names.iter().enumerate() {
+fn permute(state: &[u8], permutation: &[usize]) -> Vec<u8> {
+    let mut permuted = state.to_vec();
+    permuted[..8].fill(0);
+    for (from, &target) in permutation.iter().enumerate() {
         for word in [0, 4] {
-            to[word + name / 8] |= (state[word + from / 8] >> (from % 8) & 1) << (name % 8);
+            permuted[word + target / 8] |=
+                (state[word + from / 8] >> (from % 8) & 1) << (target % 8);
         }
-        to[9 + name] = state[9 + from];
+        permuted[9 + target] = state[9 + from];
     }
-    to
+    permuted
 }
 
 /// Returns all permutations of `0..n`.
-fn orders(n: usize) -> Vec<Vec<usize>> {
+fn permutations_of(n: usize) -> Vec<Vec<usize>> {
     if n == 0 {
         return vec![Vec::new()];
     }
-    let insert = |order: Vec<usize>| {
-        (0..n).map(move |at| {
-            let mut longer = order.clone();
-            longer.insert(at, n - 1);
+    let insert = |permutation: Vec<usize>| {
+        (0..n).map(move |index| {
+            let mut longer = permutation.clone();
+            longer.insert(index, n - 1);
             longer
         })
     };
-    orders(n - 1).into_iter().flat_map(insert).collect()
+    permutations_of(n - 1)
+        .into_iter()
+        .flat_map(insert)
+        .collect()
 }
 
 #[test]
-fn orbits_stand_for_all_their_states() {
+fn reduced_search_visits_one_state_per_orbit() {
     // 314 is an independently known count for five resource managers.
-    for (rms, known) in [(1, None), (2, None), (3, None), (4, None), (5, Some(314))] {
-        let names = orders(rms.into());
-        let smallest = |state: &Vec<u8>| names.iter().map(|names| renamed(state, names)).min();
-        let states = all(TwoPhase::new(rms));
-        let orbits: BTreeSet<_> = states.iter().map(smallest).collect();
-        let mut folded = Explorer::new(Folded(TwoPhase::new(rms)), Order::Breadth, Limits::NONE);
-        let mut full = Explorer::new(TwoPhase::new(rms), Order::Breadth, Limits::NONE);
-        let (few, many) = (folded.run(u64::MAX), full.run(u64::MAX));
-        assert_eq!(few.unique as usize, orbits.len(), "{rms} managers");
-        assert_eq!(known.unwrap_or(few.unique), few.unique);
-        assert_eq!(many.unique as usize, states.len());
-        assert_eq!(few.depth, many.depth, "reduction preserves the depth");
-        assert_eq!(folded.findings(), full.findings());
-        assert_eq!(folded.unreached(), full.unreached());
+    for (managers, known) in [(1, None), (2, None), (3, None), (4, None), (5, Some(314))] {
+        let permutations = permutations_of(managers.into());
+        let canonical = |state: &Vec<u8>| {
+            permutations
+                .iter()
+                .map(|permutations| permute(state, permutations))
+                .min()
+        };
+        let states = reachable_states(TwoPhase::new(managers));
+        let orbits: BTreeSet<_> = states.iter().map(canonical).collect();
+        let mut reduced = ModelChecker::new(
+            SymmetryReduced(TwoPhase::new(managers)),
+            SearchStrategy::BreadthFirst,
+            Limits::NONE,
+        );
+        let mut full = ModelChecker::new(
+            TwoPhase::new(managers),
+            SearchStrategy::BreadthFirst,
+            Limits::NONE,
+        );
+        let (reduced_stats, full_stats) = (reduced.run(u64::MAX), full.run(u64::MAX));
+        assert_eq!(
+            reduced_stats.unique as usize,
+            orbits.len(),
+            "{managers} managers"
+        );
+        assert_eq!(known.unwrap_or(reduced_stats.unique), reduced_stats.unique);
+        assert_eq!(full_stats.unique as usize, states.len());
+        assert_eq!(
+            reduced_stats.depth, full_stats.depth,
+            "reduction preserves the depth"
+        );
+        assert_eq!(reduced.violations(), full.violations());
+        assert_eq!(reduced.unreached(), full.unreached());
     }
 }

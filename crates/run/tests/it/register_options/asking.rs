@@ -5,12 +5,12 @@ use super::*;
 /// As in ABD, a write takes two round trips. An uncontended read takes one, because its value is
 /// already on a quorum and needs no write-back.
 #[test]
-fn round_trips() {
+fn latency_matches_round_trip_count() {
     let table = [
         (Register::atomic(3), 60, 40),
         (
             Register {
-                ask_first: false,
+                query_before_write: false,
                 ..Register::atomic(3)
             },
             40,
@@ -18,8 +18,8 @@ fn round_trips() {
         ),
         (
             Register {
-                read: 1,
-                write: 3,
+                read_quorum: 1,
+                write_quorum: 3,
                 ..Register::atomic(3)
             },
             40,
@@ -27,8 +27,8 @@ fn round_trips() {
         ),
         (
             Register {
-                read: 1,
-                write: 1,
+                read_quorum: 1,
+                write_quorum: 1,
                 ..Register::atomic(3)
             },
             20,
@@ -36,134 +36,138 @@ fn round_trips() {
         ),
     ];
     for (config, write, read) in table {
-        let mut small = Small::new(config);
-        small.ask(0, 1, Command::Write { key: X, value: 7 });
-        small.run(write);
-        assert!(!small.waits(0), "written in {write} ms: {config:?}");
-        small.run(200);
-        assert_eq!(small.read(2), (7, read), "{config:?}");
+        let mut cluster = TestCluster::new(config);
+        cluster.request(0, 1, Command::Write { key: X, value: 7 });
+        cluster.run(write);
+        assert!(!cluster.is_pending(0), "written in {write} ms: {config:?}");
+        cluster.run(200);
+        assert_eq!(cluster.read(2), (7, read), "{config:?}");
     }
 }
 
 /// Unless all replicas are selected, the coordinator contacts only a quorum plus the spares.
 #[test]
-fn as_many_are_asked_as_are_needed() {
-    let asks = |message: &Message| matches!(message, Message::Ask { .. });
+fn coordinator_contacts_only_needed_replicas() {
+    let is_query = |message: &Message| matches!(message, Message::Query { .. });
     let base = Register::atomic(5);
     let table = [
-        (Choice::All, 0, 4),
-        (Choice::Nearest, 0, 2),
-        (Choice::Nearest, 1, 3),
+        (ReplicaSelection::All, 0, 4),
+        (ReplicaSelection::Nearest, 0, 2),
+        (ReplicaSelection::Nearest, 1, 3),
     ];
-    for (choice, spare, asked) in table {
-        let mut small = Small::new(Register {
-            choice,
-            spare,
+    for (selection, extra_replicas, contacted) in table {
+        let mut cluster = TestCluster::new(Register {
+            selection,
+            extra_replicas,
             ..base
         });
-        small.ask(1, 1, Command::Read { key: X });
-        small.run(15);
-        assert_eq!(small.under_way(asks).len(), asked, "{choice:?} + {spare}");
+        cluster.request(1, 1, Command::Read { key: X });
+        cluster.run(15);
+        assert_eq!(
+            cluster.recipients(is_query).len(),
+            contacted,
+            "{selection:?} + {extra_replicas}"
+        );
     }
     // Random and least-loaded selection spread requests over different replicas.
-    for choice in [Choice::Random, Choice::LeastLoaded] {
-        let mut small = Small::new(Register { choice, ..base });
+    for selection in [ReplicaSelection::Random, ReplicaSelection::LeastLoaded] {
+        let mut cluster = TestCluster::new(Register { selection, ..base });
         let mut sets = Vec::new();
         for _ in 0..8 {
-            small.ask(1, 1, Command::Read { key: X });
-            small.run(15);
-            sets.push(small.under_way(asks));
-            small.run(500);
+            cluster.request(1, 1, Command::Read { key: X });
+            cluster.run(15);
+            sets.push(cluster.recipients(is_query));
+            cluster.run(500);
         }
         sets.sort();
         sets.dedup();
-        assert!(sets.len() > 2, "{choice:?}: {sets:?}");
+        assert!(sets.len() > 2, "{selection:?}: {sets:?}");
     }
 }
 
 /// With one replica down, the retry waits for the 250 ms timeout. With speculation it waits for two
 /// fifths of that.
 #[test]
-fn a_speculative_retry_does_not_wait_for_the_time_out() {
-    let took = |speculate| {
-        let mut small = Small::new(Register {
-            choice: Choice::Nearest,
+fn speculative_retry_precedes_timeout() {
+    let latency = |speculate| {
+        let mut cluster = TestCluster::new(Register {
+            selection: ReplicaSelection::Nearest,
             speculate,
             ..Register::atomic(5)
         });
-        small.act(Action::Kill(NodeId(1)));
-        let took = small.read(1).1;
+        cluster.act(Action::Kill(NodeId(1)));
+        let latency = cluster.read(1).1;
         // A replica that timed out is ranked last from then on.
-        assert_eq!(small.read(1).1, if speculate { took } else { 40 });
-        took
+        assert_eq!(cluster.read(1).1, if speculate { latency } else { 40 });
+        latency
     };
-    assert_eq!(took(false), 10 + 250 + 20 + 10);
-    assert_eq!(took(true), 10 + 100 + 20 + 10);
+    assert_eq!(latency(false), 10 + 250 + 20 + 10);
+    assert_eq!(latency(true), 10 + 100 + 20 + 10);
 }
 
 /// A late duplicate of a write request must not be executed again.
 #[test]
-fn a_write_is_begun_once() {
-    let mut small = Small::new(Register::atomic(3));
-    small.ask(0, 1, Command::Write { key: X, value: 4 });
-    let key = small
+fn duplicate_write_is_executed_once() {
+    let mut cluster = TestCluster::new(Register::atomic(3));
+    cluster.request(0, 1, Command::Write { key: X, value: 4 });
+    let key = cluster
         .chaos
         .world
         .in_flight()
         .next()
         .expect("the request is in flight")
         .key;
-    small.act(Action::Duplicate(key));
-    small.act(Action::Delay {
+    cluster.act(Action::Duplicate(key));
+    cluster.act(Action::Delay {
         message: quorate_sim::action::MessageKey { copy: 1, ..key },
         by: Micros::from_millis(3_000),
     });
-    small.run(500);
-    small.ask(1, 2, Command::Write { key: X, value: 7 });
-    small.run(500);
+    cluster.run(500);
+    cluster.request(1, 2, Command::Write { key: X, value: 7 });
+    cluster.run(500);
     // Deduplication survives a restart.
-    small.act(Action::Kill(NodeId(0)));
-    small.act(Action::Restart(NodeId(0)));
-    small.run(5_000);
-    assert_eq!(small.held(), [7, 7, 7]);
+    cluster.act(Action::Kill(NodeId(0)));
+    cluster.act(Action::Restart(NodeId(0)));
+    cluster.run(5_000);
+    assert_eq!(cluster.stored_values(), [7, 7, 7]);
 }
 
 #[test]
-fn giving_up_says_what_is_known() {
+fn timeout_distinguishes_failed_from_indeterminate() {
     let outcome = |isolate_at: u64, partial_failed: bool| {
         let mut config = Register::atomic(3);
-        config.broken.partial_failed = partial_failed;
-        let mut small = Small::new(config);
-        small.ask(0, 1, Command::Write { key: X, value: 7 });
-        small.run(isolate_at);
-        small.act(Action::Isolate(NodeId(0)));
-        let told = |small: &Small| {
-            let mut flights = small.chaos.world.in_flight();
-            flights.find_map(|flight| match flight.body {
-                quorate_protocols::Body::Response { response, .. } => Some(response),
+        config.disabled.report_partial_as_failed = partial_failed;
+        let mut cluster = TestCluster::new(config);
+        cluster.request(0, 1, Command::Write { key: X, value: 7 });
+        cluster.run(isolate_at);
+        cluster.act(Action::Isolate(NodeId(0)));
+        let response_in_flight = |cluster: &TestCluster| {
+            let mut in_flight = cluster.chaos.world.in_flight();
+            in_flight.find_map(|envelope| match envelope.body {
+                quorate_protocols::MessageBody::Response { response, .. } => Some(response),
                 _ => None,
             })
         };
         loop {
-            match told(&small) {
-                Some(response) => return (response, small.held()),
-                None => assert!(small.chaos.step()),
+            match response_in_flight(&cluster) {
+                Some(response) => return (response, cluster.stored_values()),
+                None => assert!(cluster.chaos.step()),
             }
         }
     };
     // No replica can have stored the value, so the write has definitely failed.
     assert_eq!(outcome(15, false), (Response::Failed, vec![0, 0, 0]));
     // The coordinator has stored the value, so the outcome is indeterminate.
-    assert_eq!(outcome(35, false), (Response::Unsure, vec![7, 0, 0]));
+    assert_eq!(outcome(35, false), (Response::Indeterminate, vec![7, 0, 0]));
     assert_eq!(outcome(35, true), (Response::Failed, vec![7, 0, 0]));
 }
 
 /// A read is retried at the same node. Acknowledgements of the first attempt's older version must
 /// not count toward the second attempt's write-back.
 #[test]
-fn late_acknowledgements_of_something_older_do_not_count() {
+fn stale_write_back_acks_are_ignored() {
     let register = Register::atomic(5);
-    let mut durable = register.blank();
+    let mut durable = register.initial_durable();
     let mut volatile = register.start(NodeId(0), &mut durable, false, &mut Outbox::default());
     let mut answers = |input: Input<Register>| {
         let mut out = Outbox::default();
@@ -175,7 +179,7 @@ fn late_acknowledgements_of_something_older_do_not_count() {
         register.step(NodeId(0), state, input, &mut out);
         let outputs = out.outputs.into_iter();
         let answers = outputs.filter_map(|output| match output {
-            Output::Answer { response, .. } => Some(response),
+            Output::Respond { response, .. } => Some(response),
             _ => None,
         });
         answers.collect::<Vec<_>>()
@@ -186,15 +190,15 @@ fn late_acknowledgements_of_something_older_do_not_count() {
         id,
         command: Command::Read { key: X },
     };
-    let version = |stamp| Version {
-        stamp,
+    let version = |timestamp| Version {
+        timestamp,
         node: NodeId(4),
     };
-    let tell = |from, stamp: Option<u64>| Input::Message {
+    let query_reply = |from, stamp: Option<u64>| Input::Message {
         from: NodeId(from),
-        message: Message::Tell {
+        message: Message::QueryReply {
             id,
-            item: stamp.map(|stamp| Item {
+            item: stamp.map(|stamp| VersionedValue {
                 version: version(stamp),
                 value: stamp as u32,
             }),
@@ -202,25 +206,30 @@ fn late_acknowledgements_of_something_older_do_not_count() {
     };
     let stored = |from, stamp| Input::Message {
         from: NodeId(from),
-        message: Message::Stored {
+        message: Message::StoreAck {
             id,
             version: version(stamp),
         },
     };
-    for input in [read(), tell(1, Some(1)), tell(2, None)] {
+    for input in [read(), query_reply(1, Some(1)), query_reply(2, None)] {
         assert_eq!(answers(input), [], "two of three nodes hold version 1");
     }
-    let late = || Input::Timeout(Timer::Late(client));
-    let told: Vec<_> = (0..4).flat_map(|_| answers(late())).collect();
-    assert_eq!(told, [Response::Busy]);
-    for input in [read(), tell(3, Some(2)), tell(4, None), stored(2, 1)] {
+    let timeout = || Input::Timeout(Timer::Timeout(client));
+    let responses: Vec<_> = (0..4).flat_map(|_| answers(timeout())).collect();
+    assert_eq!(responses, [Response::Busy]);
+    for input in [
+        read(),
+        query_reply(3, Some(2)),
+        query_reply(4, None),
+        stored(2, 1),
+    ] {
         assert_eq!(answers(input), [], "two of three nodes hold version 2");
     }
     assert_eq!(answers(stored(2, 2)), [Response::Done { value: Some(2) }]);
 }
 
 #[test]
-fn replicas_lie_in_a_row_on_the_ring() {
+fn replicas_are_consecutive_on_the_ring() {
     let register = Register {
         replicas: 3,
         ..Register::atomic(5)
@@ -238,8 +247,8 @@ fn replicas_lie_in_a_row_on_the_ring() {
     // Any four of five nodes include two of each key's three replicas, but not always all three.
     assert!(!register.can_serve(group(&[1, 2, 3, 4])));
     let majorities = Register {
-        read: 2,
-        write: 2,
+        read_quorum: 2,
+        write_quorum: 2,
         ..register
     };
     assert!(majorities.can_serve(group(&[1, 2, 3, 4])));

@@ -4,51 +4,50 @@ use super::*;
 
 /// Concurrent writes are kept as siblings until the next write supersedes them.
 #[test]
-fn siblings() {
-    let mut small = Small::new(Register::atomic(3));
-    small.ask(0, 1, Command::Write { key: X, value: 4 });
-    small.ask(1, 2, Command::Write { key: X, value: 7 });
-    small.run(300);
-    for slot in &small.chaos.world.nodes {
-        let copies = &slot.durable.copies[0];
+fn concurrent_writes_become_siblings() {
+    let mut cluster = TestCluster::new(Register::atomic(3));
+    cluster.request(0, 1, Command::Write { key: X, value: 4 });
+    cluster.request(1, 2, Command::Write { key: X, value: 7 });
+    cluster.run(300);
+    for slot in &cluster.chaos.world.nodes {
+        let copies = &slot.durable.values[0];
         let version = copies.version().expect("the key was written");
-        assert_eq!((version.stamp, version.node.label()), (1, 2));
+        assert_eq!((version.timestamp, version.node.label()), (1, 2));
         assert_eq!(copies.newest().map(|item| item.value), Some(7));
         let lost: Vec<u32> = copies.siblings().iter().map(|item| item.value).collect();
         assert_eq!(lost, [4]);
     }
-    small.write(3, 9);
-    let none = |slot: &quorate_sim::world::NodeSlot<Register>| {
-        slot.durable.copies[0].siblings().is_empty()
-    };
-    assert!(small.chaos.world.nodes.iter().all(none));
+    cluster.write(3, 9);
+    let has_no_siblings =
+        |slot: &quorate_sim::world::SimNode<Register>| slot.durable.values[0].siblings().is_empty();
+    assert!(cluster.chaos.world.nodes.iter().all(has_no_siblings));
 }
 
 /// A timestamp from a fast clock beats later writes, unless they have a query phase.
 #[test]
-fn a_fast_clock_wins() {
-    let after = |ask_first| {
-        let mut small = Small::new(Register {
-            versions: Versions::Clock,
-            ask_first,
+fn fast_clock_loses_update_without_query_phase() {
+    let final_value = |query_phase| {
+        let mut cluster = TestCluster::new(Register {
+            versioning: Versioning::Clock,
+            query_before_write: query_phase,
             ..Register::atomic(3)
         });
         let node = NodeId(0);
-        small.act(Action::Skew {
+        cluster.act(Action::Skew {
             node,
             permille: -500,
         });
-        small.run(1_000);
-        small.ask(0, 1, Command::Write { key: X, value: 4 });
-        small.run(100);
-        small.ask(0, 2, Command::Write { key: X, value: 7 });
-        small.run(100);
-        assert!(!small.waits(0), "both writes have completed");
-        small.read(3).0
+        cluster.run(1_000);
+        cluster.request(0, 1, Command::Write { key: X, value: 4 });
+        cluster.run(100);
+        cluster.request(0, 2, Command::Write { key: X, value: 7 });
+        cluster.run(100);
+        assert!(!cluster.is_pending(0), "both writes have completed");
+        cluster.read(3).0
     };
-    assert_eq!(after(false), 4, "the update is lost");
+    assert_eq!(final_value(false), 4, "the update is lost");
     assert_eq!(
-        after(true),
+        final_value(true),
         7,
         "the query phase picks a version above the newest, regardless of the clock"
     );

@@ -1,38 +1,41 @@
 //! Tests of the counterexample search: its results must replay as a branch of the run, and it must
 //! report its coverage accurately.
 
-use quorate_check::cluster::budgets::{Budgets, Cost};
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
-use quorate_run::search::{Coverage, Ended, Finding, Hunt, Job, StepNote, Topic, Way};
-use quorate_run::view_model::{BranchId, Standing};
+use quorate_run::search::{
+    Counterexample, CounterexampleSearch, Coverage, PassStrategy, PropertyGroup, SearchJob,
+    StopReason, TraceStep,
+};
+use quorate_run::view_model::{BranchId, PropertyStatus};
 use quorate_run::worker_protocol::{self, FromWorker, ToWorker};
 use quorate_run::{Run, open};
-use quorate_sim::action::{Action, Intervention};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::millis;
 
 /// Returns a scenario in which two clients write at 500 ms, one at the first node and one at the
 /// last.
-fn two_write(protocol: &str, nodes: u32, params: &[(&str, &str)], rules: &[&str]) -> Scenario {
-    let mut scenario = catalog::plain(protocol);
+fn two_writers(protocol: &str, nodes: u32, params: &[(&str, &str)], rules: &[&str]) -> Scenario {
+    let mut scenario = catalog::default_for_protocol(protocol);
     scenario
         .params
         .insert("nodes".to_owned(), ParamValue::Number(nodes));
-    for (key, word) in params {
-        let word = ParamValue::Word((*word).to_owned());
-        scenario.params.insert((*key).to_owned(), word);
+    for (key, value) in params {
+        let value = ParamValue::Text((*value).to_owned());
+        scenario.params.insert((*key).to_owned(), value);
     }
-    scenario.broken_rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
+    scenario.disabled_rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
     scenario.clients.count = 2;
-    scenario.plan = vec![asks(0, 0, 4), asks(1, nodes as u8 - 1, 9)];
+    scenario.plan = vec![write_request(0, 0, 4), write_request(1, nodes as u8 - 1, 9)];
     scenario
 }
 
-fn asks(client: u8, node: u8, value: u32) -> Intervention {
-    Intervention {
+fn write_request(client: u8, node: u8, value: u32) -> TimedAction {
+    TimedAction {
         at: millis(500),
         action: Action::Request {
             client: ClientId(client),
@@ -42,122 +45,123 @@ fn asks(client: u8, node: u8, value: u32) -> Intervention {
     }
 }
 
-fn job(scenario: &Scenario, from: Micros) -> Job {
-    Job {
-        states: 60_000,
-        ..Job::about(scenario, from).expect("the scenario is valid")
+fn job(scenario: &Scenario, from: Micros) -> SearchJob {
+    SearchJob {
+        max_states: 60_000,
+        ..SearchJob::for_scenario(scenario, from).expect("the scenario is valid")
     }
 }
 
 /// Runs a search to completion.
-fn hunted(job: &Job) -> (Vec<Finding>, Coverage) {
-    let mut hunt = Hunt::new(job.clone()).expect("the job is valid");
-    let mut findings = Vec::new();
-    while !hunt.is_done() {
-        findings.extend(hunt.run_for(1_000));
+fn run_search(job: &SearchJob) -> (Vec<Counterexample>, Coverage) {
+    let mut search = CounterexampleSearch::new(job.clone()).expect("the job is valid");
+    let mut counterexamples = Vec::new();
+    while !search.is_done() {
+        counterexamples.extend(search.run_for(1_000));
     }
-    (findings, hunt.coverage())
+    (counterexamples, search.coverage())
 }
 
-fn name() -> String {
+fn branch_name() -> String {
     "Counterexample: somehow".to_owned()
 }
 
 /// Asserts that the counterexample replays as a branch of the searched run, survives a permalink,
 /// and can be undone.
-fn watch(scenario: &Scenario, from: Micros, finding: &Finding) {
-    let schedule = finding
+fn assert_replays(scenario: &Scenario, from: Micros, counterexample: &Counterexample) {
+    let schedule = counterexample
         .schedule
         .as_ref()
         .expect("the counterexample has a schedule");
-    assert_eq!(schedule.times.len(), finding.steps.len());
+    assert_eq!(schedule.times.len(), counterexample.steps.len());
     assert!(schedule.times.is_sorted());
-    let mut player = open(scenario).expect("the scenario is valid");
-    player.advance_to(from.plus(millis(40)));
-    player
-        .graft((from, schedule.until), &schedule.plan, name())
+    let mut run = open(scenario).expect("the scenario is valid");
+    run.advance_to(from.saturating_add(millis(40)));
+    run.graft((from, schedule.until), &schedule.plan, branch_name())
         .expect("the branch limit is not reached");
     assert_eq!(
-        player.moment().at,
+        run.position().at,
         from,
         "the cursor is at the start of the branch"
     );
-    assert!(!is_broken(&player, finding.promise));
-    player.advance_to(schedule.until);
-    assert!(is_broken(&player, finding.promise));
-    assert_eq!(player.hash(), schedule.hash);
+    assert!(!is_violated(&run, counterexample.property));
+    run.advance_to(schedule.until);
+    assert!(is_violated(&run, counterexample.property));
+    assert_eq!(run.hash(), schedule.hash);
 
-    let link = permalink::encode(&player.scenario());
-    let again = permalink::decode(&link).expect("the link decodes");
-    let mut again = open(&again).expect("the scenario is valid");
-    again.advance_to(schedule.until);
-    assert_eq!(again.hash(), schedule.hash);
+    let link = permalink::encode(&run.scenario());
+    let reopened = permalink::decode(&link).expect("the link decodes");
+    let mut reopened = open(&reopened).expect("the scenario is valid");
+    reopened.advance_to(schedule.until);
+    assert_eq!(reopened.hash(), schedule.hash);
 
     assert!(
-        player.undo().is_ok(),
+        run.undo().is_ok(),
         "one undo removes the whole counterexample"
     );
-    assert_eq!(player.lane(), BranchId(0));
-    assert!(!is_broken(&player, finding.promise));
-    assert_eq!(player.scenario().plan, scenario.plan);
+    assert_eq!(run.current_branch_id(), BranchId(0));
+    assert!(!is_violated(&run, counterexample.property));
+    assert_eq!(run.scenario().plan, scenario.plan);
 }
 
-fn is_broken(player: &Run, promise: PropertyId) -> bool {
-    let mut states = player.promises().into_iter();
-    states.any(|state| state.promise.id == promise && state.standing == Standing::Broken)
+fn is_violated(run: &Run, property: PropertyId) -> bool {
+    let mut states = run.properties().into_iter();
+    states.any(|state| state.property.id == property && state.status == PropertyStatus::Violated)
 }
 
 /// Asserts that the search finds a replayable counterexample of `steps` steps, and none with all
 /// rules enabled.
-fn is_found_out(broken: &Scenario, from: Micros, promise: PropertyId, steps: usize) {
-    let (findings, _) = hunted(&job(broken, from));
-    let found = findings.iter().find(|finding| finding.promise == promise);
-    let found = found.unwrap_or_else(|| panic!("only {findings:?}"));
+fn assert_counterexample(buggy: &Scenario, from: Micros, property: PropertyId, steps: usize) {
+    let (counterexamples, _) = run_search(&job(buggy, from));
+    let found = counterexamples
+        .iter()
+        .find(|counterexample| counterexample.property == property);
+    let found = found.unwrap_or_else(|| panic!("only {counterexamples:?}"));
     assert_eq!(found.steps.len(), steps, "{:?}", found.steps);
-    watch(broken, from, found);
-    let right = Scenario {
-        broken_rules: Vec::new(),
-        ..broken.clone()
+    assert_replays(buggy, from, found);
+    let correct = Scenario {
+        disabled_rules: Vec::new(),
+        ..buggy.clone()
     };
-    let (findings, coverage) = hunted(&job(&right, from));
-    assert_eq!(findings, []);
+    let (counterexamples, coverage) = run_search(&job(&correct, from));
+    assert_eq!(counterexamples, []);
     assert!(coverage.states() > 1_000, "{coverage:?}");
 }
 
-fn of_catalogue(id: &str) -> Scenario {
-    let mut entries = catalog::ENTRIES.iter();
+fn from_catalog(id: &str) -> Scenario {
+    let mut entries = catalog::EMBEDDED_SCENARIOS.iter();
     let entry = entries.find(|entry| entry.id == id);
     entry.expect("the scenario exists").scenario()
 }
 
 #[test]
-fn votes_counted_among_replies_only() {
+fn search_finds_majority_of_replies_bug() {
     let rule = &["count_replies_only"];
-    let broken = two_write("vote", 4, &[("mode", "leaderless")], rule);
-    is_found_out(&broken, Micros::ZERO, PropertyId::Survival, 3);
-    is_found_out(&broken, millis(520), PropertyId::Survival, 2);
+    let buggy = two_writers("vote", 4, &[("mode", "leaderless")], rule);
+    assert_counterexample(&buggy, Micros::ZERO, PropertyId::Survival, 3);
+    assert_counterexample(&buggy, millis(520), PropertyId::Survival, 2);
 }
 
 #[test]
-fn a_vote_forgotten_on_restart() {
+fn search_finds_forgotten_raft_vote() {
     let rule = &["forget_vote"];
-    let broken = two_write("raft", 3, &[("timers", "spread")], rule);
-    is_found_out(&broken, Micros::ZERO, PropertyId::OneLeader, 8);
+    let buggy = two_writers("raft", 3, &[("timers", "spread")], rule);
+    assert_counterexample(&buggy, Micros::ZERO, PropertyId::OneLeader, 8);
 }
 
 #[test]
 #[ignore = "soak"]
 fn default_search_finds_disabled_isr_rules() {
     for (rule, nodes) in [("unclean", 2), ("cut_at_commit", 3)] {
-        let broken = two_write("insync", nodes, &[], &[rule]);
+        let buggy = two_writers("insync", nodes, &[], &[rule]);
         let from = millis(499);
-        let job = Job::about(&broken, from).expect("the scenario is valid");
-        let mut hunt = Hunt::new(job).expect("the job is valid");
+        let job = SearchJob::for_scenario(&buggy, from).expect("the scenario is valid");
+        let mut search = CounterexampleSearch::new(job).expect("the job is valid");
         let mut found = Vec::new();
-        while found.is_empty() && !hunt.is_done() {
-            found = hunt.run_for(10_000);
+        while found.is_empty() && !search.is_done() {
+            found = search.run_for(10_000);
         }
-        watch(&broken, from, found.first().expect(rule));
+        assert_replays(&buggy, from, found.first().expect(rule));
     }
 }
 
@@ -165,161 +169,181 @@ fn default_search_finds_disabled_isr_rules() {
 #[test]
 #[ignore = "soak"]
 fn deep_search_finds_raft_figure_8() {
-    let broken = of_catalogue("raft-figure-8");
+    let buggy = from_catalog("raft-figure-8");
     let from = millis(1_010);
-    let (findings, _) = hunted(&Job {
-        states: 300_000,
-        ..job(&broken, from)
+    let (counterexamples, _) = run_search(&SearchJob {
+        max_states: 300_000,
+        ..job(&buggy, from)
     });
-    let found = findings
+    let found = counterexamples
         .iter()
-        .find(|found| found.promise == PropertyId::Survival);
-    watch(&broken, from, found.expect("a counterexample is found"));
+        .find(|found| found.property == PropertyId::Survival);
+    assert_replays(&buggy, from, found.expect("a counterexample is found"));
 }
 
 #[test]
-fn what_clients_see_is_hunted_where_the_protocol_promises_something_of_it() {
-    let broken = of_catalogue("register-no-choosing");
-    is_found_out(&broken, Micros::ZERO, PropertyId::Linearizable, 12);
+fn search_checks_linearizability_if_guaranteed() {
+    let buggy = from_catalog("register-no-choosing");
+    assert_counterexample(&buggy, Micros::ZERO, PropertyId::Linearizable, 12);
 }
 
 /// With three clients and no write-back, the second of two sequential reads can return an older
 /// value than the first.
 #[test]
-fn new_then_old_is_found_as_suggested() {
-    let mut scenario = catalog::plain("register");
+fn default_search_finds_new_old_inversion() {
+    let mut scenario = catalog::default_for_protocol("register");
     for (name, value) in [("nodes", 3), ("copies", 3), ("read", 2), ("write", 2)] {
         scenario
             .params
             .insert(name.to_owned(), ParamValue::Number(value));
     }
-    let no = ParamValue::Word("no".to_owned());
+    let no = ParamValue::Text("no".to_owned());
     scenario.params.insert("write_back".to_owned(), no);
     scenario.clients.count = 3;
-    let job = Job::about(&scenario, millis(400)).expect("the scenario is valid");
-    let (findings, coverage) = hunted(&job);
-    let found = findings
+    let job = SearchJob::for_scenario(&scenario, millis(400)).expect("the scenario is valid");
+    let (counterexamples, coverage) = run_search(&job);
+    let found = counterexamples
         .iter()
-        .any(|found| found.promise == PropertyId::Linearizable);
+        .any(|found| found.property == PropertyId::Linearizable);
     assert!(found, "{job:?} {coverage:?}");
 }
 
 /// The schedule uses no link degradation or clock skew, and lets some messages arrive without being
 /// forced.
 #[test]
-fn what_was_found_plays_as_a_run_does() {
+fn counterexample_replays_with_natural_delivery() {
     let rule = &["count_replies_only"];
-    let broken = two_write("vote", 4, &[("mode", "leaderless")], rule);
-    let (findings, _) = hunted(&job(&broken, Micros::ZERO));
-    assert!(!findings.is_empty());
-    for finding in findings {
-        let schedule = finding.schedule.expect("the counterexample has a schedule");
-        let plan = schedule.plan.iter();
-        let by_force =
-            plan.filter(|step| matches!(step.action, Action::Trouble { .. } | Action::Skew { .. }));
-        assert_eq!(by_force.count(), 0, "{:?}", schedule.plan);
-        let plan = schedule.plan.iter();
-        let by_hand = plan.filter(|step| matches!(step.action, Action::DeliverNow(_)));
-        let heard = finding.steps.iter();
-        let heard = heard.filter(|step| matches!(step, StepNote::Heard(..)));
-        assert!(by_hand.count() < heard.count(), "{:?}", schedule.plan);
+    let buggy = two_writers("vote", 4, &[("mode", "leaderless")], rule);
+    let (counterexamples, _) = run_search(&job(&buggy, Micros::ZERO));
+    assert!(!counterexamples.is_empty());
+    for counterexample in counterexamples {
+        let schedule = counterexample
+            .schedule
+            .expect("the counterexample has a schedule");
+        let actions = schedule.plan.iter();
+        let distortions = actions
+            .filter(|step| matches!(step.action, Action::Degrade { .. } | Action::Skew { .. }));
+        assert_eq!(distortions.count(), 0, "{:?}", schedule.plan);
+        let actions = schedule.plan.iter();
+        let forced_deliveries = actions.filter(|step| matches!(step.action, Action::DeliverNow(_)));
+        let deliveries = counterexample.steps.iter();
+        let deliveries = deliveries.filter(|step| matches!(step, TraceStep::Delivered(..)));
+        assert!(
+            forced_deliveries.count() < deliveries.count(),
+            "{:?}",
+            schedule.plan
+        );
         assert!(schedule.times.is_sorted_by(|a, b| a < b));
     }
 }
 
 #[test]
-fn all_there_is_within_the_bounds_is_said_to_be_all() {
-    let mut scenario = two_write("vote", 3, &[], &[]);
+fn coverage_reports_whether_search_was_exhaustive() {
+    let mut scenario = two_writers("vote", 3, &[], &[]);
     scenario.plan.truncate(1);
-    scenario.plan.push(Intervention {
+    scenario.plan.push(TimedAction {
         at: millis(900),
         action: Action::Kill(NodeId(1)),
     });
-    let small = Job {
-        budgets: Budgets::NONE.with(Cost::Kill, 1),
-        requests: 0,
+    let small = SearchJob {
+        budgets: Budgets::NONE.with(BudgetKind::Kill, 1),
+        extra_requests: 0,
         ..job(&scenario, millis(400))
     };
-    let (findings, coverage) = hunted(&small);
-    assert_eq!(findings, []);
-    assert!(coverage.is_all() && !coverage.was_stopped(), "{coverage:?}");
-    let topics: Vec<_> = coverage.passes.iter().map(|pass| pass.topic).collect();
-    assert_eq!(topics, [Topic::Values, Topic::Answers]);
-    assert_eq!(coverage.left_out, 1, "the scheduled crash is ignored");
+    let (counterexamples, coverage) = run_search(&small);
+    assert_eq!(counterexamples, []);
+    assert!(
+        coverage.is_complete() && !coverage.was_cancelled(),
+        "{coverage:?}"
+    );
+    let groups: Vec<_> = coverage.passes.iter().map(|pass| pass.group).collect();
+    assert_eq!(groups, [PropertyGroup::Safety, PropertyGroup::Liveness]);
+    assert_eq!(
+        coverage.ignored_actions, 1,
+        "the scheduled crash is ignored"
+    );
     assert_eq!(coverage.decided, Some(true));
-    assert!(coverage.ran_out.contains(&Cost::Restart));
+    assert!(coverage.exhausted_budgets.contains(&BudgetKind::Restart));
 
-    let (_, coverage) = hunted(&Job {
-        states: 60,
+    let (_, coverage) = run_search(&SearchJob {
+        max_states: 60,
         ..small
     });
-    assert!(!coverage.is_all());
-    let ways: Vec<_> = coverage.passes.iter().map(|pass| pass.way).collect();
-    assert_eq!(ways, [Way::Near, Way::Near, Way::Far]);
+    assert!(!coverage.is_complete());
+    let strategies: Vec<_> = coverage.passes.iter().map(|pass| pass.strategy).collect();
+    assert_eq!(
+        strategies,
+        [
+            PassStrategy::BreadthFirst,
+            PassStrategy::BreadthFirst,
+            PassStrategy::Beam
+        ]
+    );
 }
 
 #[test]
-fn what_is_not_judged_is_named() {
-    let scenario = of_catalogue("register-write-back");
-    let (_, coverage) = hunted(&Job {
-        states: 2_000,
+fn coverage_lists_unchecked_properties() {
+    let scenario = from_catalog("register-write-back");
+    let (_, coverage) = run_search(&SearchJob {
+        max_states: 2_000,
         ..job(&scenario, Micros::ZERO)
     });
-    assert_eq!(coverage.unjudged, [PropertyId::Sequential]);
+    assert_eq!(coverage.unchecked, [PropertyId::Sequential]);
 }
 
 #[test]
-fn a_hunt_can_be_stopped_and_has_bounds_of_memory() {
-    let scenario = two_write("vote", 5, &[], &[]);
-    let mut hunt = Hunt::new(job(&scenario, Micros::ZERO)).expect("the job is valid");
-    assert_eq!(hunt.progress(), None);
-    hunt.run_for(500);
-    let progress = hunt.progress().expect("the search is running");
-    assert!(progress.states > 500 && progress.waiting > 0);
-    assert_eq!((progress.pass, progress.passes), (1, 3));
-    hunt.stop(Ended::Stopped);
-    assert!(hunt.is_done() && hunt.run_for(1).is_empty());
-    let coverage = hunt.coverage();
-    assert!(coverage.was_stopped() && !coverage.is_all());
+fn search_stops_on_request_or_at_memory_limit() {
+    let scenario = two_writers("vote", 5, &[], &[]);
+    let mut search =
+        CounterexampleSearch::new(job(&scenario, Micros::ZERO)).expect("the job is valid");
+    assert_eq!(search.progress(), None);
+    search.run_for(500);
+    let progress = search.progress().expect("the search is running");
+    assert!(progress.states > 500 && progress.frontier > 0);
+    assert_eq!((progress.pass, progress.pass_count), (1, 3));
+    search.stop(StopReason::Cancelled);
+    assert!(search.is_done() && search.run_for(1).is_empty());
+    let coverage = search.coverage();
+    assert!(coverage.was_cancelled() && !coverage.is_complete());
     assert_eq!(coverage.passes.len(), 3);
 
-    let (_, coverage) = hunted(&Job {
-        bytes: 1 << 20,
+    let (_, coverage) = run_search(&SearchJob {
+        max_bytes: 1 << 20,
         ..job(&scenario, Micros::ZERO)
     });
-    assert_eq!(coverage.passes[0].ended, Ended::Memory);
+    assert_eq!(coverage.passes[0].stop_reason, StopReason::MemoryLimit);
 }
 
 #[test]
-fn a_job_from_anywhere_is_refused_with_a_sentence() {
-    let sound = job(&two_write("vote", 3, &[], &[]), Micros::ZERO);
+fn job_with_invalid_link_is_rejected() {
+    let valid = job(&two_writers("vote", 3, &[], &[]), Micros::ZERO);
     for link in ["", "AA", "!"] {
-        let job = Job {
+        let job = SearchJob {
             link: link.to_owned(),
-            ..sound.clone()
+            ..valid.clone()
         };
-        assert!(Hunt::new(job).is_err(), "{link:?}");
+        assert!(CounterexampleSearch::new(job).is_err(), "{link:?}");
     }
 }
 
 #[test]
-fn messages_arrive_as_they_were_sent() {
-    let scenario = two_write(
+fn worker_messages_round_trip() {
+    let scenario = two_writers(
         "vote",
         4,
         &[("mode", "leaderless")],
         &["count_replies_only"],
     );
     let job = job(&scenario, Micros::ZERO);
-    let (findings, coverage) = hunted(&job);
-    let sent = ToWorker::Begin(job);
+    let (counterexamples, coverage) = run_search(&job);
+    let sent = ToWorker::StartSearch(job);
     assert_eq!(
         worker_protocol::from_bytes(&worker_protocol::to_bytes(&sent)),
         Some(sent)
     );
     for sent in [
         FromWorker::Ready,
-        FromWorker::Found(findings[0].clone()),
+        FromWorker::Found(counterexamples[0].clone()),
         FromWorker::Done(coverage),
     ] {
         assert_eq!(
@@ -332,49 +356,48 @@ fn messages_arrive_as_they_were_sent() {
 }
 
 #[test]
-fn acting_on_a_graft_leaves_its_rest_behind() {
-    let scenario = two_write(
+fn acting_on_grafted_branch_drops_its_later_actions() {
+    let scenario = two_writers(
         "vote",
         4,
         &[("mode", "leaderless")],
         &["count_replies_only"],
     );
-    let (findings, _) = hunted(&job(&scenario, Micros::ZERO));
-    let schedule = findings[1]
+    let (counterexamples, _) = run_search(&job(&scenario, Micros::ZERO));
+    let schedule = counterexamples[1]
         .schedule
         .clone()
         .expect("the counterexample has a schedule");
-    let mut player = open(&scenario).expect("the scenario is valid");
-    let between = (Micros::ZERO, schedule.until);
-    player
-        .graft(between, &schedule.plan, name())
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let interval = (Micros::ZERO, schedule.until);
+    run.graft(interval, &schedule.plan, branch_name())
         .expect("the branch limit is not reached");
-    let all = player.scenario().plan.len();
-    player.go_to_time(schedule.times[2]);
-    player.act(Action::Kill(NodeId(0))).expect("the node is up");
-    assert_eq!(player.lanes().len(), 3);
-    let plan = player.scenario().plan;
-    assert!(plan.len() < all, "{plan:?}");
+    let full_length = run.scenario().plan.len();
+    run.seek_to_time(schedule.times[2]);
+    run.act(Action::Kill(NodeId(0))).expect("the node is up");
+    assert_eq!(run.branch_summaries().len(), 3);
+    let actions = run.scenario().plan;
+    assert!(actions.len() < full_length, "{actions:?}");
     assert_eq!(
-        plan.last().map(|last| last.action),
+        actions.last().map(|last| last.action),
         Some(Action::Kill(NodeId(0)))
     );
-    assert!(player.undo().is_ok());
-    assert_eq!(player.lane(), BranchId(1));
-    assert!(player.undo().is_ok());
-    assert_eq!(player.lane(), BranchId(0));
-    assert!(player.redo() && player.redo());
-    assert_eq!(player.lane(), BranchId(2));
+    assert!(run.undo().is_ok());
+    assert_eq!(run.current_branch_id(), BranchId(1));
+    assert!(run.undo().is_ok());
+    assert_eq!(run.current_branch_id(), BranchId(0));
+    assert!(run.redo() && run.redo());
+    assert_eq!(run.current_branch_id(), BranchId(2));
 }
 
 #[test]
-fn a_run_with_all_its_branches_takes_no_graft() {
-    let scenario = two_write("vote", 3, &[], &[]);
-    let mut player = open(&scenario).expect("the scenario is valid");
+fn graft_fails_at_branch_limit() {
+    let scenario = two_writers("vote", 3, &[], &[]);
+    let mut run = open(&scenario).expect("the scenario is valid");
     let mut grafted = 0;
-    let plan = [asks(0, 0, 1)];
-    while player
-        .graft((millis(100), millis(600)), &plan, name())
+    let actions = [write_request(0, 0, 1)];
+    while run
+        .graft((millis(100), millis(600)), &actions, branch_name())
         .is_ok()
     {
         grafted += 1;

@@ -5,260 +5,276 @@ use std::rc::Rc;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::key;
-use quorate_core::localized::Words;
-use quorate_course::lecture::Shows;
-use quorate_course::lesson::Choice;
-use quorate_course::real_systems::{SYSTEMS, Seen};
-use quorate_protocols::view_model::Condition;
+use quorate_core::localized::LocalizedString;
+use quorate_course::lecture::SlideContent;
+use quorate_course::lesson::QuizOption;
+use quorate_course::real_systems::{DemoRef, SYSTEMS};
+use quorate_protocols::view_model::NodeStatus;
 use quorate_session::Modal;
-use quorate_session::course::lecture_store::{Change, LectureIntent};
+use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
-use quorate_session::{Effect, Intent, Selection, Session, View};
+use quorate_session::{BrowserEffect, Intent, Selection, Session, View};
 use quorate_sim::scenario::{Scenario, catalog};
 
-use super::user::{Device, Visitor, Way, asked};
+use super::user::{Launch, MemoryStorage, TestUser, open_with_query};
 use crate::sample;
 
 /// Opens a scenario from the library and enters the projector view.
-fn presents(scenario: Rc<Scenario>) -> Visitor {
-    chooses(Intent::Reopen(scenario))
+fn present(scenario: Rc<Scenario>) -> TestUser {
+    present_with(Intent::Reopen(scenario))
 }
 
-fn chooses(run: Intent) -> Visitor {
-    let mut visitor = asked(&[("view", "explore")]);
-    visitor.presses(&["/"]);
-    visitor.wants(run);
-    visitor.waits("playback to start", |session| {
-        session.stage().shown.moment.step > 3
+fn present_with(open: Intent) -> TestUser {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["/"]);
+    user.dispatch(open);
+    user.wait_for("playback to start", |session| {
+        session.active_run().panels.moment.step > 3
     });
-    visitor.presses(&["f"]);
-    visitor
+    user.press_keys(&["f"]);
+    user
 }
 
 fn majority_survives() -> Rc<Scenario> {
-    Rc::new(catalog::named("majority-survives").expect("the scenario is built in"))
+    Rc::new(catalog::by_id("majority-survives").expect("the scenario is built in"))
 }
 
 /// Clicks through to the end and returns the caption at each stop.
-fn goes_through(visitor: &mut Visitor) -> Vec<String> {
-    let said = |session: &Session| session.narration().caption().map(|caption| caption.en);
-    let mut all: Vec<_> = said(&visitor.session).into_iter().collect();
-    while visitor.session.narration().has_more() {
-        visitor.presses(&["PageDown"]);
-        visitor.waits("the next stop", |session| !session.stage().playing);
-        all.extend(said(&visitor.session));
+fn click_through(user: &mut TestUser) -> Vec<String> {
+    let caption = |session: &Session| session.narration().caption().map(|caption| caption.en);
+    let mut captions: Vec<_> = caption(&user.session).into_iter().collect();
+    while user.session.narration().can_go_forward() {
+        user.press_keys(&["PageDown"]);
+        user.wait_for("the next stop", |session| !session.active_run().playing);
+        captions.extend(caption(&user.session));
     }
-    all
+    captions
 }
 
 #[test]
-fn every_system_is_shown_by_clicker_alone() {
-    let with_run = SYSTEMS.iter().filter_map(|system| match system.seen()? {
-        Seen::Run(scenario) => Some((system, scenario)),
-        Seen::Beat(_) => None,
+fn real_system_examples_are_narrated_by_clicker() {
+    let with_run = SYSTEMS.iter().filter_map(|system| match system.demo()? {
+        DemoRef::Run(scenario) => Some((system, scenario)),
+        DemoRef::LessonStep(_) => None,
     });
     for (system, scenario) in sample(with_run, 4) {
         let id = &system.id;
-        let mut visitor = chooses(Intent::Example(&system.name, scenario));
-        assert_eq!(visitor.at(), Micros::ZERO, "{id}");
-        let title = visitor.session.run_name();
+        let mut user = present_with(Intent::OpenExample(&system.name, scenario));
+        assert_eq!(user.now(), Micros::ZERO, "{id}");
+        let title = user.session.run_name();
         assert!(title.contains(system.name.in_lang(Lang::En)), "{title}");
-        let said = goes_through(&mut visitor);
-        assert!((3..30).contains(&said.len()), "{id}: {said:#?}");
-        let offer = visitor.session.offers().of(&visitor.session.stage().base);
-        let about = &offer.expect("the scenario is a preset").about;
+        let captions = click_through(&mut user);
+        assert!((3..30).contains(&captions.len()), "{id}: {captions:#?}");
+        let preset = user
+            .session
+            .presets()
+            .find_by_scenario(&user.session.active_run().base);
+        let description = &preset.expect("the scenario is a preset").description;
         assert_eq!(
-            said.last(),
-            Some(&about.en),
+            captions.last(),
+            Some(&description.en),
             "{id}: the last caption should be the description"
         );
-        visitor.presses(&["PageUp", "PageUp", "Home"]);
-        assert_eq!(visitor.session.view(), View::Present);
-        visitor.presses(&["f"]);
+        user.press_keys(&["PageUp", "PageUp", "Home"]);
+        assert_eq!(user.session.view(), View::Present);
+        user.press_keys(&["f"]);
         assert_eq!(
-            visitor.session.view(),
+            user.session.view(),
             View::Explore,
             "a run outside a lesson should exit to the Explore view"
         );
-        assert_eq!(visitor.at(), Micros::ZERO, "{id}");
+        assert_eq!(user.now(), Micros::ZERO, "{id}");
     }
 }
 
 #[test]
-fn a_question_from_the_room_is_a_detour() {
-    let mut visitor = presents(majority_survives());
+fn action_during_presentation_starts_reversible_detour() {
+    let mut user = present(majority_survives());
     for _ in 0..2 {
-        visitor.presses(&["PageDown"]);
-        visitor.waits("the next stop", |session| !session.stage().playing);
+        user.press_keys(&["PageDown"]);
+        user.wait_for("the next stop", |session| !session.active_run().playing);
     }
-    let (here, was) = (visitor.at(), visitor.hash());
+    let (start_time, start_hash) = (user.now(), user.hash());
     // The audience asks what happens if node 3 also fails.
-    for back in [&["Backspace"][..], &["Escape"], &["PageUp"]] {
-        visitor.presses(&["k", "3"]);
-        assert_eq!(visitor.condition(2), Condition::Down);
-        let said = visitor
+    for back_keys in [&["Backspace"][..], &["Escape"], &["PageUp"]] {
+        user.press_keys(&["k", "3"]);
+        assert_eq!(user.node_status(2), NodeStatus::Down);
+        let caption = user
             .session
             .narration()
             .caption()
             .expect("the crash is captioned immediately")
             .en;
-        assert!(said.contains("Node 3 goes down"), "{said}");
-        visitor.presses(&["PageDown"]);
-        visitor.waits("the next stop", |session| !session.stage().playing);
-        assert!(visitor.at() > here);
-        visitor.presses(back);
-        assert_eq!((visitor.at(), visitor.hash()), (here, was));
-        assert_eq!(visitor.condition(2), Condition::Up);
-        assert!(visitor.session.stage().mode.detour().is_none());
+        assert!(caption.contains("Node 3 goes down"), "{caption}");
+        user.press_keys(&["PageDown"]);
+        user.wait_for("the next stop", |session| !session.active_run().playing);
+        assert!(user.now() > start_time);
+        user.press_keys(back_keys);
+        assert_eq!((user.now(), user.hash()), (start_time, start_hash));
+        assert_eq!(user.node_status(2), NodeStatus::Up);
+        assert!(user.session.active_run().mode.detour().is_none());
     }
 }
 
 #[test]
-fn a_run_is_added_to_a_lecture_with_its_story() {
-    let mut visitor = presents(majority_survives());
-    let story = goes_through(&mut visitor);
-    visitor.presses(&["Home", "w"]);
-    visitor.wants(Intent::Lecture(LectureIntent::Present(0)));
-    assert_eq!(goes_through(&mut visitor), story);
+fn slide_keeps_captions_of_its_run() {
+    let mut user = present(majority_survives());
+    let captions = click_through(&mut user);
+    user.press_keys(&["Home", "w"]);
+    user.dispatch(Intent::Lecture(LectureIntent::Present(0)));
+    assert_eq!(click_through(&mut user), captions);
     // Adding a question and closing takeaways does not change the stops.
-    let change = |change| Intent::Lecture(LectureIntent::Change(change));
-    let lecture = visitor
+    let edit = |edit| Intent::Lecture(LectureIntent::Edit(edit));
+    let lecture = user
         .session
         .lectures()
-        .first()
+        .selected()
         .expect("the lecture was created");
-    let mut moment = lecture.moments[0].clone();
-    let Shows::Own(beat) = &mut moment.beat else {
+    let mut slide = lecture.slides[0].clone();
+    let SlideContent::Custom(step) = &mut slide.content else {
         panic!("expected a custom slide");
     };
-    let words = |text: &str| Words {
+    let english = |text: &str| LocalizedString {
         en: text.to_owned(),
         zh: String::new(),
     };
-    beat.ask = words("Can they still write?");
-    beat.options = ["Yes", "No"]
-        .map(|text| Choice {
-            text: words(text),
-            right: text == "Yes",
-            holds: None,
+    step.ask = english("Can they still write?");
+    step.options = ["Yes", "No"]
+        .map(|text| QuizOption {
+            text: english(text),
+            correct: text == "Yes",
+            asserts: None,
         })
         .into();
-    visitor.wants(change(Change::Moment(0, Box::new(moment))));
-    visitor.wants(change(Change::Closing(
+    user.dispatch(edit(LectureEdit::ReplaceSlide(0, Box::new(slide))));
+    user.dispatch(edit(LectureEdit::SetClosing(
         Lang::En,
         "Three of five\n\nare enough.".into(),
     )));
-    visitor.wants(Intent::Lecture(LectureIntent::Present(0)));
-    assert!(visitor.session.lesson().is_asking());
-    assert_eq!(goes_through(&mut visitor), story);
-    assert!(visitor.session.stage().learning.seen);
-    visitor.presses(&["PageDown"]);
-    assert!(visitor.session.presentation().is_closing());
-    assert_eq!(visitor.session.closing_lecture().unwrap().closing.len(), 2);
+    user.dispatch(Intent::Lecture(LectureIntent::Present(0)));
+    assert!(user.session.lesson().is_asking());
+    assert_eq!(click_through(&mut user), captions);
+    assert!(user.session.active_run().position.answer_shown);
+    user.press_keys(&["PageDown"]);
+    assert!(user.session.presentation().is_closing());
+    assert_eq!(user.session.closing_lecture().unwrap().closing.len(), 2);
 }
 
 #[test]
-fn a_page_from_a_file_is_shared_by_its_public_address() {
-    let mut visitor = asked(&[("view", "explore")]);
-    visitor.presses(&["q"]);
+fn shared_link_uses_public_url() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["q"]);
     let typed = "https://course.example/q/?lesson=split#at".to_owned();
-    visitor.wants(Intent::Share(ShareIntent::Public(typed)));
-    let sharing = visitor
+    user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(typed)));
+    let share_state = user
         .session
         .modal()
-        .sharing()
+        .share_state()
         .expect("the share dialog is open");
-    assert!(sharing.link().starts_with("https://course.example/q/#s="));
-    assert!(visitor.link().starts_with("https://quorate.example/#s="));
+    assert!(
+        share_state
+            .link()
+            .starts_with("https://course.example/q/#s=")
+    );
+    assert!(user.link().starts_with("https://quorate.example/#s="));
 }
 
 #[test]
-fn a_clicker_goes_through_the_lecture_and_back() {
-    let mut visitor = asked(&[("lecture", "quorums")]);
-    let moments = visitor.session.stage().learning.moments().len();
-    assert_eq!(visitor.session.view(), View::Present);
-    for moment in 0..moments {
-        let here = visitor.session.stage().learning.clone();
-        assert_eq!(here.moment(), moment);
-        if visitor.session.stage().overlap.is_some() {
+fn clicker_navigates_built_in_lecture() {
+    let mut user = open_with_query(&[("lecture", "quorums")]);
+    let slide_count = user.session.active_run().position.slides().len();
+    assert_eq!(user.session.view(), View::Present);
+    for slide in 0..slide_count {
+        let position = user.session.active_run().position.clone();
+        assert_eq!(position.slide_index(), slide);
+        if user.session.active_run().intersection.is_some() {
             // Each click picks a quorum or advances the overlay, until the next slide starts.
             let clicks = (0..100).take_while(|_| {
-                visitor.presses(&["PageDown"]);
-                visitor.session.stage().learning.moment() == moment
+                user.press_keys(&["PageDown"]);
+                user.session.active_run().position.slide_index() == slide
             });
             assert!((8..25).contains(&clicks.count()));
             continue;
         }
-        if here.beat().is_some_and(|beat| beat.asks()) {
-            visitor.presses(&["PageDown"]);
+        if position.step().is_some_and(|step| step.has_question()) {
+            user.press_keys(&["PageDown"]);
         }
-        while visitor.session.narration().has_more() {
-            visitor.presses(&["PageDown"]);
-            visitor.waits("the next stop", |session| !session.stage().playing);
+        while user.session.narration().can_go_forward() {
+            user.press_keys(&["PageDown"]);
+            user.wait_for("the next stop", |session| !session.active_run().playing);
         }
-        visitor.presses(&["PageDown"]);
+        user.press_keys(&["PageDown"]);
     }
-    assert_eq!(visitor.notice(), Some(key!("wall.last")));
-    assert!(visitor.session.presentation().is_closing());
+    assert_eq!(user.toast_key(), Some(key!("wall.last")));
+    assert!(user.session.presentation().is_closing());
     // Back out of the closing slide, to the start of the last slide, and then to the previous
     // slide.
-    visitor.presses(&["PageUp", "PageUp", "PageUp"]);
-    assert_eq!(visitor.session.stage().learning.moment(), moments - 2);
+    user.press_keys(&["PageUp", "PageUp", "PageUp"]);
+    assert_eq!(
+        user.session.active_run().position.slide_index(),
+        slide_count - 2
+    );
     // Typing a number jumps to that slide.
-    visitor.wants(Intent::Select(Selection::Nothing));
-    visitor.presses(&["1", "2", "Enter"]);
-    assert_eq!(visitor.session.stage().learning.moment(), 11);
-    visitor.presses(&["b", "PageDown"]);
-    assert!(!visitor.session.presentation().is_black());
-    assert_eq!(visitor.session.stage().learning.moment(), 11);
+    user.dispatch(Intent::Select(Selection::Nothing));
+    user.press_keys(&["1", "2", "Enter"]);
+    assert_eq!(user.session.active_run().position.slide_index(), 11);
+    user.press_keys(&["b", "PageDown"]);
+    assert!(!user.session.presentation().is_blacked_out());
+    assert_eq!(user.session.active_run().position.slide_index(), 11);
     // Some clickers send Escape, so it must not end the presentation.
-    visitor.presses(&["Escape"]);
-    assert_eq!(visitor.notice(), Some(key!("wall.stays")));
-    visitor.presses(&["⇧Escape"]);
-    assert_eq!(visitor.session.view(), View::Learn);
+    user.press_keys(&["Escape"]);
+    assert_eq!(user.toast_key(), Some(key!("wall.stays")));
+    user.press_keys(&["⇧Escape"]);
+    assert_eq!(user.session.view(), View::Learn);
 }
 
 #[test]
-fn a_lecture_of_ones_own_is_kept_changed_and_shown() {
-    let device = Rc::new(Device::default());
-    let mut visitor = Way {
+fn custom_lecture_is_saved_presented_and_exported() {
+    let storage = Rc::new(MemoryStorage::default());
+    let mut user = Launch {
         query: &[("view", "explore")],
-        device: device.clone(),
-        ..Way::default()
+        storage: storage.clone(),
+        ..Launch::default()
     }
-    .comes();
-    visitor.presses(&["4", "k", "Escape", "r", "ArrowRight", "ArrowRight"]);
-    let kept = visitor.hash();
-    visitor.presses(&["w"]);
-    assert_eq!(visitor.notice(), Some(key!("lecture.kept")));
-    device.full.set(true);
-    visitor.presses(&["w"]);
-    assert_eq!(visitor.notice(), Some(key!("lecture.only_here")));
-    device.full.set(false);
-    visitor.wants(Intent::Lecture(LectureIntent::Change(Change::Undo)));
-    visitor.wants(Intent::Lecture(LectureIntent::Change(Change::ReadyMade)));
-    visitor.wants(Intent::Lecture(LectureIntent::Change(Change::Undo)));
-    let mut tomorrow = Way {
-        device,
-        ..Way::default()
+    .open();
+    user.press_keys(&["4", "k", "Escape", "r", "ArrowRight", "ArrowRight"]);
+    let slide_hash = user.hash();
+    user.press_keys(&["w"]);
+    assert_eq!(user.toast_key(), Some(key!("lecture.kept")));
+    storage.full.set(true);
+    user.press_keys(&["w"]);
+    assert_eq!(user.toast_key(), Some(key!("lecture.only_here")));
+    storage.full.set(false);
+    user.dispatch(Intent::Lecture(LectureIntent::Edit(LectureEdit::Undo)));
+    user.dispatch(Intent::Lecture(LectureIntent::Edit(
+        LectureEdit::AppendBuiltIn,
+    )));
+    user.dispatch(Intent::Lecture(LectureIntent::Edit(LectureEdit::Undo)));
+    let mut next_visit = Launch {
+        storage,
+        ..Launch::default()
     }
-    .comes();
-    assert_eq!(tomorrow.session.lectures().all()[0].moments.len(), 1);
-    tomorrow.wants(Intent::Lecture(LectureIntent::Present(0)));
-    assert!(tomorrow.effects.contains(&Effect::FullScreen(true)));
-    assert_eq!(tomorrow.hash(), kept);
-    tomorrow.wants(Intent::Lecture(LectureIntent::Save));
-    let saved = tomorrow.effects.iter().find_map(|effect| match effect {
-        Effect::Save { name, text } => Some((name.as_str(), text.clone())),
+    .open();
+    assert_eq!(next_visit.session.lectures().lectures()[0].slides.len(), 1);
+    next_visit.dispatch(Intent::Lecture(LectureIntent::Present(0)));
+    assert!(
+        next_visit
+            .effects
+            .contains(&BrowserEffect::FullScreen(true))
+    );
+    assert_eq!(next_visit.hash(), slide_hash);
+    next_visit.dispatch(Intent::Lecture(LectureIntent::Save));
+    let saved = next_visit.effects.iter().find_map(|effect| match effect {
+        BrowserEffect::SaveFile { name, text } => Some((name.as_str(), text.clone())),
         _ => None,
     });
     let (name, text) = saved.expect("a file is saved");
     assert_eq!(name, "My lecture.json");
-    let mut other = Way::default().comes();
-    other.wants(Intent::Files(FilesIntent::Read(text.into_bytes().into())));
-    assert!(*other.session.modal() == Modal::LectureEditor);
+    let mut recipient = Launch::default().open();
+    recipient.dispatch(Intent::Files(FilesIntent::Read(text.into_bytes().into())));
+    assert!(*recipient.session.modal() == Modal::LectureEditor);
     // A custom slide belongs to no lesson, so leaving it opens the Explore view.
-    tomorrow.presses(&["⇧Escape"]);
-    assert_eq!(tomorrow.session.view(), View::Explore);
+    next_visit.press_keys(&["⇧Escape"]);
+    assert_eq!(next_visit.session.view(), View::Explore);
 }

@@ -5,135 +5,148 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_session::files::FilesIntent;
-use quorate_session::{Effect, Intent, LearnIntent, View};
+use quorate_session::{BrowserEffect, Intent, LearnIntent, View};
 use quorate_sim::scenario::catalog;
 
-use crate::flows::user::{Visitor, Way, asked};
+use crate::flows::user::{Launch, TestUser, open_with_query};
 
 /// Students, who load the lesson through a URL, see no warnings.
 #[test]
-fn whoever_opens_a_lesson_of_their_own_hears_of_slips() {
+fn lint_warnings_appear_only_for_locally_opened_lessons() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
-    let at = file
+    let start = file
         .find("\"ask_at\": ")
         .expect("the lesson has a question")
         + "\"ask_at\": ".len();
-    let end = at + file[at..].find(',').expect("another field follows");
-    let file = format!("{}420{}", &file[..at], &file[end..]);
-    for (query, notice) in [
+    let end = start + file[start..].find(',').expect("another field follows");
+    let file = format!("{}420{}", &file[..start], &file[end..]);
+    for (query, expected_toast) in [
         (&[][..], Some(key!("file.micros"))),
         (&[("lesson", "course/week-2.json")], None),
     ] {
-        let mut visitor = asked(query);
-        visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+        let mut user = open_with_query(query);
+        user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
         assert_eq!(
-            visitor.notice().filter(|it| it.name().starts_with("file.")),
-            notice
+            user.toast_key()
+                .filter(|key| key.name().starts_with("file.")),
+            expected_toast
         );
     }
 }
 
 /// Also checks that an out-of-range step in the URL is clamped.
 #[test]
-fn a_course_goes_on_from_file_to_file_and_tells_what_is_wrong_in_it() {
+fn fetched_lesson_resolves_next_file_and_reports_false_claims() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
     let file = file.replacen("\"number\"", "\"next\": \"week-3.json\", \"number\"", 1);
-    let wrong = file.replacen("\"committed\"", "\"blocked\"", 1);
-    assert_ne!(file, wrong);
-    for (file, is_true) in [(file, true), (wrong, false)] {
-        let mut visitor = asked(&[("lesson", "course/week-2.json"), ("beat", "99")]);
-        visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
-        let lesson = &visitor.session.stage().learning.lesson;
-        assert_eq!(visitor.beat(), lesson.beats.len() - 1);
+    let with_false_claim = file.replacen("\"committed\"", "\"blocked\"", 1);
+    assert_ne!(file, with_false_claim);
+    for (file, claims_hold) in [(file, true), (with_false_claim, false)] {
+        let mut user = open_with_query(&[("lesson", "course/week-2.json"), ("beat", "99")]);
+        user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+        let lesson = &user.session.active_run().position.lesson;
+        assert_eq!(user.step_index(), lesson.steps.len() - 1);
         assert_eq!(lesson.next.as_deref(), Some("course/week-3.json"));
         assert_eq!(
-            visitor.session.stage().learning.unproven().is_empty(),
-            is_true
+            user.session
+                .active_run()
+                .position
+                .failed_claims()
+                .is_empty(),
+            claims_hold
         );
     }
 }
 
 #[test]
-fn a_lesson_of_ones_own_comes_whole_by_a_link() {
+fn link_to_step_loads_whole_lesson_file() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
     let file = file.replacen("majority", "week-2", 1);
-    let reads = |visitor: &mut Visitor| {
-        let fetch = Effect::Fetch("course/week-2.json".to_owned());
-        assert!(visitor.effects.contains(&fetch));
-        visitor.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+    let complete_fetch = |user: &mut TestUser| {
+        let fetch = BrowserEffect::Fetch("course/week-2.json".to_owned());
+        assert!(user.effects.contains(&fetch));
+        user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
     };
     let lesson = ("lesson", "course/week-2.json");
-    let mut student = asked(&[lesson]);
-    reads(&mut student);
-    student.learns(LearnIntent::Moment(1));
+    let mut student = open_with_query(&[lesson]);
+    complete_fetch(&mut student);
+    student.dispatch_learn(LearnIntent::GoToSlide(1));
     let link = student.session.link();
     assert!(
         link.contains("?lesson=course/week-2.json&beat=2#"),
         "{link}"
     );
 
-    let mut other = Way {
+    let mut recipient = Launch {
         query: &[lesson, ("beat", "2")],
         link: Some(&link),
-        ..Way::default()
+        ..Launch::default()
     }
-    .comes();
-    reads(&mut other);
-    assert_eq!(other.session.stage().learning.beat_index, 1);
+    .open();
+    complete_fetch(&mut recipient);
+    assert_eq!(recipient.session.active_run().position.step_index, 1);
 
     // After switching to another run, links no longer refer to the lesson file.
-    other.wants(Intent::Reopen(Rc::new(catalog::opening())));
-    assert!(!other.session.link().contains("lesson="));
+    recipient.dispatch(Intent::Reopen(Rc::new(catalog::default_scenario())));
+    assert!(!recipient.session.link().contains("lesson="));
 }
 
 #[test]
-fn a_file_is_opened_and_what_it_says_is_shared() {
+fn scenario_file_narration_is_played_and_shared() {
     let file = r#"{"version": 2, "protocol": "register", "title": {"en": "Mine"},
         "captions": [{"at": "200ms", "en": "Look"}, {"at": "400ms", "en": "There"}]}"#;
-    let mut visitor = asked(&[("view", "explore")]);
+    let mut user = open_with_query(&[("view", "explore")]);
     let read = FilesIntent::Read(file.as_bytes().into());
-    visitor.wants(Intent::Files(read));
-    assert_eq!(visitor.session.run_name(), "Mine");
+    user.dispatch(Intent::Files(read));
+    assert_eq!(user.session.run_name(), "Mine");
     // Each click advances by one caption.
-    visitor.wants(Intent::View(View::Present));
-    for at in [200, 400] {
-        visitor.wants(Intent::Learn(LearnIntent::Forward));
-        visitor.waits("the caption", |session| !session.stage().playing);
-        assert!(visitor.at() >= Micros::from_millis(at));
+    user.dispatch(Intent::View(View::Present));
+    for caption_ms in [200, 400] {
+        user.dispatch(Intent::Learn(LearnIntent::Forward));
+        user.wait_for("the caption", |session| !session.active_run().playing);
+        assert!(user.now() >= Micros::from_millis(caption_ms));
     }
-    let link = visitor.link();
-    let there = Way {
+    let link = user.link();
+    let recipient = Launch {
         link: Some(&link),
-        ..Way::default()
+        ..Launch::default()
     };
-    assert_eq!(there.comes().session.run_name(), "Mine");
+    assert_eq!(recipient.open().session.run_name(), "Mine");
     // An invalid file shows an error and changes nothing.
-    let before = visitor.hash();
-    let broken = FilesIntent::Read(
+    let before = user.hash();
+    let invalid = FilesIntent::Read(
         b"{\"version\": 2, \"protocol\": \"rafft\"}"
             .as_slice()
             .into(),
     );
-    visitor.wants(Intent::Files(broken));
-    assert_eq!(visitor.notice(), Some(key!("file.refused")));
-    assert_eq!(visitor.hash(), before);
+    user.dispatch(Intent::Files(invalid));
+    assert_eq!(user.toast_key(), Some(key!("file.refused")));
+    assert_eq!(user.hash(), before);
 }
 
 #[test]
 fn reload_keeps_a_review_question_when_the_url_names_a_built_in_lesson() {
     let query = &[("lesson", "split")];
-    let mut user = asked(query);
-    user.learns(LearnIntent::Again);
-    let left = user.session.leave(0.0).unwrap();
-    let link = left.link.clone();
-    let reloaded = Way {
+    let mut user = open_with_query(query);
+    user.dispatch_learn(LearnIntent::ReviewQuiz);
+    let saved = user.session.save_state(0.0).unwrap();
+    let link = saved.link.clone();
+    let reloaded = Launch {
         query,
         link: Some(&link),
-        left: Some(left),
-        ..Way::default()
+        saved_state: Some(saved),
+        ..Launch::default()
     }
-    .comes();
-    let question = |user: &Visitor| user.session.stage().learning.beat().unwrap().ask.clone();
+    .open();
+    let question = |user: &TestUser| {
+        user.session
+            .active_run()
+            .position
+            .step()
+            .unwrap()
+            .ask
+            .clone()
+    };
     assert_eq!(question(&reloaded), question(&user));
     assert_eq!(reloaded.hash(), user.hash());
 }

@@ -6,102 +6,108 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocols::params::ParamValue;
-use quorate_session::intersection::{OverlapIntent, Step};
+use quorate_session::intersection::{IntersectionIntent, TutorialStep};
 use quorate_session::{Intent, Session};
 use quorate_sim::scenario::catalog;
 
-use super::user::{Visitor, asked};
+use super::user::{TestUser, open_with_query};
 
 /// Toggles each of the nodes in turn.
-fn choose(visitor: &mut Visitor, nodes: &[u8]) {
+fn toggle_nodes(user: &mut TestUser, nodes: &[u8]) {
     for node in nodes {
-        let pick = OverlapIntent::Pick(NodeId(*node));
-        visitor.wants(Intent::Overlap(pick));
+        let toggle = IntersectionIntent::ToggleNode(NodeId(*node));
+        user.dispatch(Intent::Intersection(toggle));
     }
 }
 
 #[test]
-fn why_quorums_overlap_is_found_out_by_trying() {
-    let told = |session: &Session| {
-        let overlap = session
-            .stage()
-            .overlap
+fn tutorial_explains_picked_quorums() {
+    let card_text = |session: &Session| {
+        let overlay = session
+            .active_run()
+            .intersection
             .as_ref()
             .expect("the overlay is open");
-        overlap.groups().told()
+        overlay.picker().card_text()
     };
-    let mut visitor = asked(&[("lesson", "majority")]);
-    visitor.wants(Intent::Overlap(OverlapIntent::Why));
-    assert!(!visitor.session.stage().playing);
-    choose(&mut visitor, &[0, 1, 2]);
+    let mut user = open_with_query(&[("lesson", "majority")]);
+    user.dispatch(Intent::Intersection(IntersectionIntent::OpenTutorial));
+    assert!(!user.session.active_run().playing);
+    toggle_nodes(&mut user, &[0, 1, 2]);
     assert_eq!(
-        told(&visitor.session).sentence.key,
+        card_text(&user.session).caption.key,
         key!("overlap.three.second.say")
     );
     // Toggling a node twice removes it again. Letter and digit keys also pick nodes.
-    choose(&mut visitor, &[0, 0]);
-    visitor.presses(&["c", "d", "5"]);
+    toggle_nodes(&mut user, &[0, 0]);
+    user.press_keys(&["c", "d", "5"]);
     // The shared nodes are revealed only after the separation animation.
     assert_eq!(
-        told(&visitor.session).sentence.key,
+        card_text(&user.session).caption.key,
         key!("overlap.three.second.say")
     );
-    visitor.waits("the shared nodes to be revealed", |session| {
-        told(session).sentence.key == key!("overlap.shares")
+    user.wait_for("the shared nodes to be revealed", |session| {
+        card_text(session).caption.key == key!("overlap.shares")
     });
-    let shares = render(&told(&visitor.session).sentence, Lang::En);
-    assert_eq!(shares, "**They share node C.**");
-    visitor.wants(Intent::Overlap(OverlapIntent::TryRest));
-    visitor.waits("all ten quorums to be tried", |session| {
-        told(session).sentence.key == key!("overlap.three.always")
-    });
-
-    visitor.wants(Intent::Overlap(OverlapIntent::GoTo(Step::Two)));
-    choose(&mut visitor, &[0, 1, 3, 4]);
-    visitor.waits("the quorums to be shown as disjoint", |session| {
-        told(session).good == Some(false)
+    let caption = render(&card_text(&user.session).caption, Lang::En);
+    assert_eq!(caption, "**They share node C.**");
+    user.dispatch(Intent::Intersection(IntersectionIntent::TryRemaining));
+    user.wait_for("all ten quorums to be tried", |session| {
+        card_text(session).caption.key == key!("overlap.three.always")
     });
 
-    visitor.wants(Intent::Overlap(OverlapIntent::GoTo(Step::Rules)));
-    visitor.wants(Intent::Overlap(OverlapIntent::First(3)));
-    visitor.wants(Intent::Overlap(OverlapIntent::Second(3)));
-    visitor.wants(Intent::Overlap(OverlapIntent::Nodes(6)));
+    user.dispatch(Intent::Intersection(IntersectionIntent::GoTo(
+        TutorialStep::TwoOfFive,
+    )));
+    toggle_nodes(&mut user, &[0, 1, 3, 4]);
+    user.wait_for("the quorums to be shown as disjoint", |session| {
+        card_text(session).is_safe == Some(false)
+    });
+
+    user.dispatch(Intent::Intersection(IntersectionIntent::GoTo(
+        TutorialStep::CustomRule,
+    )));
+    user.dispatch(Intent::Intersection(IntersectionIntent::SetFirstSize(3)));
+    user.dispatch(Intent::Intersection(IntersectionIntent::SetSecondSize(3)));
+    user.dispatch(Intent::Intersection(IntersectionIntent::SetNodeCount(6)));
     assert_eq!(
-        told(&visitor.session)
-            .more
-            .map(|more| render(&more, Lang::En))
+        card_text(&user.session)
+            .detail
+            .map(|detail| render(&detail, Lang::En))
             .as_deref(),
         Some("6 nodes can do without 2. So can 5.")
     );
-    visitor.presses(&["Escape"]);
-    assert!(visitor.session.stage().overlap.is_none());
+    user.press_keys(&["Escape"]);
+    assert!(user.session.active_run().intersection.is_none());
 }
 
 #[test]
-fn the_quorums_of_a_run_are_those_of_its_settings() {
-    let mut visitor = asked(&[("view", "explore"), ("protocol", "register")]);
-    let mut scenario = catalog::plain("register");
+fn overlay_uses_quorum_sizes_of_run() {
+    let mut user = open_with_query(&[("view", "explore"), ("protocol", "register")]);
+    let mut scenario = catalog::default_for_protocol("register");
     scenario
         .params
         .insert("read".to_owned(), ParamValue::Number(1));
-    visitor.wants(Intent::Reopen(Rc::new(scenario)));
-    visitor.presses(&["o"]);
-    let groups = |session: &Session| {
+    user.dispatch(Intent::Reopen(Rc::new(scenario)));
+    user.press_keys(&["o"]);
+    let picker_of = |session: &Session| {
         session
-            .stage()
-            .overlap
+            .active_run()
+            .intersection
             .as_ref()
-            .map(|it| it.groups().clone())
+            .map(|overlay| overlay.picker().clone())
     };
-    let groups_now = groups(&visitor.session).expect("the overlay is open");
+    let picker = picker_of(&user.session).expect("the overlay is open");
     // With N = 3, W = 2 and R = 1, the read quorum can miss the write quorum.
-    assert!(groups_now.shared().is_empty());
-    assert_eq!(groups_now.told().good, Some(false));
+    assert!(picker.shared().is_empty());
+    assert_eq!(picker.card_text().is_safe, Some(false));
     // Restarting the run closes the overlay.
-    visitor.wants(Intent::StartAfresh);
-    assert!(groups(&visitor.session).is_none());
+    user.dispatch(Intent::ResetRun);
+    assert!(picker_of(&user.session).is_none());
     // Kafka's in-sync replica set has no fixed quorum size, so there is nothing to show.
-    visitor.wants(Intent::Reopen(Rc::new(catalog::plain("insync"))));
-    visitor.presses(&["o"]);
-    assert_eq!(visitor.notice(), Some(key!("overlap.no_quorums")));
+    user.dispatch(Intent::Reopen(Rc::new(catalog::default_for_protocol(
+        "insync",
+    ))));
+    user.press_keys(&["o"]);
+    assert_eq!(user.toast_key(), Some(key!("overlap.no_quorums")));
 }

@@ -15,426 +15,453 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
-use quorate_course::exercise::challenge::Judgement;
-use quorate_course::lesson::{self, Place};
-use quorate_protocols::view_model::{Condition, VerdictKind};
+use quorate_course::exercise::challenge::ChallengeStatus;
+use quorate_course::lesson::{self, StepIndex};
+use quorate_protocols::view_model::{NodeStatus, StatusKind};
 use quorate_render::stage::intro;
 use quorate_run::view_model::BranchId;
 use quorate_session::course::position::Answer;
-use quorate_session::intersection::OverlapIntent;
-use quorate_session::share::embed::{Frame, Wish};
-use quorate_session::share::url::Address;
+use quorate_session::intersection::IntersectionIntent;
+use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
+use quorate_session::share::url::UrlFragment;
 use quorate_session::{
-    Arm, Effect, Intent, LaneIntent, LearnIntent, Panel, Selection, Session, Side, Tool, View,
+    BranchIntent, BrowserEffect, Intent, LearnIntent, Panel, PendingTool, Selection, Session, Side,
+    Tool, View,
 };
 use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
-use quorate_sim::scenario::file::Layout;
-use user::{Device, Visitor, Way, asked, fragment};
+use quorate_sim::scenario::file::LayoutName;
+use user::{Launch, MemoryStorage, TestUser, open_with_query, parse_fragment};
 
 #[test]
-fn every_lesson_is_played_from_its_first_question_to_its_last() {
-    let device = Rc::new(Device::default());
+fn all_lessons_play_to_completion() {
+    let storage = Rc::new(MemoryStorage::default());
     let first = lesson::all()[0].id.as_str();
-    let mut visitor = Way {
+    let mut user = Launch {
         query: &[("lesson", first)],
-        device: device.clone(),
-        ..Way::default()
+        storage: storage.clone(),
+        ..Launch::default()
     }
-    .comes();
-    for (number, lesson) in lesson::all().iter().enumerate() {
+    .open();
+    for (lesson_index, lesson) in lesson::all().iter().enumerate() {
         assert_eq!(
-            visitor.session.stage().learning.lesson.built_in_index(),
-            Some(number)
+            user.session.active_run().position.lesson.built_in_index(),
+            Some(lesson_index)
         );
-        for (at, beat) in lesson.beats.iter().enumerate() {
-            let what = format!("{}/{}", lesson.id, at + 1);
-            assert_eq!(visitor.beat(), at, "{what}");
-            if beat.asks() {
-                visitor.waits(&what, |session| session.lesson().is_asking());
-                assert_eq!(visitor.at(), beat.ask_at, "{what}");
+        for (index, step) in lesson.steps.iter().enumerate() {
+            let label = format!("{}/{}", lesson.id, index + 1);
+            assert_eq!(user.step_index(), index, "{label}");
+            if step.has_question() {
+                user.wait_for(&label, |session| session.lesson().is_asking());
+                assert_eq!(user.now(), step.ask_at, "{label}");
                 // Playback is blocked until the question is answered, and a toast explains why.
-                visitor.presses(&[" "]);
-                assert_eq!(visitor.notice(), Some(key!("learn.first")), "{what}");
-                assert!(visitor.session.lesson().is_secret() && !visitor.session.stage().playing);
-                visitor.learns(LearnIntent::Guess(at % beat.options.len()));
-                assert!(visitor.session.stage().playing, "{what}");
+                user.press_keys(&[" "]);
+                assert_eq!(user.toast_key(), Some(key!("learn.first")), "{label}");
+                assert!(
+                    user.session.lesson().is_answer_hidden() && !user.session.active_run().playing
+                );
+                user.dispatch_learn(LearnIntent::Guess(index % step.options.len()));
+                assert!(user.session.active_run().playing, "{label}");
             }
-            visitor.learns(LearnIntent::Skip);
+            user.dispatch_learn(LearnIntent::Skip);
             assert!(
-                visitor.session.stage().learning.seen || !beat.asks(),
-                "{what}"
+                user.session.active_run().position.answer_shown || !step.has_question(),
+                "{label}"
             );
-            visitor.learns(LearnIntent::Next);
+            user.dispatch_learn(LearnIntent::Next);
         }
-        assert!(visitor.session.stage().learning.beat().is_none());
-        visitor.learns(LearnIntent::Next);
+        assert!(user.session.active_run().position.step().is_none());
+        user.dispatch_learn(LearnIntent::Next);
     }
     // The course wraps around after the last lesson, and progress survives into the next visit.
-    assert_eq!(visitor.beat(), 0);
-    let tomorrow = Way {
-        device,
-        ..Way::default()
+    assert_eq!(user.step_index(), 0);
+    let next_visit = Launch {
+        storage,
+        ..Launch::default()
     };
-    let done = tomorrow.comes().session.completed_lessons().count();
-    assert_eq!(done, lesson::all().len());
+    let completed = next_visit.open().session.completed_lessons().count();
+    assert_eq!(completed, lesson::all().len());
 }
 
 #[test]
-fn an_answer_is_seen_without_a_click() {
-    let mut visitor = asked(&[("lesson", "split")]);
-    visitor.waits("the question", |session| session.lesson().is_asking());
-    visitor.presses(&["1"]);
+fn answering_plays_to_the_result_and_pauses() {
+    let mut user = open_with_query(&[("lesson", "split")]);
+    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.press_keys(&["1"]);
     assert_eq!(
-        visitor.session.stage().learning.answer,
+        user.session.active_run().position.answer,
         Some(Answer::Guessed(0))
     );
-    visitor.waits("the answer", |session| session.stage().learning.seen);
-    assert!(!visitor.session.stage().playing);
-    let kind = visitor.session.stage().shown.stage.scene.verdict.kind;
-    assert_ne!(kind, VerdictKind::Idle);
+    user.wait_for("the answer", |session| {
+        session.active_run().position.answer_shown
+    });
+    assert!(!user.session.active_run().playing);
+    let kind = user.session.active_run().panels.cluster.summary.status.kind;
+    assert_ne!(kind, StatusKind::Idle);
 }
 
 #[test]
-fn a_task_is_done_undone_and_done_again() {
-    let tasks = |lesson: &&lesson::Lesson| {
-        let task = lesson.task.as_ref();
-        task.is_some_and(|task| !task.is_in_vain())
+fn solved_challenge_can_be_undone_and_reentered() {
+    let has_solvable_challenge = |lesson: &&lesson::Lesson| {
+        let challenge = lesson.challenge.as_ref();
+        challenge.is_some_and(|challenge| !challenge.is_impossible())
     };
-    for lesson in lesson::all().iter().filter(tasks) {
-        let mut visitor = asked(&[("lesson", &lesson.id)]);
-        let before = visitor.hash();
-        visitor.learns(LearnIntent::Task(0));
-        assert_eq!(visitor.session.view(), View::Explore);
-        let task = lesson
-            .task
+    for lesson in lesson::all().iter().filter(has_solvable_challenge) {
+        let mut user = open_with_query(&[("lesson", &lesson.id)]);
+        let before = user.hash();
+        user.dispatch_learn(LearnIntent::StartChallenge(0));
+        assert_eq!(user.session.view(), View::Explore);
+        let challenge = lesson
+            .challenge
             .as_ref()
             .expect("lessons were filtered to those with a challenge");
-        for planned in &task.solution {
-            let reached = visitor.session.grant(Wish::GoToTime(planned.at));
+        for planned in &challenge.solution {
+            let reached = user
+                .session
+                .handle_command(EmbedCommand::GoToTime(planned.at));
             reached.expect("seeking should succeed");
-            visitor.wants(Intent::Act(planned.action));
+            user.dispatch(Intent::Act(planned.action));
         }
-        let done = |session: &Session| {
-            let judgement = session.stage().grader.judgement();
-            matches!(judgement, Judgement::Done { .. })
+        let is_solved = |session: &Session| {
+            let judgement = session.active_run().grader.judgement();
+            matches!(judgement, ChallengeStatus::Solved { .. })
         };
         // Playback pauses at each property violation, so keep resuming it.
-        while !done(&visitor.session) {
-            visitor.wants(Intent::Play(true));
-            let stops = |session: &Session| done(session) || !session.stage().playing;
-            visitor.waits(&lesson.id, stops);
+        while !is_solved(&user.session) {
+            user.dispatch(Intent::Play(true));
+            let is_stopped =
+                |session: &Session| is_solved(session) || !session.active_run().playing;
+            user.wait_for(&lesson.id, is_stopped);
         }
         // Undo resets the grade. One more undo returns to the lesson, and redo returns to the
         // challenge.
-        for _ in &task.solution {
-            visitor.presses(&["z"]);
+        for _ in &challenge.solution {
+            user.press_keys(&["z"]);
             assert_eq!(
-                visitor.session.stage().grader.judgement(),
-                Judgement::NotYet
+                user.session.active_run().grader.judgement(),
+                ChallengeStatus::Unsolved
             );
         }
-        while visitor.session.stage().learning.task.is_some() {
-            visitor.presses(&["z"]);
+        while user.session.active_run().position.challenge.is_some() {
+            user.press_keys(&["z"]);
         }
-        assert_eq!(visitor.hash(), before, "{}", lesson.id);
-        visitor.presses(&["⇧z"]);
-        assert_eq!(visitor.session.stage().learning.task, Some(0));
+        assert_eq!(user.hash(), before, "{}", lesson.id);
+        user.press_keys(&["⇧z"]);
+        assert_eq!(user.session.active_run().position.challenge, Some(0));
     }
 }
 
 #[test]
-fn nothing_of_a_run_outlives_it() {
-    let mut visitor = asked(&[("view", "explore")]);
-    visitor.waits("the run to pass step 40", |session| {
-        session.stage().shown.moment.step > 40
+fn per_run_state_does_not_leak_into_next_run() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.wait_for("the run to pass step 40", |session| {
+        session.active_run().panels.moment.step > 40
     });
     // Build up per-run state: a branch comparison, a partition selection and a layout.
-    visitor.wants(Intent::GoToStep(20));
-    visitor.wants(Intent::Act(Action::Kill(NodeId(1))));
-    visitor.wants(Intent::Lanes(LaneIntent::Compare(BranchId(0))));
-    assert!(visitor.session.stage().comparison.second().is_some());
-    visitor.wants(Intent::Splitting(true));
-    visitor.wants(Intent::Select(Selection::Nodes(NodeSet::all(2))));
-    visitor.wants(Intent::Layout(Layout::Chart));
-    let left = visitor.hash();
+    user.dispatch(Intent::GoToStep(20));
+    user.dispatch(Intent::Act(Action::Kill(NodeId(1))));
+    user.dispatch(Intent::Branches(BranchIntent::Compare(BranchId(0))));
+    assert!(user.session.active_run().comparison.second().is_some());
+    user.dispatch(Intent::PartitionMode(true));
+    user.dispatch(Intent::Select(Selection::Nodes(NodeSet::all(2))));
+    user.dispatch(Intent::Layout(LayoutName::Chart));
+    let previous_hash = user.hash();
 
     // A run opened from the library starts with none of that state.
-    let chosen = Rc::new(catalog::plain("raft"));
-    visitor.wants(Intent::Use(Tool::Library));
-    visitor.wants(Intent::Reopen(chosen));
-    let stage = &visitor.session.stage();
+    let scenario = Rc::new(catalog::default_for_protocol("raft"));
+    user.dispatch(Intent::OpenTool(Tool::Library));
+    user.dispatch(Intent::Reopen(scenario));
+    let active = &user.session.active_run();
     assert!(
-        stage.comparison.second().is_none()
-            && !stage.pointer.is_partitioning()
-            && stage.pointer.armed().is_none()
+        active.comparison.second().is_none()
+            && !active.pointer.is_partitioning()
+            && active.pointer.armed().is_none()
     );
     assert_eq!(
-        (stage.selection, stage.layout),
-        (Selection::Nothing, Layout::Ring)
+        (active.selection, active.layout),
+        (Selection::Nothing, LayoutName::Ring)
     );
-    assert_eq!(visitor.session.panel(), Some(Panel::About));
+    assert_eq!(user.session.panel(), Some(Panel::About));
 
     // Going back restores the comparison but not the partition mode.
-    visitor.wants(Intent::TakeBackReopen);
-    assert_eq!(visitor.hash(), left);
-    let stage = &visitor.session.stage();
-    assert!(stage.comparison.second().is_some() && !stage.pointer.is_partitioning());
+    user.dispatch(Intent::RestorePreviousRun);
+    assert_eq!(user.hash(), previous_hash);
+    let active = &user.session.active_run();
+    assert!(active.comparison.second().is_some() && !active.pointer.is_partitioning());
 
     // An armed tool does not carry over into a lesson.
-    visitor.wants(Intent::Select(Selection::Nothing));
-    visitor.wants(Intent::Arm(Arm::Kill));
-    assert_eq!(visitor.session.stage().pointer.armed(), Some(Arm::Kill));
-    visitor.learns(LearnIntent::GoTo(Place { lesson: 2, beat: 0 }));
-    visitor.wants(Intent::Select(Selection::Node(NodeId(0))));
-    assert_eq!(visitor.condition(0), Condition::Up);
+    user.dispatch(Intent::Select(Selection::Nothing));
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
+    assert_eq!(
+        user.session.active_run().pointer.armed(),
+        Some(PendingTool::Kill)
+    );
+    user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 2, step: 0 }));
+    user.dispatch(Intent::Select(Selection::Node(NodeId(0))));
+    assert_eq!(user.node_status(0), NodeStatus::Up);
 }
 
 #[test]
-fn escape_leaves_what_one_is_deepest_in() {
-    let mut visitor = asked(&[("view", "explore")]);
-    visitor.presses(&["1", "d", "s"]);
-    assert!(visitor.session.stage().pointer.is_partitioning() && visitor.session.has_diagram());
-    visitor.presses(&["Escape"]);
-    assert!(!visitor.session.stage().pointer.is_partitioning() && visitor.session.has_diagram());
-    visitor.presses(&["Escape"]);
-    assert!(!visitor.session.has_diagram());
-    assert_eq!(visitor.session.meaning("Escape", false), None);
+fn escape_leaves_innermost_mode() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["1", "d", "s"]);
+    assert!(user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
+    user.press_keys(&["Escape"]);
+    assert!(!user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
+    user.press_keys(&["Escape"]);
+    assert!(!user.session.has_diagram());
+    assert_eq!(user.session.intent_for_key("Escape", false), None);
 }
 
 #[test]
-fn two_setups_are_compared_under_the_same_faults() {
-    let mut visitor = asked(&[("view", "explore")]);
-    visitor.presses(&["c"]);
-    assert_eq!(visitor.session.stage().comparison.side(), Side::Second);
-    let mut other = (*visitor.session.stage().focused().base.clone()).clone();
-    other.broken_rules = vec![visitor.session.stage().shown.spec.rules[0].id.to_owned()];
-    let change = Intent::Reopen(Rc::new(other));
-    visitor.wants(Intent::SetUp(Side::Second, Box::new(change)));
-    visitor.wants(Intent::Act(Action::Kill(NodeId(3))));
-    visitor.waits("the run to pass step 60", |session| {
-        session.stage().shown.moment.step > 60
+fn compared_runs_share_faults() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["c"]);
+    assert_eq!(user.session.active_run().comparison.side(), Side::Second);
+    let mut second_setup = (*user.session.active_run().focused().base.clone()).clone();
+    second_setup.disabled_rules =
+        vec![user.session.active_run().panels.spec.rules[0].id.to_owned()];
+    let change = Intent::Reopen(Rc::new(second_setup));
+    user.dispatch(Intent::Configure(Side::Second, Box::new(change)));
+    user.dispatch(Intent::Act(Action::Kill(NodeId(3))));
+    user.wait_for("the run to pass step 60", |session| {
+        session.active_run().panels.moment.step > 60
     });
-    let beside = visitor
+    let second = user
         .session
-        .stage()
+        .active_run()
         .comparison
         .second()
         .expect("a comparison is open");
-    let down = beside.stage.shown.stage.nodes[3].condition;
-    assert_eq!(down, Condition::Down);
-    assert_eq!(beside.stage.run().moment().at, visitor.at());
+    let down = second.active.panels.cluster.nodes[3].status;
+    assert_eq!(down, NodeStatus::Down);
+    assert_eq!(second.active.run().position().at, user.now());
     // The link includes the comparison, which also survives a change to the first run's settings.
-    let link = visitor.link();
-    visitor.wants(Intent::BreakRule(
-        visitor.session.stage().shown.spec.rules[0].id,
+    let link = user.link();
+    user.dispatch(Intent::DisableRule(
+        user.session.active_run().panels.spec.rules[0].id,
         true,
     ));
-    assert!(visitor.session.stage().comparison.second().is_some());
-    let again = Way {
+    assert!(user.session.active_run().comparison.second().is_some());
+    let reopened = Launch {
         link: Some(&link),
-        ..Way::default()
+        ..Launch::default()
     };
-    let again = again.comes();
-    assert_eq!(again.link(), link);
-    assert!(again.session.stage().comparison.second().is_some());
+    let reopened = reopened.open();
+    assert_eq!(reopened.link(), link);
+    assert!(reopened.session.active_run().comparison.second().is_some());
 }
 
 #[test]
-fn a_link_brings_back_the_moment_its_branches_and_its_question() {
-    let mut visitor = asked(&[("lesson", "split")]);
-    visitor.waits("the question", |session| session.lesson().is_asking());
-    let asks = visitor.link();
-    let there = Way {
-        link: Some(&asks),
-        ..Way::default()
+fn link_restores_position_branches_and_question() {
+    let mut user = open_with_query(&[("lesson", "split")]);
+    user.wait_for("the question", |session| session.lesson().is_asking());
+    let question_link = user.link();
+    let recipient = Launch {
+        link: Some(&question_link),
+        ..Launch::default()
     };
-    let mut there = there.comes();
-    there.waits("the same question", |session| session.lesson().is_asking());
-    assert_eq!(there.hash(), visitor.hash());
+    let mut recipient = recipient.open();
+    recipient.wait_for("the same question", |session| session.lesson().is_asking());
+    assert_eq!(recipient.hash(), user.hash());
 
-    visitor.wants(Intent::View(View::Explore));
-    visitor.wants(Intent::GoToStep(10));
-    visitor.wants(Intent::Act(Action::Kill(NodeId(0))));
-    let changed = visitor.link();
-    let there = Way {
-        link: Some(&changed),
-        ..Way::default()
+    user.dispatch(Intent::View(View::Explore));
+    user.dispatch(Intent::GoToStep(10));
+    user.dispatch(Intent::Act(Action::Kill(NodeId(0))));
+    let modified_link = user.link();
+    let recipient = Launch {
+        link: Some(&modified_link),
+        ..Launch::default()
     };
-    let there = there.comes();
-    assert_eq!(there.link(), changed);
+    let recipient = recipient.open();
+    assert_eq!(recipient.link(), modified_link);
     assert_eq!(
-        (there.hash(), there.condition(0)),
-        (visitor.hash(), Condition::Down)
+        (recipient.hash(), recipient.node_status(0)),
+        (user.hash(), NodeStatus::Down)
     );
-    assert_eq!(there.session.stage().shown.lanes.len(), 2);
+    assert_eq!(recipient.session.active_run().panels.branches.len(), 2);
 
     // An invalid link returns an error and changes nothing.
-    let before = visitor.hash();
-    let broken = Address::parse("s=AAAA").expect("the fragment is well-formed");
-    assert!(visitor.session.follow_link(&broken).is_err());
-    assert_eq!(visitor.hash(), before);
+    let before = user.hash();
+    let invalid = UrlFragment::parse("s=AAAA").expect("the fragment is well-formed");
+    assert!(user.session.follow_link(&invalid).is_err());
+    assert_eq!(user.hash(), before);
 }
 
 #[test]
-fn a_reload_goes_on_where_it_was() {
-    let mut visitor = Way::default().comes();
+fn reload_restores_session() {
+    let mut user = Launch::default().open();
     assert!(
-        visitor.session.leave(0.0).is_none(),
+        user.session.save_state(0.0).is_none(),
         "the intro is not saved"
     );
-    visitor.learns(LearnIntent::GoTo(Place { lesson: 3, beat: 1 }));
-    visitor.waits("the question", |session| session.lesson().is_asking());
-    visitor.wants(Intent::Layout(Layout::Chart));
-    let left = visitor
+    user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 3, step: 1 }));
+    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.dispatch(Intent::Layout(LayoutName::Chart));
+    let saved = user
         .session
-        .leave(17.0)
+        .save_state(17.0)
         .expect("a lesson in progress is saved");
-    let link = left.link.clone();
-    let again = Way {
+    let link = saved.link.clone();
+    let reopened = Launch {
         link: Some(&link),
-        left: Some(left),
-        ..Way::default()
+        saved_state: Some(saved),
+        ..Launch::default()
     };
-    let again = again.comes();
-    let same = |session: &Session| {
+    let reopened = reopened.open();
+    let state_of = |session: &Session| {
         (
             session.view(),
-            session.stage().layout,
-            session.stage().learning.clone(),
+            session.active_run().layout,
+            session.active_run().position.clone(),
         )
     };
-    assert_eq!(same(&again.session), same(&visitor.session));
-    assert_eq!(again.hash(), visitor.hash());
-    assert!(again.session.lesson().is_asking());
+    assert_eq!(state_of(&reopened.session), state_of(&user.session));
+    assert_eq!(reopened.hash(), user.hash());
+    assert!(reopened.session.lesson().is_asking());
 }
 
 #[test]
-fn a_page_around_moves_the_run_and_gets_the_keys() {
+fn embedding_page_controls_run_and_receives_clicker_keys() {
     let link = {
-        let mut author = asked(&[("view", "explore")]);
-        author.waits("the run to pass step 30", |session| {
-            session.stage().shown.moment.step > 30
+        let mut author = open_with_query(&[("view", "explore")]);
+        author.wait_for("the run to pass step 30", |session| {
+            session.active_run().panels.moment.step > 30
         });
-        author.wants(Intent::GoToStart);
+        author.dispatch(Intent::GoToStart);
         author.link()
     };
-    let frame = Way {
+    let embedded = Launch {
         link: Some(&link),
-        embedded: Some(Frame { takes_keys: false }),
-        ..Way::default()
+        embedded: Some(EmbedConfig {
+            captures_keys: false,
+        }),
+        ..Launch::default()
     };
-    let mut frame = frame.comes();
-    assert!(!frame.session.stage().playing);
+    let mut embedded = embedded.open();
+    assert!(!embedded.session.active_run().playing);
     // Clicker keys go to the embedding page. Playback keys still control the run.
-    assert_eq!(frame.session.meaning("PageDown", false), None);
-    assert_eq!(frame.session.meaning("/", false), None);
-    assert_eq!(frame.session.meaning(" ", false), Some(Intent::TogglePlay));
-    frame.presses(&["PageDown"]);
+    assert_eq!(embedded.session.intent_for_key("PageDown", false), None);
+    assert_eq!(embedded.session.intent_for_key("/", false), None);
     assert_eq!(
-        frame.effects.pop(),
-        Some(Effect::PassOn("PageDown".to_owned()))
+        embedded.session.intent_for_key(" ", false),
+        Some(Intent::TogglePlay)
     );
-    let grant = |frame: &mut Visitor, wish| {
-        frame
+    embedded.press_keys(&["PageDown"]);
+    assert_eq!(
+        embedded.effects.pop(),
+        Some(BrowserEffect::ForwardKey("PageDown".to_owned()))
+    );
+    let send = |embedded: &mut TestUser, command| {
+        embedded
             .session
-            .grant(wish)
+            .handle_command(command)
             .expect("the command should succeed")
     };
-    grant(&mut frame, Wish::GoToTime(Micros::from_millis(800)));
-    assert_eq!(frame.at(), Micros::from_millis(800));
-    grant(&mut frame, Wish::Next);
-    frame.waits("the next stop", |session| !session.stage().playing);
-    assert!(frame.at() > Micros::from_millis(800));
-    grant(&mut frame, Wish::Previous);
-    assert!(frame.session.grant(Wish::Lane(BranchId(9))).is_err());
-    grant(
-        &mut frame,
-        Wish::Open(Box::new(
-            fragment(&link).expect("the link has a valid fragment"),
+    send(
+        &mut embedded,
+        EmbedCommand::GoToTime(Micros::from_millis(800)),
+    );
+    assert_eq!(embedded.now(), Micros::from_millis(800));
+    send(&mut embedded, EmbedCommand::Next);
+    embedded.wait_for("the next stop", |session| !session.active_run().playing);
+    assert!(embedded.now() > Micros::from_millis(800));
+    send(&mut embedded, EmbedCommand::Previous);
+    assert!(
+        embedded
+            .session
+            .handle_command(EmbedCommand::SwitchBranch(BranchId(9)))
+            .is_err()
+    );
+    send(
+        &mut embedded,
+        EmbedCommand::Open(Box::new(
+            parse_fragment(&link).expect("the link has a valid fragment"),
         )),
     );
-    assert_eq!(frame.at(), Micros::ZERO);
+    assert_eq!(embedded.now(), Micros::ZERO);
 }
 
 #[test]
-fn a_first_visitor_finds_out_how_many_nodes_can_fail() {
-    let told = |session: &Session| {
-        let told = session.intro_prompt();
-        told.map(|told| render(&told.what, Lang::En))
+fn intro_counter_advances_only_with_majority() {
+    let prompt = |session: &Session| {
+        let prompt = session.intro_prompt();
+        prompt
+            .map(|prompt| render(&prompt.headline, Lang::En))
             .unwrap_or_default()
     };
-    let number = |session: &Session| intro::decided(&session.stage().shown.stage);
-    let counts = |visitor: &mut Visitor, so: bool| {
-        let (at, before) = (visitor.at(), number(&visitor.session));
-        visitor.waits("700 simulated ms to pass", |session| {
-            session.stage().run().moment().at > at.plus(Micros::from_millis(700))
+    let counter = |session: &Session| intro::committed_value(&session.active_run().panels.cluster);
+    let assert_counting = |user: &mut TestUser, expected: bool| {
+        let (start, before) = (user.now(), counter(&user.session));
+        user.wait_for("700 simulated ms to pass", |session| {
+            session.active_run().run().position().at
+                > start.saturating_add(Micros::from_millis(700))
         });
-        let told = told(&visitor.session);
-        assert_eq!(number(&visitor.session) > before, so, "{told}");
+        let prompt = prompt(&user.session);
+        assert_eq!(counter(&user.session) > before, expected, "{prompt}");
     };
-    let device = Rc::new(Device::default());
-    let comes = || {
-        let device = device.clone();
-        let way = Way {
-            device,
-            ..Way::default()
+    let storage = Rc::new(MemoryStorage::default());
+    let visit = || {
+        let storage = storage.clone();
+        let launch = Launch {
+            storage,
+            ..Launch::default()
         };
-        way.comes()
+        launch.open()
     };
-    let mut visitor = comes();
-    assert!(!visitor.session.stage().shown.stage.is_split());
-    counts(&mut visitor, true);
+    let mut user = visit();
+    assert!(!user.session.active_run().panels.cluster.is_partitioned());
+    assert_counting(&mut user, true);
     // The counter keeps advancing even if the leader is among the crashed nodes.
-    visitor.presses(&["1"]);
-    counts(&mut visitor, true);
-    visitor.presses(&["2"]);
-    counts(&mut visitor, true);
-    assert_eq!(told(&visitor.session), "Still counting.");
-    visitor.presses(&["3"]);
-    counts(&mut visitor, false);
-    assert_eq!(told(&visitor.session), "Now it waits.");
-    visitor.presses(&["1"]);
-    counts(&mut visitor, true);
-    assert_eq!(told(&visitor.session), "Nothing was lost.");
-    visitor.presses(&["2", "3", "s"]);
-    counts(&mut visitor, true);
-    assert_eq!(told(&visitor.session), "3 go on.");
+    user.press_keys(&["1"]);
+    assert_counting(&mut user, true);
+    user.press_keys(&["2"]);
+    assert_counting(&mut user, true);
+    assert_eq!(prompt(&user.session), "Still counting.");
+    user.press_keys(&["3"]);
+    assert_counting(&mut user, false);
+    assert_eq!(prompt(&user.session), "Now it waits.");
+    user.press_keys(&["1"]);
+    assert_counting(&mut user, true);
+    assert_eq!(prompt(&user.session), "Nothing was lost.");
+    user.press_keys(&["2", "3", "s"]);
+    assert_counting(&mut user, true);
+    assert_eq!(prompt(&user.session), "3 go on.");
 
-    visitor.presses(&["o"]);
-    assert!(visitor.session.stage().overlap.is_some());
-    visitor.wants(Intent::Overlap(OverlapIntent::Close));
-    counts(&mut visitor, true);
+    user.press_keys(&["o"]);
+    assert!(user.session.active_run().intersection.is_some());
+    user.dispatch(Intent::Intersection(IntersectionIntent::Close));
+    assert_counting(&mut user, true);
     // The course starts at its first lesson, and the next visit resumes there.
-    visitor.wants(Intent::View(View::Learn));
+    user.dispatch(Intent::View(View::Learn));
     assert_eq!(
-        visitor.session.stage().learning.place(),
-        Some(Place::default())
+        user.session.active_run().position.built_in_step(),
+        Some(StepIndex::default())
     );
-    visitor.learns(LearnIntent::Next);
-    let place = visitor.session.stage().learning.place();
-    let again = comes().session;
-    assert!(again.stage().mode.intro().is_none());
-    assert_eq!(again.stage().learning.place(), place);
+    user.dispatch_learn(LearnIntent::Next);
+    let step = user.session.active_run().position.built_in_step();
+    let reopened = visit().session;
+    assert!(reopened.active_run().mode.intro().is_none());
+    assert_eq!(reopened.active_run().position.built_in_step(), step);
 }
 
 #[test]
-fn what_the_first_page_does_by_itself_ends_with_a_touch() {
-    let mut visitor = Way::default().comes();
-    let down = |session: &Session| 5 - session.stage().shown.stage.up().len();
-    visitor.waits("the demo to crash a node", |session| down(session) == 1);
-    visitor.waits("the demo to restart the node", |session| down(session) == 0);
-    visitor.waits("the demo to crash a node again", |session| {
+fn interaction_ends_intro_demo() {
+    let mut user = Launch::default().open();
+    let down = |session: &Session| 5 - session.active_run().panels.cluster.running_nodes().len();
+    user.wait_for("the demo to crash a node", |session| down(session) == 1);
+    user.wait_for("the demo to restart the node", |session| down(session) == 0);
+    user.wait_for("the demo to crash a node again", |session| {
         down(session) == 1
     });
-    visitor.presses(&["1"]);
-    visitor.waits("exactly one node to be down", |session| down(session) == 1);
-    let stage = &visitor.session.stage().shown.stage;
-    assert_eq!(stage.nodes[0].condition, Condition::Down);
+    user.press_keys(&["1"]);
+    user.wait_for("exactly one node to be down", |session| down(session) == 1);
+    let cluster = &user.session.active_run().panels.cluster;
+    assert_eq!(cluster.nodes[0].status, NodeStatus::Down);
     // The demonstration has stopped: no node crashes or restarts on its own.
-    let at = visitor.at();
-    visitor.waits("3 simulated seconds to pass", |session| {
+    let start = user.now();
+    user.wait_for("3 simulated seconds to pass", |session| {
         assert_eq!(down(session), 1);
-        session.stage().run().moment().at > at.plus(Micros::from_millis(3_000))
+        session.active_run().run().position().at > start.saturating_add(Micros::from_millis(3_000))
     });
 }

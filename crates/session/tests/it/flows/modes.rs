@@ -4,49 +4,52 @@ use std::rc::Rc;
 
 use quorate_core::ids::NodeId;
 use quorate_course::lecture;
-use quorate_protocols::view_model::Condition;
+use quorate_protocols::view_model::NodeStatus;
 use quorate_session::files::FilesIntent;
-use quorate_session::{Arm, Intent, Modal, PointerMode, Selection, Tool};
+use quorate_session::{Intent, Modal, PendingTool, PointerMode, Selection, Tool};
 
-use super::user::asked;
+use super::user::open_with_query;
 
 #[test]
 fn arming_a_tool_ends_partition_mode() {
-    let mut user = asked(&[("view", "explore")]);
-    user.presses(&["s", "1", "k"]);
-    assert_eq!(user.session.stage().pointer, PointerMode::Armed(Arm::Kill));
-    assert_eq!(user.session.stage().selection, Selection::Nothing);
-    user.wants(Intent::Select(Selection::Node(NodeId(1))));
-    assert_eq!(user.condition(1), Condition::Down);
-    assert_eq!(user.session.stage().pointer, PointerMode::Select);
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["s", "1", "k"]);
+    assert_eq!(
+        user.session.active_run().pointer,
+        PointerMode::Armed(PendingTool::Kill)
+    );
+    assert_eq!(user.session.active_run().selection, Selection::Nothing);
+    user.dispatch(Intent::Select(Selection::Node(NodeId(1))));
+    assert_eq!(user.node_status(1), NodeStatus::Down);
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
 }
 
 #[test]
 fn partition_mode_cancels_armed_tool() {
-    let mut user = asked(&[("view", "explore")]);
-    user.presses(&["k", "s"]);
-    assert_eq!(user.session.stage().pointer, PointerMode::Partition);
-    user.presses(&["Escape"]);
-    assert_eq!(user.session.stage().pointer, PointerMode::Select);
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["k", "s"]);
+    assert_eq!(user.session.active_run().pointer, PointerMode::Partition);
+    user.press_keys(&["Escape"]);
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
 }
 
 #[test]
 fn late_close_of_replaced_dialog_leaves_new_dialog_open() {
-    let mut user = asked(&[("view", "explore")]);
-    user.wants(Intent::Use(Tool::Help));
-    let dropped = serde_json::to_vec(lecture::ready_made()).expect("a lecture is plain data");
-    user.wants(Intent::Files(FilesIntent::Read(Rc::from(dropped))));
-    user.wants(Intent::CloseHelp);
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::OpenTool(Tool::Help));
+    let dropped = serde_json::to_vec(lecture::built_in()).expect("a lecture is plain data");
+    user.dispatch(Intent::Files(FilesIntent::Read(Rc::from(dropped))));
+    user.dispatch(Intent::CloseHelp);
     assert!(*user.session.modal() == Modal::LectureEditor);
 }
 
 #[test]
 fn intro_resumes_after_intersection_overlay() {
-    let mut user = asked(&[]);
-    user.presses(&["o"]);
-    let stage = user.session.stage();
-    assert!(stage.mode.intro().is_some() && stage.overlap.is_some() && !stage.playing);
-    user.presses(&["Escape"]);
-    let stage = user.session.stage();
-    assert!(stage.mode.intro().is_some() && stage.overlap.is_none() && stage.playing);
+    let mut user = open_with_query(&[]);
+    user.press_keys(&["o"]);
+    let active = user.session.active_run();
+    assert!(active.mode.intro().is_some() && active.intersection.is_some() && !active.playing);
+    user.press_keys(&["Escape"]);
+    let active = user.session.active_run();
+    assert!(active.mode.intro().is_some() && active.intersection.is_none() && active.playing);
 }

@@ -6,227 +6,229 @@ use quorate_core::key;
 use quorate_course::exercise::coding;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
-use quorate_run::search::Hunt;
-use quorate_run::view_model::Standing;
+use quorate_run::search::CounterexampleSearch;
+use quorate_run::view_model::PropertyStatus;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 use quorate_session::course::coding::ExerciseIntent;
 use quorate_session::files::FilesIntent;
-use quorate_session::program::lacks;
-use quorate_session::search::HuntIntent;
-use quorate_session::{Effect, Intent};
+use quorate_session::program::missing_handler_warning;
+use quorate_session::search::SearchIntent;
+use quorate_session::{BrowserEffect, Intent};
 use quorate_sim::scenario::catalog;
 use quorate_test_support::task_solution;
 
-use crate::flows::user::{Device, Visitor, Way, asked};
+use crate::flows::user::{Launch, MemoryStorage, TestUser, open_with_query};
 
 /// Executes the session's worker effects with the real model checker until no work remains.
-fn work(visitor: &mut Visitor) {
+fn run_workers(user: &mut TestUser) {
     let mut workers = Vec::new();
     loop {
-        let effects = std::mem::take(&mut visitor.effects);
-        let mut answers = Vec::new();
+        let effects = std::mem::take(&mut user.effects);
+        let mut replies = Vec::new();
         for effect in effects {
             match effect {
-                Effect::StartWorker(number) => {
-                    workers.push(number);
+                BrowserEffect::StartWorker(id) => {
+                    workers.push(id);
                     assert!(workers.len() <= 2, "more workers than cores");
-                    answers.push((number, FromWorker::Ready));
+                    replies.push((id, FromWorker::Ready));
                 }
-                Effect::EndWorker(number) => workers.retain(|worker| *worker != number),
-                Effect::EndWorkers => workers.clear(),
-                Effect::TellWorker(number, ToWorker::Begin(job)) => {
-                    let mut hunt = Hunt::new(job).expect("the job is valid");
+                BrowserEffect::TerminateWorker(id) => workers.retain(|worker| *worker != id),
+                BrowserEffect::TerminateAllWorkers => workers.clear(),
+                BrowserEffect::PostToWorker(id, ToWorker::StartSearch(job)) => {
+                    let mut search = CounterexampleSearch::new(job).expect("the job is valid");
                     let mut found = None;
-                    while found.is_none() && !hunt.is_done() {
-                        found = hunt.run_for(1_000).into_iter().next();
+                    while found.is_none() && !search.is_done() {
+                        found = search.run_for(1_000).into_iter().next();
                     }
-                    let answer = match found {
-                        Some(finding) => FromWorker::Found(finding),
-                        None => FromWorker::Done(hunt.coverage()),
+                    let reply = match found {
+                        Some(counterexample) => FromWorker::Found(counterexample),
+                        None => FromWorker::Done(search.coverage()),
                     };
-                    answers.push((number, answer));
+                    replies.push((id, reply));
                 }
                 _ => {}
             }
         }
-        if answers.is_empty() {
+        if replies.is_empty() {
             return;
         }
-        for (number, answer) in answers {
+        for (id, reply) in replies {
             // A terminated worker sends no more messages.
-            if workers.contains(&number) && !visitor.effects.contains(&Effect::EndWorkers) {
-                visitor.wants(Intent::Hunt(HuntIntent::Heard(number, answer)));
+            if workers.contains(&id) && !user.effects.contains(&BrowserEffect::TerminateAllWorkers)
+            {
+                user.dispatch(Intent::Search(SearchIntent::WorkerMessage(id, reply)));
             }
         }
     }
 }
 
-fn writes(visitor: &mut Visitor, program: &str) {
-    visitor.wants(Intent::Write(program.into()));
+fn type_program(user: &mut TestUser, program: &str) {
+    user.dispatch(Intent::EditProgram(program.into()));
 }
 
 #[test]
-fn a_program_runs_while_it_is_written_breaks_and_is_mended() {
-    let mut visitor = asked(&[]);
-    let scenario = catalog::named("own-one-one").expect("the scenario is built in");
-    visitor.wants(Intent::Reopen(Rc::new(scenario)));
-    let program = visitor
+fn edited_program_runs_and_verification_finds_counterexample() {
+    let mut user = open_with_query(&[]);
+    let scenario = catalog::by_id("own-one-one").expect("the scenario is built in");
+    user.dispatch(Intent::Reopen(Rc::new(scenario)));
+    let program = user
         .session
-        .stage()
+        .active_run()
         .program()
         .expect("the scenario has a program")
         .to_owned();
 
     // A syntax error is reported with its line, and the previous program keeps running.
-    let hash = visitor.hash();
-    writes(&mut visitor, &program.replace("return True", "retrun True"));
-    let draft = visitor
+    let hash = user.hash();
+    type_program(&mut user, &program.replace("return True", "retrun True"));
+    let draft = user
         .session
-        .stage()
+        .active_run()
         .editor
         .draft()
         .expect("the draft stays in the editor");
     assert_eq!(draft.error.as_ref().expect("the draft has an error").0, 5);
-    assert_eq!(visitor.hash(), hash);
+    assert_eq!(user.hash(), hash);
 
     // A valid edit runs automatically.
     let slow = program.replace("return True", "sleep(10)\n        return True");
-    writes(&mut visitor, &slow);
-    visitor.waits("the program to run", |session| {
-        session.stage().editor.draft().is_none()
+    type_program(&mut user, &slow);
+    user.wait_for("the program to run", |session| {
+        session.active_run().editor.draft().is_none()
     });
-    assert_eq!(visitor.session.stage().program(), Some(&*slow));
+    assert_eq!(user.session.active_run().program(), Some(&*slow));
 
     // Verification finds a counterexample and replays it.
-    visitor.wants(Intent::Hunt(HuntIntent::Attack));
-    work(&mut visitor);
-    let says = visitor
+    user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
+    run_workers(&mut user);
+    let status = user
         .session
         .search()
         .verification()
-        .status(visitor.session.stage())
+        .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(says.key, key!("own.found"));
-    visitor.waits("the linearizability violation", |session| {
-        let mut promises = session.stage().shown.promises.iter();
-        promises
-            .any(|it| it.promise.id == PropertyId::Linearizable && it.standing == Standing::Broken)
+    assert_eq!(status.key, key!("own.found"));
+    user.wait_for("the linearizability violation", |session| {
+        let mut properties = session.active_run().panels.properties.iter();
+        properties.any(|state| {
+            state.property.id == PropertyId::Linearizable
+                && state.status == PropertyStatus::Violated
+        })
     });
 
     // Once playback reaches the violation, the status explains it and identifies the line.
-    let says = visitor
+    let status = user
         .session
         .search()
         .verification()
-        .status(visitor.session.stage())
+        .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(says.key, key!("broken.on_disks"), "{says:?}");
-    let line = visitor
+    assert_eq!(status.key, key!("broken.on_disks"), "{status:?}");
+    let line = user
         .session
         .search()
         .verification()
-        .faulty_line(visitor.session.stage())
+        .faulty_line(user.session.active_run())
         .expect("the faulty line is known");
     let line = slow.lines().nth(line as usize - 1);
     assert_eq!(line.map(str::trim), Some("return self.disk.get(key)"));
 
     // Editing the program discards the counterexample.
-    writes(&mut visitor, &program);
-    visitor.waits("the program to run", |session| {
-        session.stage().editor.draft().is_none()
+    type_program(&mut user, &program);
+    user.wait_for("the program to run", |session| {
+        session.active_run().editor.draft().is_none()
     });
     assert!(
-        visitor
-            .session
+        user.session
             .search()
             .verification()
-            .status(visitor.session.stage())
+            .status(user.session.active_run())
             .is_none()
-            && visitor.session.stage().counterexample().is_none()
+            && user.session.active_run().counterexample().is_none()
     );
 }
 
 #[test]
-fn a_task_shows_what_lacks_and_is_solved() {
-    let mut visitor = asked(&[]);
-    visitor.wants(Intent::Exercise(ExerciseIntent::Begin(0)));
+fn exercise_rejects_starter_code_and_accepts_solution() {
+    let mut user = open_with_query(&[]);
+    user.dispatch(Intent::Exercise(ExerciseIntent::Start(0)));
     let task = &coding::all()[0];
     assert_eq!(
-        visitor.session.stage().program(),
-        Some(&*task.begin.program)
+        user.session.active_run().program(),
+        Some(&*task.starter.program)
     );
-    let attack = Intent::Hunt(HuntIntent::Attack);
-    visitor.wants(attack.clone());
-    work(&mut visitor);
-    let says = visitor
+    let verify = Intent::Search(SearchIntent::VerifyProgram);
+    user.dispatch(verify.clone());
+    run_workers(&mut user);
+    let status = user
         .session
         .search()
         .verification()
-        .status(visitor.session.stage())
+        .status(user.session.active_run())
         .expect("verification has a status");
-    assert_ne!(says.key, key!("own.task.solved"));
+    assert_ne!(status.key, key!("own.task.solved"));
     assert!(
-        visitor.session.stage().playing,
+        user.session.active_run().playing,
         "the failing run should be playing"
     );
-    let line = visitor
+    let line = user
         .session
         .search()
         .verification()
-        .faulty_line(visitor.session.stage())
+        .faulty_line(user.session.active_run())
         .expect("the faulty line is known");
-    let line = task.begin.program.lines().nth(line as usize - 1);
+    let line = task.starter.program.lines().nth(line as usize - 1);
     assert!(line.is_some_and(|line| line.trim().starts_with("return ")));
 
-    writes(&mut visitor, &task_solution(&task.id));
-    visitor.wants(attack);
-    work(&mut visitor);
-    let exercise = visitor
+    type_program(&mut user, &task_solution(&task.id));
+    user.dispatch(verify);
+    run_workers(&mut user);
+    let exercise = user
         .session
-        .stage()
+        .active_run()
         .mode
         .exercise()
         .cloned()
         .expect("the exercise is active");
-    assert!(exercise.solved && visitor.session.solved_exercises().has(&task.id));
+    assert!(exercise.solved && user.session.solved_exercises().contains(&task.id));
 
     // The solution is restored when the exercise is reopened.
-    visitor.wants(Intent::Exercise(ExerciseIntent::Begin(1)));
-    visitor.wants(Intent::Exercise(ExerciseIntent::Begin(0)));
+    user.dispatch(Intent::Exercise(ExerciseIntent::Start(1)));
+    user.dispatch(Intent::Exercise(ExerciseIntent::Start(0)));
     assert_eq!(
-        visitor.session.stage().program(),
+        user.session.active_run().program(),
         Some(&*task_solution(&task.id))
     );
 }
 
 #[test]
-fn a_search_that_dies_stops_no_other() {
-    let mut scenario = catalog::plain("own");
+fn worker_failure_does_not_stop_other_searches() {
+    let mut scenario = catalog::default_for_protocol("own");
     scenario
         .params
         .insert("nodes".to_owned(), ParamValue::Number(1));
-    let mut visitor = asked(&[]);
-    visitor.wants(Intent::Reopen(Rc::new(scenario)));
-    visitor.wants(Intent::Hunt(HuntIntent::Attack));
-    let died = FromWorker::Failed("out of memory".to_owned());
-    visitor.wants(Intent::Hunt(HuntIntent::Heard(0, died)));
-    assert!(visitor.session.search().verification().is_running());
-    work(&mut visitor);
-    let says = visitor
+    let mut user = open_with_query(&[]);
+    user.dispatch(Intent::Reopen(Rc::new(scenario)));
+    user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
+    let failure = FromWorker::Failed("out of memory".to_owned());
+    user.dispatch(Intent::Search(SearchIntent::WorkerMessage(0, failure)));
+    assert!(user.session.search().verification().is_running());
+    run_workers(&mut user);
+    let status = user
         .session
         .search()
         .verification()
-        .status(visitor.session.stage())
+        .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(says.key, key!("own.cut_short"));
+    assert_eq!(status.key, key!("own.cut_short"));
 }
 
 #[test]
-fn a_task_comes_by_its_name_by_file_and_by_link() {
-    let visitor = asked(&[("task", "three-towers")]);
-    let exercise = visitor
+fn exercise_opens_by_name_file_and_link() {
+    let user = open_with_query(&[("task", "three-towers")]);
+    let exercise = user
         .session
-        .stage()
+        .active_run()
         .mode
         .exercise()
         .cloned()
@@ -236,12 +238,12 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
     // A lecturer opens a custom exercise and shares a link to it.
     let file = include_str!("../../../../../static/tasks/02-three-towers.json");
     let file = file.replacen("three-towers", "week-6", 1);
-    let mut lecturer = asked(&[]);
-    lecturer.wants(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
-    let task = |visitor: &Visitor| {
-        let exercise = visitor
+    let mut lecturer = open_with_query(&[]);
+    lecturer.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+    let task = |user: &TestUser| {
+        let exercise = user
             .session
-            .stage()
+            .active_run()
             .mode
             .exercise()
             .cloned()
@@ -253,30 +255,30 @@ fn a_task_comes_by_its_name_by_file_and_by_link() {
     let link = lecturer.session.link();
 
     // The link omits the solutions, and a student's work survives into the next visit.
-    let device = Rc::new(Device::default());
-    let comes = || {
-        let (link, device) = (Some(&*link), device.clone());
-        Way {
+    let storage = Rc::new(MemoryStorage::default());
+    let visit = || {
+        let (link, storage) = (Some(&*link), storage.clone());
+        Launch {
             link,
-            device,
-            ..Way::default()
+            storage,
+            ..Launch::default()
         }
-        .comes()
+        .open()
     };
-    let mut student = comes();
+    let mut student = visit();
     assert_eq!(task(&student).id, "week-6");
     assert!(task(&student).solution.is_empty() && task(&student).wrong.is_empty());
-    let begun = format!("{}# mine\n", task(&student).begin.program);
-    writes(&mut student, &begun);
-    student.waits("the program to run", |session| {
-        session.stage().editor.draft().is_none()
+    let edited = format!("{}# mine\n", task(&student).starter.program);
+    type_program(&mut student, &edited);
+    student.wait_for("the program to run", |session| {
+        session.active_run().editor.draft().is_none()
     });
-    assert_eq!(comes().session.stage().program(), Some(&*begun));
+    assert_eq!(visit().session.active_run().program(), Some(&*edited));
 }
 
 #[test]
-fn whoever_never_says_done_is_told() {
-    for (body, never) in [
+fn incomplete_program_gets_warning() {
+    for (body, never_confirms) in [
         ("self.disk[key] = value", true),
         ("return", true),
         ("return False", true),
@@ -288,106 +290,106 @@ fn whoever_never_says_done_is_told() {
         let read = "    def read(self, key):\n        return self.disk.get(key)\n";
         let program =
             format!("class Node:\n{read}    def write(self, key, value):\n        {body}\n");
-        let told = never.then_some(key!("own.unconfirmed"));
-        assert_eq!(lacks(&program), told, "{body}");
+        let expected = never_confirms.then_some(key!("own.unconfirmed"));
+        assert_eq!(missing_handler_warning(&program), expected, "{body}");
     }
     // A missing `write` or `read` method also produces a warning.
-    let mut visitor = asked(&[]);
-    visitor.wants(Intent::BeginProgram);
-    let text = visitor
+    let mut user = open_with_query(&[]);
+    user.dispatch(Intent::OpenProgramEditor);
+    let text = user
         .session
-        .stage()
+        .active_run()
         .program()
         .expect("the scenario has a program");
-    assert_eq!(lacks(text), None);
+    assert_eq!(missing_handler_warning(text), None);
     assert_eq!(
-        lacks(&text.replace("write(", "put(")),
+        missing_handler_warning(&text.replace("write(", "put(")),
         Some(key!("own.no_write"))
     );
     assert_eq!(
-        lacks(&text.replace("read(", "get(")),
+        missing_handler_warning(&text.replace("read(", "get(")),
         Some(key!("own.no_read"))
     );
 }
 
 #[test]
-fn what_one_wrote_is_there_the_next_time() {
-    let device = Rc::new(Device::default());
-    let comes = || {
-        let device = device.clone();
-        let mut visitor = Way {
-            device,
-            ..Way::default()
+fn program_persists_across_visits() {
+    let storage = Rc::new(MemoryStorage::default());
+    let visit = || {
+        let storage = storage.clone();
+        let mut user = Launch {
+            storage,
+            ..Launch::default()
         }
-        .comes();
-        visitor.wants(Intent::BeginProgram);
-        visitor
+        .open();
+        user.dispatch(Intent::OpenProgramEditor);
+        user
     };
-    let mut student = comes();
-    let mine = format!(
+    let mut student = visit();
+    let edited = format!(
         "{}# mine\n",
         student
             .session
-            .stage()
+            .active_run()
             .program()
             .expect("there is a default program")
     );
-    writes(&mut student, &mine);
-    student.waits("the program to run", |session| {
-        session.stage().editor.draft().is_none()
+    type_program(&mut student, &edited);
+    student.wait_for("the program to run", |session| {
+        session.active_run().editor.draft().is_none()
     });
-    assert_eq!(comes().session.stage().program(), Some(&*mine));
+    assert_eq!(visit().session.active_run().program(), Some(&*edited));
 }
 
 #[test]
-fn what_everybody_costs_is_seen_side_by_side() {
+fn two_phase_preset_opens_with_comparison() {
     let open = |id| {
-        let scenario = catalog::named(id).expect("the scenario is built in");
+        let scenario = catalog::by_id(id).expect("the scenario is built in");
         Intent::Reopen(Rc::new(scenario))
     };
-    let two = |visitor: &Visitor| {
-        let stage = &visitor.session.stage();
-        let beside = stage.comparison.second().expect("a comparison is open");
-        assert_ne!(beside.stage.program(), stage.program());
-        assert!(visitor.session.narration().caption().is_some());
+    let assert_comparing = |user: &TestUser| {
+        let active = &user.session.active_run();
+        let second = active.comparison.second().expect("a comparison is open");
+        assert_ne!(second.active.program(), active.program());
+        assert!(user.session.narration().caption().is_some());
     };
-    let mut visitor = asked(&[("view", "explore")]);
-    visitor.wants(open("own-two-phase"));
-    two(&visitor);
-    let link = visitor.link();
-    let way = Way {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(open("own-two-phase"));
+    assert_comparing(&user);
+    let link = user.link();
+    let launch = Launch {
         link: Some(&link),
-        ..Way::default()
+        ..Launch::default()
     };
-    two(&way.comes());
+    assert_comparing(&launch.open());
 
     // The comparison does not carry over to another preset.
-    visitor.wants(open("own-abd"));
-    assert!(visitor.session.stage().comparison.second().is_none());
-    assert!(visitor.session.narration().caption().is_none());
+    user.dispatch(open("own-abd"));
+    assert!(user.session.active_run().comparison.second().is_none());
+    assert!(user.session.narration().caption().is_none());
 }
 
 #[test]
-fn a_pause_that_is_too_short_is_seen_with_slower_messages() {
-    let mut visitor = asked(&[("task", "after-you")]);
-    let task = coding::named("after-you").expect("the exercise is built in");
+fn fixed_sleep_fails_under_longer_message_delay() {
+    let mut user = open_with_query(&[("task", "after-you")]);
+    let task = coding::find("after-you").expect("the exercise is built in");
     let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
-    writes(&mut visitor, &program);
-    visitor.wants(Intent::Hunt(HuntIntent::Attack));
-    let says = visitor
+    type_program(&mut user, &program);
+    user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
+    let status = user
         .session
         .search()
         .verification()
-        .status(visitor.session.stage())
+        .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(says.key, key!("task.slower"));
-    assert_eq!(visitor.session.stage().program(), Some(&*program));
-    let delay = |visitor: &Visitor| visitor.session.stage().base.network.delay;
-    assert_ne!(delay(&visitor), task.run.network.delay);
+    assert_eq!(status.key, key!("task.slower"));
+    assert_eq!(user.session.active_run().program(), Some(&*program));
+    let delay = |user: &TestUser| user.session.active_run().base.network.delay;
+    assert_ne!(delay(&user), task.run.network.delay);
 
-    writes(&mut visitor, &task_solution(&task.id));
-    visitor.waits("the program to run", |session| {
-        session.stage().editor.draft().is_none()
+    type_program(&mut user, &task_solution(&task.id));
+    user.wait_for("the program to run", |session| {
+        session.active_run().editor.draft().is_none()
     });
-    assert_eq!(delay(&visitor), task.run.network.delay);
+    assert_eq!(delay(&user), task.run.network.delay);
 }

@@ -3,37 +3,39 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_course::lecture;
-use quorate_render::export::options::What;
-use quorate_render::export::{Format, Options, export};
+use quorate_render::export::options::ExportKind;
+use quorate_render::export::{ExportFormat, RenderOptions, export};
 use quorate_session::Modal;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
-use quorate_session::share::embed::{Frame, Wish};
-use quorate_session::{Effect, Intent, LearnIntent, Tool};
+use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
+use quorate_session::{BrowserEffect, Intent, LearnIntent, Tool};
 
-use crate::flows::user::{Visitor, Way, asked};
+use crate::flows::user::{Launch, TestUser, open_with_query};
 
 /// Copies the embed code and opens its link as an embedded page. Returns that page and the code.
-fn on_slide(author: &mut Visitor) -> (Visitor, String) {
-    author.wants(Intent::Use(Tool::Share));
-    author.wants(Intent::Share(ShareIntent::CopyFrame));
-    let Some(Effect::Copy { link, text }) = author.effects.pop() else {
+fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
+    author.dispatch(Intent::OpenTool(Tool::Share));
+    author.dispatch(Intent::Share(ShareIntent::CopyEmbedCode));
+    let Some(BrowserEffect::CopyToClipboard { link, text }) = author.effects.pop() else {
         panic!("nothing was copied");
     };
-    let way = Way {
+    let launch = Launch {
         link: Some(&link),
-        embedded: Some(Frame { takes_keys: true }),
-        ..Way::default()
+        embedded: Some(EmbedConfig {
+            captures_keys: true,
+        }),
+        ..Launch::default()
     };
-    (way.comes(), text)
+    (launch.open(), text)
 }
 
 #[test]
-fn a_question_on_a_slide_waits_for_the_clicker() {
-    let mut author = asked(&[("lesson", "split")]);
-    author.waits("the question", |session| session.lesson().is_asking());
-    let asked_at = author.at();
-    let (mut slide, code) = on_slide(&mut author);
+fn embedded_question_waits_for_clicker() {
+    let mut author = open_with_query(&[("lesson", "split")]);
+    author.wait_for("the question", |session| session.lesson().is_asking());
+    let asked_at = author.now();
+    let (mut slide, code) = embed_in_slide(&mut author);
     let name = author.session.run_name();
     assert!(
         code.contains(&format!("title=\"Quorate: {name}\"")),
@@ -44,84 +46,90 @@ fn a_question_on_a_slide_waits_for_the_clicker() {
         "the run should be named after its lesson"
     );
     assert_eq!(slide.session.run_name(), name);
-    assert_eq!(slide.at(), asked_at);
+    assert_eq!(slide.now(), asked_at);
     assert!(slide.session.lesson().is_asking());
-    slide.presses(&["PageDown"]);
-    slide.waits("the answer", |session| session.stage().learning.seen);
-    assert!(slide.at() > asked_at);
-    slide.presses(&["PageUp"]);
-    assert_eq!(slide.at(), asked_at);
+    slide.press_keys(&["PageDown"]);
+    slide.wait_for("the answer", |session| {
+        session.active_run().position.answer_shown
+    });
+    assert!(slide.now() > asked_at);
+    slide.press_keys(&["PageUp"]);
+    assert_eq!(slide.now(), asked_at);
     assert!(slide.session.lesson().is_asking());
-    slide.presses(&["PageDown"]);
-    slide.waits("the answer again", |session| session.stage().learning.seen);
+    slide.press_keys(&["PageDown"]);
+    slide.wait_for("the answer again", |session| {
+        session.active_run().position.answer_shown
+    });
     slide
         .session
-        .grant(Wish::ToStart)
+        .handle_command(EmbedCommand::ToStart)
         .expect("the command should succeed");
-    assert_eq!(slide.at(), Micros::ZERO);
-    assert_eq!(slide.session.stage().learning.answer, None);
+    assert_eq!(slide.now(), Micros::ZERO);
+    assert_eq!(slide.session.active_run().position.answer, None);
 }
 
 #[test]
-fn a_moment_of_a_lecture_takes_its_words_to_a_slide() {
-    let mut author = asked(&[("lecture", "quorums")]);
-    let moment = &lecture::ready_made().moments[0];
-    let card = &moment
-        .beat
-        .beat()
+fn embedded_lecture_slide_keeps_title_and_captions() {
+    let mut author = open_with_query(&[("lecture", "quorums")]);
+    let lecture_slide = &lecture::built_in().slides[0];
+    let card = &lecture_slide
+        .content
+        .step()
         .expect("the slide has a lesson step")
         .card;
-    let (slide, code) = on_slide(&mut author);
+    let (slide, code) = embed_in_slide(&mut author);
     assert!(code.contains(&card.en), "{code}");
     assert_eq!(slide.session.run_name(), card.en);
     assert_eq!(
         slide.session.narration().caption().as_ref(),
-        moment.captions.first()
+        lecture_slide.captions.first()
     );
 }
 
 #[test]
-fn pictures_answer_no_question_that_is_open() {
-    let mut visitor = asked(&[("lesson", "split")]);
-    visitor.waits("the question", |session| session.lesson().is_asking());
-    let picture = |visitor: &Visitor, asks| {
-        let run = visitor.session.stage().run();
-        let options = Options {
-            asks,
-            ..Options::all(run, Lang::En)
+fn exports_hide_answer_to_open_question() {
+    let mut user = open_with_query(&[("lesson", "split")]);
+    user.wait_for("the question", |session| session.lesson().is_asking());
+    let picture = |user: &TestUser, question_time| {
+        let run = user.session.active_run().run();
+        let options = RenderOptions {
+            pending_quiz_at: question_time,
+            ..RenderOptions::up_to_cursor(run, Lang::En)
         };
-        export(run, Format::Stage, options)
+        export(run, ExportFormat::Stage, options)
     };
-    let hidden = picture(&visitor, visitor.session.lesson().asks_at());
+    let hidden = picture(&user, user.session.lesson().question_time());
     assert!(hidden.contains("Your guess first."), "{hidden}");
     assert!(!hidden.contains("cannot"), "{hidden}");
     assert!(
-        picture(&visitor, None).contains("cannot"),
+        picture(&user, None).contains("cannot"),
         "the unrestricted export should show the answer"
     );
     // An animation has its stops, but their captions are blank until the question is answered.
-    let stops = visitor.session.narration().film_captions();
+    let stops = user.session.narration().animation_captions();
     assert!(stops.len() > 1 && stops.iter().all(|stop| stop.en.is_empty()));
-    visitor.learns(LearnIntent::Tell);
-    visitor.waits("the answer", |session| session.stage().learning.seen);
-    assert_eq!(visitor.session.lesson().asks_at(), None);
-    let told = visitor.session.narration().film_captions();
-    assert!(told.iter().all(|stop| !stop.en.is_empty()));
-    let late = told.iter().filter(|stop| stop.at > visitor.at()).count();
-    assert!(late < told.len(), "{told:?}");
+    user.dispatch_learn(LearnIntent::Reveal);
+    user.wait_for("the answer", |session| {
+        session.active_run().position.answer_shown
+    });
+    assert_eq!(user.session.lesson().question_time(), None);
+    let captions = user.session.narration().animation_captions();
+    assert!(captions.iter().all(|stop| !stop.en.is_empty()));
+    let upcoming = captions.iter().filter(|stop| stop.at > user.now()).count();
+    assert!(upcoming < captions.len(), "{captions:?}");
 }
 
 #[test]
 fn picture_export_opens_while_a_question_is_unanswered() {
-    let mut user = asked(&[("lesson", "split")]);
-    user.wants(Intent::Files(FilesIntent::Make(What::Stage)));
+    let mut user = open_with_query(&[("lesson", "split")]);
+    user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Stage)));
     assert!(*user.session.modal() == Modal::Files);
 
     // Opening the dialog paused the run.
-    user.wants(Intent::Files(FilesIntent::Close));
-    user.wants(Intent::Play(true));
-    user.waits("the question", |session| session.lesson().is_asking());
-    let asked_at = user.at();
-    user.wants(Intent::Files(FilesIntent::Make(What::Film)));
-    assert_eq!(user.at(), asked_at);
+    user.dispatch(Intent::Files(FilesIntent::Close));
+    user.dispatch(Intent::Play(true));
+    user.wait_for("the question", |session| session.lesson().is_asking());
+    let asked_at = user.now();
+    user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Gif)));
+    assert_eq!(user.now(), asked_at);
 }

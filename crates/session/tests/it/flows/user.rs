@@ -6,11 +6,11 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
-use quorate_protocols::view_model::Condition;
-use quorate_session::share::embed::Frame;
-use quorate_session::share::url::Address;
-use quorate_session::startup::{Arrival, Query};
-use quorate_session::{Effect, Intent, LearnIntent, Left, Session, Storage, Theme};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_session::share::embed::EmbedConfig;
+use quorate_session::share::url::UrlFragment;
+use quorate_session::startup::{Query, StartupParams};
+use quorate_session::{BrowserEffect, Intent, LearnIntent, SavedState, Session, Storage, Theme};
 
 const FRAME_MS: f64 = 16.0;
 
@@ -20,133 +20,133 @@ thread_local! {
 
 /// In-memory storage. Writes fail while `full` is set.
 #[derive(Default)]
-pub struct Device {
-    pub kept: RefCell<BTreeMap<String, String>>,
+pub struct MemoryStorage {
+    pub entries: RefCell<BTreeMap<String, String>>,
     pub full: Cell<bool>,
 }
 
-impl Storage for Device {
-    fn get(&self, name: &str) -> Option<String> {
-        self.kept.borrow().get(name).cloned()
+impl Storage for MemoryStorage {
+    fn get(&self, key: &str) -> Option<String> {
+        self.entries.borrow().get(key).cloned()
     }
 
-    fn set(&self, name: &str, text: &str) -> bool {
+    fn set(&self, key: &str, value: &str) -> bool {
         if self.full.get() {
             return false;
         }
-        let text = text.to_owned();
-        self.kept.borrow_mut().insert(name.to_owned(), text);
+        let value = value.to_owned();
+        self.entries.borrow_mut().insert(key.to_owned(), value);
         true
     }
 }
 
-pub struct Visitor {
+pub struct TestUser {
     pub session: Session,
     /// The effects returned by the session that the test has not consumed yet.
-    pub effects: Vec<Effect>,
+    pub effects: Vec<BrowserEffect>,
 }
 
 /// The conditions under which the page is opened.
 #[derive(Default)]
-pub struct Way<'a> {
+pub struct Launch<'a> {
     pub query: &'a [(&'a str, &'a str)],
     pub link: Option<&'a str>,
-    pub embedded: Option<Frame>,
-    pub left: Option<Left>,
-    pub device: Rc<Device>,
+    pub embedded: Option<EmbedConfig>,
+    pub saved_state: Option<SavedState>,
+    pub storage: Rc<MemoryStorage>,
 }
 
-impl Way<'_> {
-    pub fn comes(self) -> Visitor {
+impl Launch<'_> {
+    pub fn open(self) -> TestUser {
         let page = "https://quorate.example/";
         let mut query = self.query.iter();
         let lesson = query.find(|(name, _)| *name == "lesson");
         let page = lesson.map_or(page.to_owned(), |(_, file)| format!("{page}?lesson={file}"));
         let query = self.query.iter();
         let query: Query = query
-            .map(|(name, word)| ((*name).into(), (*word).into()))
+            .map(|(name, value)| ((*name).into(), (*value).into()))
             .collect();
-        let (session, effects) = Session::begin(Arrival {
+        let (session, effects) = Session::start(StartupParams {
             page,
-            link: self.link.and_then(fragment),
+            link: self.link.and_then(parse_fragment),
             query,
             embedded: self.embedded,
-            left: self.left,
+            saved_state: self.saved_state,
             lang: Lang::En,
             theme: Theme::Auto,
             reduced_motion: false,
             cores: 2,
-            storage: self.device,
+            storage: self.storage,
             clock: || NOW_MS.get(),
         });
-        Visitor { session, effects }
+        TestUser { session, effects }
     }
 }
 
-pub fn fragment(link: &str) -> Option<Address> {
-    Address::parse(link.split_once('#')?.1)
+pub fn parse_fragment(link: &str) -> Option<UrlFragment> {
+    UrlFragment::parse(link.split_once('#')?.1)
 }
 
 /// Opens the page with these query parameters.
-pub fn asked(query: &[(&str, &str)]) -> Visitor {
-    Way {
+pub fn open_with_query(query: &[(&str, &str)]) -> TestUser {
+    Launch {
         query,
-        ..Way::default()
+        ..Launch::default()
     }
-    .comes()
+    .open()
 }
 
-impl Visitor {
-    pub fn wants(&mut self, intent: Intent) {
+impl TestUser {
+    pub fn dispatch(&mut self, intent: Intent) {
         self.effects.extend(self.session.update(intent));
     }
 
-    pub fn learns(&mut self, intent: LearnIntent) {
-        self.wants(Intent::Learn(intent));
+    pub fn dispatch_learn(&mut self, intent: LearnIntent) {
+        self.dispatch(Intent::Learn(intent));
     }
 
     /// Presses each key in turn. The prefix `⇧` holds Shift.
-    pub fn presses(&mut self, keys: &[&str]) {
+    pub fn press_keys(&mut self, keys: &[&str]) {
         for key in keys {
             let shift = key.starts_with('⇧');
             let key = key.trim_start_matches('⇧');
-            self.effects.extend(self.session.press(key, shift));
+            self.effects.extend(self.session.on_key(key, shift));
         }
     }
 
-    /// Advances frames until `until` holds. Panics with `what` after 20,000 frames.
-    pub fn waits(&mut self, what: &str, until: impl Fn(&Session) -> bool) {
+    /// Advances frames until `condition` holds. Panics with `description` after 20,000 frames.
+    pub fn wait_for(&mut self, description: &str, condition: impl Fn(&Session) -> bool) {
         for _ in 0..20_000 {
-            if until(&self.session) {
+            if condition(&self.session) {
                 return;
             }
             NOW_MS.set(NOW_MS.get() + FRAME_MS);
-            self.session.frame(FRAME_MS);
+            self.session.tick(FRAME_MS);
         }
-        panic!("timed out waiting for {what}");
+        panic!("timed out waiting for {description}");
     }
 
-    pub fn at(&self) -> Micros {
-        self.session.stage().run().moment().at
+    pub fn now(&self) -> Micros {
+        self.session.active_run().run().position().at
     }
 
     pub fn hash(&self) -> u64 {
-        self.session.stage().run().hash()
+        self.session.active_run().run().hash()
     }
 
     pub fn link(&self) -> String {
         self.session.link()
     }
 
-    pub fn notice(&self) -> Option<TextKey> {
+    pub fn toast_key(&self) -> Option<TextKey> {
         Some(self.session.toasts().latest()?.text.key)
     }
 
-    pub fn condition(&self, node: u8) -> Condition {
-        self.session.stage().shown.stage.nodes[usize::from(node)].condition
+    pub fn node_status(&self, node: u8) -> NodeStatus {
+        self.session.active_run().panels.cluster.nodes[usize::from(node)].status
     }
 
-    pub fn beat(&self) -> usize {
-        self.session.stage().learning.beat_index
+    pub fn step_index(&self) -> usize {
+        self.session.active_run().position.step_index
     }
 }

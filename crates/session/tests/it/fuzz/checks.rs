@@ -3,31 +3,34 @@
 use std::hint::black_box;
 
 use quorate_core::i18n::render;
-use quorate_core::localized::Say;
-use quorate_run::view_model::Moment;
+use quorate_core::localized::LocalizedMsg;
+use quorate_run::view_model::RunPosition;
 use quorate_session::{Modal, Selection, Session, View};
 use quorate_sim::scenario::Scenario;
 
 pub fn after_step(session: &Session) {
     run_queries(session);
 
-    let (shown, learning) = (&session.stage().shown, &session.stage().learning);
+    let (panels, position) = (&session.active_run().panels, &session.active_run().position);
     assert!(
-        shown.moment.step <= shown.end.step,
+        panels.moment.step <= panels.end.step,
         "the cursor is past the end of the run"
     );
     assert!(
-        shown.lanes.iter().any(|lane| lane.id == shown.lane),
+        panels
+            .branches
+            .iter()
+            .any(|branch| branch.id == panels.branch),
         "the current branch does not exist"
     );
     assert_eq!(
-        learning.task.is_some(),
-        learning.task().is_some(),
+        position.challenge.is_some(),
+        position.challenge().is_some(),
         "the current challenge does not exist"
     );
     assert_eq!(
-        learning.lecture().is_some(),
-        learning.of_lecture().is_some(),
+        position.lecture().is_some(),
+        position.lecture_slide().is_some(),
         "the current slide of the lecture does not exist"
     );
     if let Some(toast) = session.toasts().latest() {
@@ -37,76 +40,80 @@ pub fn after_step(session: &Session) {
 
 pub fn after_frame(session: &Session) {
     assert!(
-        !(session.lesson().is_asking() && session.stage().playing),
+        !(session.lesson().is_asking() && session.active_run().playing),
         "the run plays while a question waits for its answer"
     );
 }
 
-fn check_message(session: &Session, message: &Say) {
+fn check_message(session: &Session, message: &LocalizedMsg) {
     let text = render(message, session.lang());
     assert!(!text.is_empty(), "{message:?} has no text");
 }
 
 /// Calls what the UI calls on every render, under the same conditions.
 fn run_queries(session: &Session) {
-    let stage = session.stage();
-    let looked_at = session.stage().focused();
+    let active = session.active_run();
+    let focused = session.active_run().focused();
     black_box((
         session.run_name(),
         session.narration().caption(),
-        session.lesson().asks_at(),
+        session.lesson().question_time(),
         session.lesson().option_count(),
-        session.lesson().is_secret(),
+        session.lesson().is_answer_hidden(),
         session.is_busy(),
-        stage.learning.unproven(),
+        active.position.failed_claims(),
         session.closing_lecture(),
-        stage.comparison.differences(&stage.shown.stage),
-        session.search().verification().faulty_line(stage),
-        stage.next_value(),
-        stage.learning.next(),
+        active.comparison.differences(&active.panels.cluster),
+        session.search().verification().faulty_line(active),
+        active.next_value(),
+        active.position.next(),
     ));
-    if let Some(message) = session.search().verification().status(stage) {
+    if let Some(message) = session.search().verification().status(active) {
         check_message(session, &message);
     }
     if let Some(intro) = session.intro_prompt() {
-        check_message(session, &intro.what);
+        check_message(session, &intro.headline);
     }
-    if let Some(watching) = stage.counterexample() {
-        check_message(session, &watching.caption(stage.shown.moment.at).0);
+    if let Some(replay) = active.counterexample() {
+        check_message(session, &replay.caption(active.panels.moment.at).0);
     }
-    if let Selection::Message(number) = stage.selection {
-        black_box(looked_at.run().message(number));
+    if let Selection::Message(number) = active.selection {
+        black_box(focused.run().message(number));
     }
-    if let Some(overlap) = &stage.overlap {
-        let groups = overlap.groups();
-        check_message(session, &groups.told().head);
-        black_box((groups.pair(), groups.needed(), groups.client()));
+    if let Some(overlay) = &active.intersection {
+        let picker = overlay.picker();
+        check_message(session, &picker.card_text().heading);
+        black_box((
+            picker.render_data(),
+            picker.requirement_labels(),
+            picker.client_label(),
+        ));
     }
     if session.embedded().is_some() {
         black_box((
-            session.narration().has_more(),
-            session.narration().has_less(),
+            session.narration().can_go_forward(),
+            session.narration().can_go_back(),
         ));
     }
     if *session.modal() == Modal::Files {
-        black_box(session.narration().film_captions());
+        black_box(session.narration().animation_captions());
     }
-    if let Some(sharing) = session.modal().sharing() {
-        black_box((sharing.link(), sharing.opens()));
+    if let Some(share_state) = session.modal().share_state() {
+        black_box((share_state.link(), share_state.is_within_limit()));
     }
     if *session.modal() == Modal::Search {
         black_box((
-            session.search().found_nothing_in(stage.run()),
-            session.search().is_about(stage.run()),
+            session.search().found_nothing_in(active.run()),
+            session.search().targets(active.run()),
         ));
-        black_box(session.search().state().offers());
+        black_box(session.search().state().applicable_budgets());
     }
 }
 
 /// The state that a link or a reload must preserve.
 pub struct Snapshot {
     scenario: Scenario,
-    moment: Moment,
+    moment: RunPosition,
     hash: u64,
     view: View,
     coding_task: Option<String>,
@@ -114,11 +121,11 @@ pub struct Snapshot {
 
 impl Snapshot {
     pub fn of(session: &Session) -> Snapshot {
-        let run = session.stage().run();
-        let exercise = session.stage().mode.exercise();
+        let run = session.active_run().run();
+        let exercise = session.active_run().mode.exercise();
         Snapshot {
             scenario: run.scenario(),
-            moment: run.moment(),
+            moment: run.position(),
             hash: run.hash(),
             view: session.view(),
             coding_task: exercise.map(|exercise| exercise.task.id.clone()),

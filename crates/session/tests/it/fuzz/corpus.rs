@@ -32,14 +32,18 @@ impl Corpus {
             "tests/fixtures/compat/lectures",
             "tests/fixtures/compat/scenarios/coverage",
         ];
-        let plain = PROTOCOLS.iter().map(|(id, ..)| catalog::plain(id));
-        let stories = catalog::ENTRIES.iter().map(catalog::Entry::scenario);
+        let defaults = PROTOCOLS
+            .iter()
+            .map(|(id, ..)| catalog::default_for_protocol(id));
+        let scripted = catalog::EMBEDDED_SCENARIOS
+            .iter()
+            .map(catalog::EmbeddedScenario::scenario);
         let programs = coding::all()
             .iter()
-            .flat_map(|task| [task.begin.program.clone(), task_solution(&task.id)]);
+            .flat_map(|task| [task.starter.program.clone(), task_solution(&task.id)]);
         Corpus {
             files: dirs.map(read_json_files).into(),
-            scenarios: plain.chain(stories).collect(),
+            scenarios: defaults.chain(scripted).collect(),
             programs: programs.collect(),
         }
     }
@@ -51,9 +55,10 @@ fn read_json_files(dir: &str) -> Vec<File> {
         text: read_repo_file(path),
     };
     let paths = list_repo_dir(dir);
-    let json = paths
-        .iter()
-        .filter(|path| path.extension().is_some_and(|it| it == "json"));
+    let json = paths.iter().filter(|path| {
+        path.extension()
+            .is_some_and(|extension| extension == "json")
+    });
     json.map(|path| read(path)).collect()
 }
 

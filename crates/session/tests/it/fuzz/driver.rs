@@ -6,12 +6,12 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_session::files::FilesIntent;
-use quorate_session::share::embed::{Frame, Wish};
+use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::startup::Query;
-use quorate_session::{Arrival, Effect, Intent, Left, Session, Theme};
+use quorate_session::{BrowserEffect, Intent, SavedState, Session, StartupParams, Theme};
 
 use super::checks;
-use crate::flows::user::{Device, fragment};
+use crate::flows::user::{MemoryStorage, parse_fragment};
 
 const FRAME_MS: f64 = 50.0;
 // Every read advances the clock, so work with a time budget ends after a deterministic number of
@@ -34,7 +34,7 @@ fn read_clock() -> f64 {
 pub struct Start {
     pub query: Query,
     pub link: Option<String>,
-    pub embedded: Option<Frame>,
+    pub embedded: Option<EmbedConfig>,
     pub reduced_motion: bool,
 }
 
@@ -51,7 +51,7 @@ pub enum Step {
         bytes: Rc<[u8]>,
     },
     /// A command from the page that embeds this one.
-    Host(Wish),
+    Host(EmbedCommand),
     FollowLink(String),
     /// Follows the link to the current moment.
     FollowOwnLink,
@@ -72,15 +72,15 @@ impl fmt::Display for Step {
 pub struct Driver {
     pub session: Session,
     start: Start,
-    storage: Rc<Device>,
-    effects: Vec<Effect>,
+    storage: Rc<MemoryStorage>,
+    effects: Vec<BrowserEffect>,
 }
 
 impl Driver {
     pub fn new(start: &Start) -> Driver {
         NOW_MS.set(0.0);
         TICK_MS.set(OTHER_TICK_MS);
-        let storage = Rc::new(Device::default());
+        let storage = Rc::new(MemoryStorage::default());
         let (session, effects) = begin(start, None, &storage);
         checks::after_step(&session);
         Driver {
@@ -91,7 +91,7 @@ impl Driver {
         }
     }
 
-    pub fn take_effects(&mut self) -> Vec<Effect> {
+    pub fn take_effects(&mut self) -> Vec<BrowserEffect> {
         std::mem::take(&mut self.effects)
     }
 
@@ -103,15 +103,15 @@ impl Driver {
                 TICK_MS.set(FRAME_TICK_MS);
                 for _ in 0..count {
                     NOW_MS.set(NOW_MS.get() + FRAME_MS);
-                    session.frame(FRAME_MS);
+                    session.tick(FRAME_MS);
                 }
                 TICK_MS.set(OTHER_TICK_MS);
                 checks::after_frame(session);
                 Vec::new()
             }
-            Step::Key { key, shift } => session.press(key, shift),
+            Step::Key { key, shift } => session.on_key(key, shift),
             Step::OpenFile { bytes, .. } => session.update(Intent::Files(FilesIntent::Read(bytes))),
-            Step::Host(wish) => session.grant(wish).unwrap_or_default(),
+            Step::Host(command) => session.handle_command(command).unwrap_or_default(),
             Step::FollowLink(link) => follow(session, &link),
             Step::FollowOwnLink => {
                 let (link, before) = (session.link(), checks::Snapshot::of(session));
@@ -129,39 +129,51 @@ impl Driver {
         checks::after_step(&self.session);
     }
 
-    fn reload(&mut self) -> Vec<Effect> {
+    fn reload(&mut self) -> Vec<BrowserEffect> {
         // An embedded page saves nothing.
-        let left = self.session.leave(0.0);
-        let left = left.filter(|_| self.start.embedded.is_none()).map(|left| {
-            let json = serde_json::to_string(&left).expect("saved state serializes");
-            serde_json::from_str::<Left>(&json).expect("saved state deserializes")
-        });
-        let before = left.is_some().then(|| checks::Snapshot::of(&self.session));
-        let (session, effects) = begin(&self.start, left, &self.storage);
+        let saved = self.session.save_state(0.0);
+        let saved = saved
+            .filter(|_| self.start.embedded.is_none())
+            .map(|saved| {
+                let json = serde_json::to_string(&saved).expect("saved state serializes");
+                serde_json::from_str::<SavedState>(&json).expect("saved state deserializes")
+            });
+        let before = saved.is_some().then(|| checks::Snapshot::of(&self.session));
+        let (session, effects) = begin(&self.start, saved, &self.storage);
         self.session = session;
         if let Some(before) = before {
             before.check_reloaded(&self.session);
         }
         // Workers die with the page.
-        [Effect::EndWorkers].into_iter().chain(effects).collect()
+        [BrowserEffect::TerminateAllWorkers]
+            .into_iter()
+            .chain(effects)
+            .collect()
     }
 }
 
-fn follow(session: &mut Session, link: &str) -> Vec<Effect> {
-    let address = fragment(link).expect("generated links parse");
-    session.follow_link(&address).expect("generated links open")
+fn follow(session: &mut Session, link: &str) -> Vec<BrowserEffect> {
+    let parsed = parse_fragment(link).expect("generated links parse");
+    session.follow_link(&parsed).expect("generated links open")
 }
 
-fn begin(start: &Start, left: Option<Left>, storage: &Rc<Device>) -> (Session, Vec<Effect>) {
-    let link = left.as_ref().map(|left| &left.link).or(start.link.as_ref());
+fn begin(
+    start: &Start,
+    saved: Option<SavedState>,
+    storage: &Rc<MemoryStorage>,
+) -> (Session, Vec<BrowserEffect>) {
+    let link = saved
+        .as_ref()
+        .map(|saved| &saved.link)
+        .or(start.link.as_ref());
     let query = start.query.iter();
     let query: Vec<String> = query.map(|(key, value)| format!("{key}={value}")).collect();
-    Session::begin(Arrival {
+    Session::start(StartupParams {
         page: format!("https://quorate.example/?{}", query.join("&")),
-        link: link.and_then(|link| fragment(link)),
+        link: link.and_then(|link| parse_fragment(link)),
         query: start.query.clone(),
         embedded: start.embedded,
-        left,
+        saved_state: saved,
         lang: Lang::En,
         theme: Theme::Auto,
         reduced_motion: start.reduced_motion,

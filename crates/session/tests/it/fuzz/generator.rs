@@ -2,13 +2,13 @@
 
 use quorate_core::i18n::Lang;
 use quorate_course::exercise::coding;
-use quorate_course::lesson::{self, Place};
+use quorate_course::lesson::{self, StepIndex};
 use quorate_session::playback::speed::Speed;
-use quorate_session::search::HuntIntent;
-use quorate_session::share::embed::{Frame, Wish};
-use quorate_session::share::url::Address;
-use quorate_session::{Effect, Intent, Session, View};
-use quorate_sim::rng::{Draw, For};
+use quorate_session::search::SearchIntent;
+use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
+use quorate_session::share::url::UrlFragment;
+use quorate_session::{BrowserEffect, Intent, Session, View};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::permalink;
 
 use super::corpus::Corpus;
@@ -47,7 +47,7 @@ const KEYS: &[&str] = &[
 pub struct Generator<'a> {
     pub corpus: &'a Corpus,
     pub workers: Workers,
-    rng: Draw,
+    rng: KeyedRng,
     /// The file that the session has asked the browser to fetch.
     pending_fetch: Option<String>,
     /// The link that the session last put into the address bar.
@@ -59,7 +59,7 @@ impl<'a> Generator<'a> {
         Generator {
             corpus,
             workers: Workers::default(),
-            rng: Draw::new(seed, For::Command, 0, 0),
+            rng: KeyedRng::new(seed, RngPurpose::Command, 0, 0),
             pending_fetch: None,
             last_link: None,
         }
@@ -91,11 +91,11 @@ impl<'a> Generator<'a> {
         }
     }
 
-    pub fn observe(&mut self, effects: Vec<Effect>) {
+    pub fn observe(&mut self, effects: Vec<BrowserEffect>) {
         for effect in effects {
             match effect {
-                Effect::Fetch(path) => self.pending_fetch = Some(path),
-                Effect::ShowLink(link) => self.last_link = Some(link),
+                BrowserEffect::Fetch(path) => self.pending_fetch = Some(path),
+                BrowserEffect::SetUrl(link) => self.last_link = Some(link),
                 effect => self.workers.apply(effect),
             }
         }
@@ -116,13 +116,13 @@ impl<'a> Generator<'a> {
             6 | 7 => link = Some(self.link()),
             _ => {
                 link = Some(self.link());
-                embedded = Some(Frame {
-                    takes_keys: self.bool(),
+                embedded = Some(EmbedConfig {
+                    captures_keys: self.bool(),
                 });
             }
         }
         if self.bool() {
-            query.push(("view", self.pick(&View::ALL).word().to_owned()));
+            query.push(("view", self.pick(&View::ALL).id().to_owned()));
         }
         if self.one_in(3) {
             query.push(("beat", self.below(8).to_string()));
@@ -147,9 +147,12 @@ impl<'a> Generator<'a> {
         }
         if !self.workers.active().is_empty() && self.bool() {
             let (id, message) = self.worker_reply();
-            return Step::Intent(Intent::Hunt(HuntIntent::Heard(id, message)));
+            return Step::Intent(Intent::Search(SearchIntent::WorkerMessage(id, message)));
         }
-        if let Some((_, intent)) = session.toasts().latest().and_then(|it| it.action.as_ref())
+        if let Some((_, intent)) = session
+            .toasts()
+            .latest()
+            .and_then(|toast| toast.action.as_ref())
             && self.one_in(20)
         {
             return Step::Intent(intent.clone());
@@ -173,10 +176,10 @@ impl<'a> Generator<'a> {
         }
     }
 
-    fn host_command(&mut self, session: &Session) -> Wish {
-        any_variant!(self, Wish {
+    fn host_command(&mut self, session: &Session) -> EmbedCommand {
+        any_variant!(self, EmbedCommand {
             2 => Play(self.bool()),
-            2 => StepOn,
+            2 => StepForward,
             2 => StepBack,
             8 => Next,
             4 => Previous,
@@ -184,39 +187,39 @@ impl<'a> Generator<'a> {
             1 => ToEnd,
             2 => GoToTime(self.time(session)),
             2 => GoToStep(self.step_number(session)),
-            1 => Lane(self.branch(session)),
+            1 => SwitchBranch(self.branch(session)),
             1 => Speed(*self.pick(&Speed::ALL)),
-            1 => Speak(*self.pick(&Lang::ALL)),
-            1 => Open(Box::new(self.address())),
+            1 => SetLanguage(*self.pick(&Lang::ALL)),
+            1 => Open(Box::new(self.fragment())),
         })
     }
 
     fn link(&mut self) -> String {
-        self.address().link("https://quorate.example/")
+        self.fragment().link("https://quorate.example/")
     }
 
     /// Returns the address of a plain run, a built-in or custom question, or a coding task.
-    fn address(&mut self) -> Address {
-        let mut address = Address {
+    fn fragment(&mut self) -> UrlFragment {
+        let mut address = UrlFragment {
             play: self.bool(),
-            ..Address::default()
+            ..UrlFragment::default()
         };
-        let place = self.place();
+        let place = self.lesson_step();
         let lesson = &lesson::all()[place.lesson];
         let scenario = match self.below(5) {
             0 => {
-                address.ask = place.name();
-                lesson.beats[place.beat].run.clone()
+                address.question = place.name();
+                lesson.steps[place.step].run.clone()
             }
             1 => {
-                let story = lesson::story_of(lesson, place.beat);
-                address.story = story.as_ref().and_then(permalink::encode_story);
-                lesson.beats[place.beat].run.clone()
+                let narration = lesson::narration_for(lesson, place.step);
+                address.narration = narration.as_ref().and_then(permalink::encode_narration);
+                lesson.steps[place.step].run.clone()
             }
             2 => {
                 let task = self.pick(coding::all());
                 address.task = Some(task.id.clone());
-                task.scenario(&task.begin.program)
+                task.scenario(&task.starter.program)
             }
             _ => self.pick(&self.corpus.scenarios).clone(),
         };
@@ -224,9 +227,9 @@ impl<'a> Generator<'a> {
         address
     }
 
-    pub fn place(&mut self) -> Place {
+    pub fn lesson_step(&mut self) -> StepIndex {
         let lesson = self.below(lesson::all().len());
-        let beat = self.below(lesson::all()[lesson].beats.len());
-        Place { lesson, beat }
+        let beat = self.below(lesson::all()[lesson].steps.len());
+        StepIndex { lesson, step: beat }
     }
 }

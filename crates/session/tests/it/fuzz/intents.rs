@@ -3,36 +3,36 @@
 //! A new variant does not compile until it is listed here. Variants that open a new run have low
 //! weights, so that state can build up between them.
 
-use quorate_check::cluster::budgets::Cost;
+use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
 use quorate_core::say;
 use quorate_course::exercise::coding;
-use quorate_course::experiments::QUESTIONS;
+use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::real_systems::SYSTEMS;
-use quorate_render::export::options::What;
+use quorate_render::export::options::ExportKind;
 use quorate_session::course::coding::ExerciseIntent;
-use quorate_session::course::lecture_store::{Change, LectureIntent};
+use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
-use quorate_session::intersection::{Kind, OverlapIntent, Step};
+use quorate_session::intersection::{IntersectionIntent, QuorumSystemKind, TutorialStep};
 use quorate_session::playback::speed::Speed;
-use quorate_session::search::HuntIntent;
+use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::{
-    Arm, Intent, LaneIntent, LearnIntent, Modal, Panel, Session, Side, Theme, Tool, View,
+    BranchIntent, Intent, LearnIntent, Modal, Panel, PendingTool, Session, Side, Theme, Tool, View,
 };
-use quorate_sim::scenario::file::Layout;
+use quorate_sim::scenario::file::LayoutName;
 
 use super::generator::{Generator, any_variant};
 
 impl Generator<'_> {
     pub fn intent(&mut self, session: &Session) -> Intent {
         // Favor the open dialog. Its longer flows would otherwise almost never be completed.
-        if session.stage().overlap.is_some() && self.one_in(3) {
-            return Intent::Overlap(self.overlap_intent(session));
+        if session.active_run().intersection.is_some() && self.one_in(3) {
+            return Intent::Intersection(self.intersection_intent(session));
         }
         if *session.modal() == Modal::Search && self.one_in(4) {
-            return Intent::Hunt(self.search_intent(session));
+            return Intent::Search(self.search_intent(session));
         }
         any_variant!(self, Intent {
             12 => Select(self.selection(session)),
@@ -40,58 +40,58 @@ impl Generator<'_> {
             2 => ActTogether((0..self.below(4)).map(|_| self.action(session)).collect()),
             3 => TogglePlay,
             4 => Play(self.bool()),
-            6 => StepOn,
+            6 => StepForward,
             4 => StepBack,
             2 => GoToStart,
             2 => GoToEnd,
             3 => GoToTime(self.time(session)),
             3 => GoToStep(self.step_number(session)),
-            2 => ShowAnswer(self.client(session), self.below(3) as u32),
-            3 => Lane(self.branch(session)),
-            12 => Lanes(self.branch_intent(session)),
+            2 => ShowResponse(self.client(session), self.below(3) as u32),
+            3 => SwitchBranch(self.branch(session)),
+            12 => Branches(self.branch_intent(session)),
             6 => Undo,
             4 => Redo,
-            2 => Layout(*self.pick(&Layout::ALL)),
-            3 => Splitting(self.bool()),
-            3 => Arm(any_variant!(self, Arm { 1 => Kill, 1 => Cut, })),
-            2 => Disarm,
-            2 => CutOff,
-            3 => RequestNext,
+            2 => Layout(*self.pick(&LayoutName::ALL)),
+            3 => PartitionMode(self.bool()),
+            3 => ArmTool(any_variant!(self, PendingTool { 1 => Kill, 1 => Cut, })),
+            2 => DisarmTool,
+            2 => PartitionSelection,
+            3 => WriteNextValue,
             2 => NextLink { back: self.bool() },
             2 => NextMessage { back: self.bool() },
             2 => Speed(*self.pick(&Speed::ALL)),
-            2 => AutoPace(self.bool()),
+            2 => AutoSpeed(self.bool()),
             2 => Language(*self.pick(&Lang::ALL)),
-            2 => LanguageForNow(*self.pick(&Lang::ALL)),
+            2 => OverrideLanguage(*self.pick(&Lang::ALL)),
             2 => Theme(*self.pick(&Theme::ALL)),
             8 => View(*self.pick(&View::ALL)),
             4 => Panel(self.bool().then(|| self.panel())),
-            2 => PullUp(self.bool()),
-            2 => Black(self.bool()),
+            2 => ExpandTimeline(self.bool()),
+            2 => Blackout(self.bool()),
             2 => CloseHelp,
             2 => CloseLibrary,
-            12 => Use(self.tool()),
+            12 => OpenTool(self.tool()),
             12 => Files(self.files_intent()),
             12 => Share(self.share_intent(session)),
-            1 => BeginProgram,
-            2 => Write(self.program()),
+            1 => OpenProgramEditor,
+            2 => EditProgram(self.program()),
             3 => Exercise(self.exercise_intent()),
             2 => Reopen(self.scenario(session)),
-            1 => Example(&self.pick(&SYSTEMS).name, self.scenario(session)),
-            1 => BreakRule(self.rule(session), self.bool()),
-            1 => StartAfresh,
-            2 => TakeBackReopen,
+            1 => OpenExample(&self.pick(&SYSTEMS).name, self.scenario(session)),
+            1 => DisableRule(self.rule(session), self.bool()),
+            1 => ResetRun,
+            2 => RestorePreviousRun,
             3 => SelectOn(self.side(), self.selection(session)),
-            2 => SetUp(self.side(), Box::new(self.settings_intent(session))),
-            1 => TellOfUpdate,
-            1 => TakeUpdate,
+            2 => Configure(self.side(), Box::new(self.settings_intent(session))),
+            1 => UpdateAvailable,
+            1 => InstallUpdate,
             3 => CloseToast(session.toasts().latest().map_or(0, |toast| toast.id)),
-            1 => Refuse(say!("toast.choose_node")),
+            1 => ShowError(say!("toast.choose_node")),
             24 => Learn(self.learn_intent(session)),
             14 => Lecture(self.lecture_intent(session)),
-            12 => Hunt(self.search_intent(session)),
-            8 => Overlap(self.overlap_intent(session)),
-            1 => Welcome,
+            12 => Search(self.search_intent(session)),
+            8 => Intersection(self.intersection_intent(session)),
+            1 => ShowIntro,
         })
     }
 
@@ -102,9 +102,9 @@ impl Generator<'_> {
     fn panel(&mut self) -> Panel {
         any_variant!(self, Panel {
             1 => About,
-            1 => Promises,
+            1 => Properties,
             1 => Settings,
-            1 => Numbers(self.below(QUESTIONS.len())),
+            1 => Experiments(self.below(EXPERIMENTS.len())),
             1 => Menu,
         })
     }
@@ -118,7 +118,7 @@ impl Generator<'_> {
             1 => Diagram,
             1 => Files,
             1 => Branches,
-            1 => Hunt,
+            1 => Search,
             1 => Help,
         })
     }
@@ -126,18 +126,18 @@ impl Generator<'_> {
     fn settings_intent(&mut self, session: &Session) -> Intent {
         match self.below(3) {
             0 => Intent::Reopen(self.scenario(session)),
-            1 => Intent::BreakRule(self.rule(session), self.bool()),
+            1 => Intent::DisableRule(self.rule(session), self.bool()),
             _ => self.intent(session),
         }
     }
 
-    fn branch_intent(&mut self, session: &Session) -> LaneIntent {
-        any_variant!(self, LaneIntent {
+    fn branch_intent(&mut self, session: &Session) -> BranchIntent {
+        any_variant!(self, BranchIntent {
             1 => Close,
-            1 => Naming(self.bool().then(|| self.branch(session))),
+            1 => EditName(self.bool().then(|| self.branch(session))),
             1 => Rename(self.branch(session), self.text()),
             2 => Remove(self.branch(session)),
-            2 => BringBack,
+            2 => Restore,
             2 => Compare(self.branch(session)),
         })
     }
@@ -145,12 +145,12 @@ impl Generator<'_> {
     fn files_intent(&mut self) -> FilesIntent {
         any_variant!(self, FilesIntent {
             8 => Close,
-            2 => Make(*self.pick(&What::ALL)),
-            1 => Choose,
+            2 => Export(*self.pick(&ExportKind::ALL)),
+            1 => Browse,
             // Valid files are a step of their own, which prints the path instead of the bytes.
             1 => Read(self.truncated_file()),
-            1 => Refused(say!("file.unsaved")),
-            1 => HeldOver(self.bool()),
+            1 => Failed(say!("file.unsaved")),
+            1 => Dragging(self.bool()),
             1 => Save,
             1 => Saved(self.text(), self.bool()),
             2 => Copied(self.bool()),
@@ -158,24 +158,27 @@ impl Generator<'_> {
     }
 
     fn share_intent(&mut self, session: &Session) -> ShareIntent {
-        let link = session.modal().sharing().map(|sharing| sharing.link());
+        let link = session
+            .modal()
+            .share_state()
+            .map(|share_state| share_state.link());
         any_variant!(self, ShareIntent {
             1 => Copy,
-            1 => CopyFrame,
+            1 => CopyEmbedCode,
             1 => Copied(link.unwrap_or_default(), self.bool()),
             2 => Close,
-            1 => Branches(self.bool()),
-            1 => Words(self.bool()),
-            1 => Lang(self.bool()),
-            1 => Layout(self.bool()),
-            1 => Large(self.bool()),
-            1 => Public(self.text()),
+            1 => IncludeBranches(self.bool()),
+            1 => IncludeNarration(self.bool()),
+            1 => IncludeLang(self.bool()),
+            1 => IncludeLayout(self.bool()),
+            1 => EnlargeQrCode(self.bool()),
+            1 => SetPublicUrl(self.text()),
         })
     }
 
     fn exercise_intent(&mut self) -> ExerciseIntent {
         any_variant!(self, ExerciseIntent {
-            1 => Begin(self.index(coding::all().len())),
+            1 => Start(self.index(coding::all().len())),
             2 => Hint,
             1 => Leave,
         })
@@ -184,99 +187,103 @@ impl Generator<'_> {
     fn learn_intent(&mut self, session: &Session) -> LearnIntent {
         any_variant!(self, LearnIntent {
             6 => Guess(self.index(session.lesson().option_count())),
-            4 => Tell,
+            4 => Reveal,
             6 => Skip,
-            2 => Caption,
+            2 => NextCaption,
             4 => Next,
             8 => Forward,
             2 => Back,
-            1 => GoTo(self.place()),
+            1 => GoTo(self.lesson_step()),
             2 => Return,
-            1 => Again,
-            2 => Task(self.below(2)),
+            1 => ReviewQuiz,
+            2 => StartChallenge(self.below(2)),
             2 => GiveUp,
-            1 => Lecture(*self.pick(&[None, Some(10), Some(25)])),
-            2 => Stay,
-            1 => Moment(self.index(session.stage().learning.moments().len())),
-            2 => List(self.bool()),
+            1 => StartLecture(*self.pick(&[None, Some(10), Some(25)])),
+            2 => ShowExitHint,
+            1 => GoToSlide(self.index(session.active_run().position.slides().len())),
+            2 => SlideList(self.bool()),
             2 => Digit(self.below(10)),
-            1 => Speaker,
+            1 => OpenSpeakerWindow,
         })
     }
 
     fn lecture_intent(&mut self, session: &Session) -> LectureIntent {
         any_variant!(self, LectureIntent {
-            3 => Keep,
+            3 => AddSlide,
             2 => Open(self.bool()),
             1 => Present(self.below(4)),
             1 => Save,
-            10 => Change(self.lecture_change(session)),
+            10 => Edit(self.lecture_edit(session)),
         })
     }
 
-    fn lecture_change(&mut self, session: &Session) -> Change {
+    fn lecture_edit(&mut self, session: &Session) -> LectureEdit {
         let lectures = session.lectures();
-        let moment = self.index(lectures.first().map_or(0, |lecture| lecture.moments.len()));
-        any_variant!(self, Change {
-            2 => Choose(self.index(lectures.all().len())),
+        let slide = self.index(
+            lectures
+                .selected()
+                .map_or(0, |lecture| lecture.slides.len()),
+        );
+        any_variant!(self, LectureEdit {
+            2 => SelectLecture(self.index(lectures.lectures().len())),
             2 => New,
             3 => Delete,
-            1 => ReadyMade,
-            2 => Title(*self.pick(&Lang::ALL), self.text()),
-            2 => Closing(*self.pick(&Lang::ALL), self.text()),
-            2 => Look(moment),
-            2 => Moment(moment, self.lecture_moment(session)),
-            2 => Up(moment),
-            2 => Down(moment),
-            2 => Remove(moment),
+            1 => AppendBuiltIn,
+            2 => SetTitle(*self.pick(&Lang::ALL), self.text()),
+            2 => SetClosing(*self.pick(&Lang::ALL), self.text()),
+            2 => SelectSlide(slide),
+            2 => ReplaceSlide(slide, self.lecture_slide(session)),
+            2 => MoveUp(slide),
+            2 => MoveDown(slide),
+            2 => RemoveSlide(slide),
             2 => Undo,
         })
     }
 
-    fn search_intent(&mut self, session: &Session) -> HuntIntent {
+    fn search_intent(&mut self, session: &Session) -> SearchIntent {
         let reply;
-        any_variant!(self, HuntIntent {
+        any_variant!(self, SearchIntent {
             2 => Open,
             5 => Close,
-            2 => Allow(*self.pick(&Cost::ALL), self.below(3) as u8),
-            1 => Requests(self.below(3) as u8),
-            1 => Ahead(self.bool()),
-            1 => States(*self.pick(&[1_000, 20_000_000])),
-            1 => Megabytes(*self.pick(&[32, 3_000])),
-            2 => Begin,
-            1 => Attack,
+            2 => SetBudget(*self.pick(&BudgetKind::ALL), self.below(3) as u8),
+            1 => SetRequests(self.below(3) as u8),
+            1 => CheckLiveness(self.bool()),
+            1 => SetMaxStates(*self.pick(&[1_000, 20_000_000])),
+            1 => SetMaxMegabytes(*self.pick(&[32, 3_000])),
+            2 => Start,
+            1 => VerifyProgram,
             1 => Pause,
-            1 => GoOn,
+            1 => Resume,
             1 => Stop,
-            1 => SetUp,
-            1 => Again { less: self.bool() },
-            4 => Watch(self.index(session.search().state().findings.len())),
-            1 => GoThere,
-            1 => Heard({ reply = self.worker_reply(); reply.0 }, reply.1),
+            1 => Configure,
+            1 => Retry { lower_limits: self.bool() },
+            4 => Replay(self.index(session.search().state().counterexamples.len())),
+            1 => GoToSearchedRun,
+            1 => WorkerMessage({ reply = self.worker_reply(); reply.0 }, reply.1),
         })
     }
 
-    fn overlap_intent(&mut self, session: &Session) -> OverlapIntent {
-        let overlap = session.stage().overlap.as_ref();
-        let nodes = overlap.map_or(5, |overlap| usize::from(overlap.groups().rule.nodes));
-        any_variant!(self, OverlapIntent {
-            1 => Why,
-            1 => OfRun(self.below(3)),
+    fn intersection_intent(&mut self, session: &Session) -> IntersectionIntent {
+        let overlay = session.active_run().intersection.as_ref();
+        let nodes = overlay.map_or(5, |overlay| usize::from(overlay.picker().rule.nodes));
+        any_variant!(self, IntersectionIntent {
+            1 => OpenTutorial,
+            1 => OpenForRun(self.below(3)),
             4 => Close,
             6 => Forward,
             2 => Back,
-            2 => GoTo(*self.pick(&Step::ALL)),
-            6 => Pick(NodeId(self.below(nodes) as u8)),
-            1 => Try(self.subset(nodes)),
-            1 => Watch,
-            1 => TryRest,
-            1 => Afresh,
-            1 => Part(self.bool()),
-            1 => Nodes(3 + self.below(7) as u8),
-            1 => Kind(any_variant!(self, Kind { 1 => Sizes, 1 => Weights, 1 => Grid, })),
-            1 => First(self.index(nodes + 1) as u8),
-            1 => Second(self.index(nodes + 1) as u8),
-            1 => Weight(2 + self.below(6) as u8),
+            2 => GoTo(*self.pick(&TutorialStep::ALL)),
+            6 => ToggleNode(NodeId(self.below(nodes) as u8)),
+            1 => TrySecond(self.subset(nodes)),
+            1 => OpenRun,
+            1 => TryRemaining,
+            1 => Reset,
+            1 => Separate(self.bool()),
+            1 => SetNodeCount(3 + self.below(7) as u8),
+            1 => SetKind(any_variant!(self, QuorumSystemKind { 1 => Sizes, 1 => Weights, 1 => Grid, })),
+            1 => SetFirstSize(self.index(nodes + 1) as u8),
+            1 => SetSecondSize(self.index(nodes + 1) as u8),
+            1 => SetWeight(2 + self.below(6) as u8),
         })
     }
 }

@@ -2,17 +2,17 @@
 
 use std::rc::Rc;
 
-use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet, Peer, Peers};
-use quorate_core::localized::Words;
-use quorate_core::op::{Command, Key, Order};
-use quorate_course::lecture::{self, Moment, Shows};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
+use quorate_core::localized::LocalizedString;
+use quorate_core::op::{AdminCommand, Command, Key};
+use quorate_course::lecture::{self, Slide, SlideContent};
 use quorate_protocols::params::{ParamKind, ParamValue};
-use quorate_run::view_model::{BranchId, MessageNo};
+use quorate_run::view_model::{BranchId, MessageId};
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::{Selection, Session};
-use quorate_sim::action::{Action, LinkTrouble, MessageKey};
+use quorate_sim::action::{Action, LinkOverride, MessageKey};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::file::Layout;
+use quorate_sim::scenario::file::LayoutName;
 
 use super::corpus::File;
 use super::generator::{Generator, any_variant};
@@ -53,7 +53,7 @@ impl<'a> Generator<'a> {
     }
 
     pub fn node(&mut self, session: &Session) -> NodeId {
-        NodeId(self.index(session.stage().shown.stage.nodes.len()) as u8)
+        NodeId(self.index(session.active_run().panels.cluster.nodes.len()) as u8)
     }
 
     /// Returns a subset of the first `count` nodes.
@@ -65,42 +65,42 @@ impl<'a> Generator<'a> {
     }
 
     fn nodes(&mut self, session: &Session) -> NodeSet {
-        self.subset(session.stage().shown.stage.nodes.len())
+        self.subset(session.active_run().panels.cluster.nodes.len())
     }
 
     pub fn client(&mut self, session: &Session) -> ClientId {
-        ClientId(self.index(session.stage().shown.stage.clients.len()) as u8)
+        ClientId(self.index(session.active_run().panels.cluster.clients.len()) as u8)
     }
 
-    fn peer(&mut self, session: &Session) -> Peer {
-        any_variant!(self, Peer {
+    fn peer(&mut self, session: &Session) -> Endpoint {
+        any_variant!(self, Endpoint {
             4 => Node(self.node(session)),
             1 => Client(self.client(session)),
         })
     }
 
     pub fn branch(&mut self, session: &Session) -> BranchId {
-        BranchId(self.index(session.stage().shown.lanes.len()) as u32)
+        BranchId(self.index(session.active_run().panels.branches.len()) as u32)
     }
 
     pub fn time(&mut self, session: &Session) -> Micros {
-        Micros(self.below(session.stage().shown.end.at.0 as usize + 200_000) as u64)
+        Micros(self.below(session.active_run().panels.end.at.0 as usize + 200_000) as u64)
     }
 
     pub fn step_number(&mut self, session: &Session) -> u64 {
-        self.index(session.stage().shown.end.step as usize + 1) as u64
+        self.index(session.active_run().panels.end.step as usize + 1) as u64
     }
 
-    fn message(&mut self, session: &Session) -> MessageNo {
-        let in_flight = &session.stage().dots;
+    fn message(&mut self, session: &Session) -> MessageId {
+        let in_flight = &session.active_run().in_flight;
         if in_flight.is_empty() || self.one_in(8) {
-            return MessageNo(self.below(50) as u32);
+            return MessageId(self.below(50) as u32);
         }
         self.pick(in_flight).message
     }
 
     fn message_key(&mut self, session: &Session) -> MessageKey {
-        let message = session.stage().run().message(self.message(session));
+        let message = session.active_run().run().message(self.message(session));
         let unknown = || MessageKey {
             from: self.peer(session),
             to: self.peer(session),
@@ -129,11 +129,11 @@ impl<'a> Generator<'a> {
             1 => Resume(self.node(session)),
             1 => Skew { node: self.node(session), permille: *self.pick(&[-500, 0, 500]) },
             1 => Cut { from: self.peer(session), to: self.peer(session), both: self.bool() },
-            1 => Mend { from: self.peer(session), to: self.peer(session), both: self.bool() },
-            2 => Split(self.nodes(session)),
+            1 => Heal { from: self.peer(session), to: self.peer(session), both: self.bool() },
+            2 => Partition(self.nodes(session)),
             1 => Isolate(self.node(session)),
             2 => HealAll,
-            1 => Trouble { a: self.peer(session), b: self.peer(session), trouble: self.trouble() },
+            1 => Degrade { a: self.peer(session), b: self.peer(session), settings: self.link_override() },
             1 => Drop(self.message_key(session)),
             1 => Duplicate(self.message_key(session)),
             1 => Delay { message: self.message_key(session), by: Micros::from_millis(100) },
@@ -143,15 +143,15 @@ impl<'a> Generator<'a> {
                 node: self.bool().then(|| self.node(session)),
                 command: self.command()
             },
-            1 => Ring { node: self.node(session), timer: self.below(3) as u8 },
-            1 => Order { node: self.node(session), order: self.order(session) },
+            1 => FireTimer { node: self.node(session), timer: self.below(3) as u8 },
+            1 => Admin { node: self.node(session), command: self.admin_command(session) },
             1 => LoseDisk(self.node(session)),
-            1 => Lie { node: self.node(session), to: Peers::default().with(self.peer(session)) },
+            1 => Equivocate { node: self.node(session), to: EndpointSet::default().with(self.peer(session)) },
         })
     }
 
-    fn trouble(&mut self) -> LinkTrouble {
-        LinkTrouble {
+    fn link_override(&mut self) -> LinkOverride {
+        LinkOverride {
             slow_percent: self.bool().then_some(400),
             loss_permille: self.bool().then_some(300),
         }
@@ -162,7 +162,7 @@ impl<'a> Generator<'a> {
         let value = 1 + self.below(9) as u32;
         // `Nothing` and `Members` are internal log entries, which clients cannot request.
         match self.below(8) {
-            0 => Command::Swap {
+            0 => Command::CompareAndSwap {
                 key,
                 from: self.bool().then_some(1),
                 to: value,
@@ -173,23 +173,23 @@ impl<'a> Generator<'a> {
         }
     }
 
-    fn order(&mut self, session: &Session) -> Order {
-        any_variant!(self, Order {
-            1 => HandOver(self.node(session)),
+    fn admin_command(&mut self, session: &Session) -> AdminCommand {
+        any_variant!(self, AdminCommand {
+            1 => TransferLeadership(self.node(session)),
             1 => AddLearner(self.node(session)),
             1 => AddVoter(self.node(session)),
             1 => Remove(self.node(session)),
-            1 => Voters(self.nodes(session)),
+            1 => SetVoters(self.nodes(session)),
         })
     }
 
     /// Returns a scenario of the library, or the current one with one setting changed.
     pub fn scenario(&mut self, session: &Session) -> Rc<Scenario> {
-        let params = &session.stage().focused().shown.spec.params;
+        let params = &session.active_run().focused().panels.spec.params;
         if self.bool() || params.is_empty() {
             return Rc::new(self.pick(&self.corpus.scenarios).clone());
         }
-        let mut scenario = (*session.stage().focused().base).clone();
+        let mut scenario = (*session.active_run().focused().base).clone();
         scenario.seed = self.below(3) as u64;
         let param = self.pick(params);
         let value = match &param.kind {
@@ -198,9 +198,9 @@ impl<'a> Generator<'a> {
                 let cap = if param.id.ends_with("_ms") { 1_000 } else { 8 };
                 ParamValue::Number(min + self.index((max - min).min(cap) as usize + 1) as u32)
             }
-            ParamKind::Choice(choices) => ParamValue::Word(self.pick(choices).0.to_owned()),
+            ParamKind::Choice(choices) => ParamValue::Text(self.pick(choices).0.to_owned()),
             ParamKind::Switch => ParamValue::switch(self.bool()),
-            ParamKind::Program => ParamValue::Word(self.program().to_string()),
+            ParamKind::Program => ParamValue::Text(self.program().to_string()),
         };
         scenario.params.insert(param.id.to_owned(), value);
         Rc::new(scenario)
@@ -208,27 +208,27 @@ impl<'a> Generator<'a> {
 
     /// Returns the id of a rule of the current protocol, if it has any.
     pub fn rule(&mut self, session: &Session) -> &'static str {
-        let rules = &session.stage().focused().shown.spec.rules;
+        let rules = &session.active_run().focused().panels.spec.rules;
         let rule = rules.get(self.below(rules.len()));
         rule.map_or("unknown", |rule| rule.id)
     }
 
     /// Returns an edited copy of a slide of the user's lecture, or of the built-in one.
-    pub fn lecture_moment(&mut self, session: &Session) -> Box<Moment> {
-        let own = session
+    pub fn lecture_slide(&mut self, session: &Session) -> Box<Slide> {
+        let custom = session
             .lectures()
-            .first()
-            .filter(|it| !it.moments.is_empty());
-        let lecture = own.map_or(lecture::ready_made(), |lecture| lecture);
-        let mut moment = self.pick(&lecture.moments).clone();
-        moment.layout = Some(*self.pick(&Layout::ALL));
-        if let Shows::Own(beat) = &mut moment.beat {
-            beat.card = Words {
+            .selected()
+            .filter(|lecture| !lecture.slides.is_empty());
+        let lecture = custom.map_or(lecture::built_in(), |lecture| lecture);
+        let mut slide = self.pick(&lecture.slides).clone();
+        slide.layout = Some(*self.pick(&LayoutName::ALL));
+        if let SlideContent::Custom(step) = &mut slide.content {
+            step.card = LocalizedString {
                 en: "Edited".to_owned(),
                 zh: String::new(),
             };
         }
-        Box::new(moment)
+        Box::new(slide)
     }
 
     /// Returns the next message of a running worker, which occasionally crashes instead.
@@ -236,7 +236,7 @@ impl<'a> Generator<'a> {
         let active = self.workers.active();
         if active.is_empty() {
             // The only message that is not a reply to one of the session's requests.
-            return (0, FromWorker::Swept(Vec::new(), 0));
+            return (0, FromWorker::SweepProgress(Vec::new(), 0));
         }
         let id = *self.pick(&active);
         if self.one_in(25) {

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use quorate_run::search::{Ended, Hunt};
+use quorate_run::search::{CounterexampleSearch, StopReason};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
-use quorate_session::Effect;
+use quorate_session::BrowserEffect;
 
 const STATES_PER_SLICE: u64 = 40;
 const MAX_SLICES: u32 = 3;
@@ -14,27 +14,27 @@ pub struct Workers(BTreeMap<usize, Worker>);
 
 #[derive(Default)]
 struct Worker {
-    search: Option<Hunt>,
+    search: Option<CounterexampleSearch>,
     slices: u32,
     paused: bool,
     outbox: VecDeque<FromWorker>,
 }
 
 impl Workers {
-    pub fn apply(&mut self, effect: Effect) {
+    pub fn apply(&mut self, effect: BrowserEffect) {
         match effect {
-            Effect::StartWorker(id) => {
+            BrowserEffect::StartWorker(id) => {
                 let mut worker = Worker::default();
                 worker.outbox.push_back(FromWorker::Ready);
                 self.0.insert(id, worker);
             }
-            Effect::TellWorker(id, message) => {
+            BrowserEffect::PostToWorker(id, message) => {
                 if let Some(worker) = self.0.get_mut(&id) {
                     worker.receive(message);
                 }
             }
-            Effect::EndWorker(id) => drop(self.0.remove(&id)),
-            Effect::EndWorkers => self.0.clear(),
+            BrowserEffect::TerminateWorker(id) => drop(self.0.remove(&id)),
+            BrowserEffect::TerminateAllWorkers => self.0.clear(),
             _ => {}
         }
     }
@@ -60,14 +60,14 @@ impl Workers {
 impl Worker {
     fn receive(&mut self, message: ToWorker) {
         match message {
-            ToWorker::Begin(job) => match Hunt::new(job) {
+            ToWorker::StartSearch(job) => match CounterexampleSearch::new(job) {
                 Ok(search) => self.search = Some(search),
                 Err(error) => self
                     .outbox
                     .push_back(FromWorker::Failed(format!("{error:?}"))),
             },
             ToWorker::Pause => self.paused = true,
-            ToWorker::GoOn => self.paused = false,
+            ToWorker::Resume => self.paused = false,
             ToWorker::Stop => self.finish(),
             ToWorker::Sweep(..) => panic!("the session does not start sweeps"),
         }
@@ -75,14 +75,14 @@ impl Worker {
 
     fn run_slice(&mut self) {
         let search = self.search.as_mut().expect("the worker is searching");
-        let findings = search.run_for(STATES_PER_SLICE);
+        let counterexamples = search.run_for(STATES_PER_SLICE);
         self.slices += 1;
-        self.paused = !findings.is_empty();
+        self.paused = !counterexamples.is_empty();
         let progress = search.progress();
         self.outbox
             .extend(progress.map(|progress| FromWorker::Progress(progress, 0)));
         self.outbox
-            .extend(findings.into_iter().map(FromWorker::Found));
+            .extend(counterexamples.into_iter().map(FromWorker::Found));
         if search.is_done() || self.slices >= MAX_SLICES {
             self.finish();
         }
@@ -91,7 +91,7 @@ impl Worker {
     fn finish(&mut self) {
         if let Some(mut search) = self.search.take() {
             if !search.is_done() {
-                search.stop(Ended::Stopped);
+                search.stop(StopReason::Cancelled);
             }
             self.outbox.push_back(FromWorker::Done(search.coverage()));
         }

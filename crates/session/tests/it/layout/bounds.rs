@@ -1,144 +1,176 @@
 //! Renders a screen and detects overlapping or clipped elements.
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::Peer;
+use quorate_core::ids::Endpoint;
 use quorate_render::geometry::outline::Outline;
 use quorate_render::geometry::{Point, Rect};
-use quorate_render::layout::{Arrangement, Plan};
+use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
-use quorate_render::stage::{Backdrop, Flight, Kind, Net, Owner, picture, quorum_highlight, words};
-use quorate_render::viewport::Frame;
+use quorate_render::stage::{
+    DrawContext, GroupKind, GroupOwner, MessageLayer, NetworkView, draw_stage, occupied_areas,
+    quorum_highlight,
+};
+use quorate_render::viewport::Viewport;
 
-use crate::layout::screens::Sight;
+use crate::layout::screens::Screen;
 
 /// The font size, in pixels, that corresponds to a text scale of 1.
-const USUAL_TYPE: f64 = 15.0;
+const BASE_FONT_SIZE: f64 = 15.0;
 /// Minimum distance between a partition line and a node.
-const TEAR_OFF: f64 = 12.0;
+const MIN_PARTITION_CLEARANCE: f64 = 12.0;
 /// Padding included in text bounds, which is allowed to overlap.
-const AIR: f64 = 2.0;
+const TEXT_PADDING: f64 = 2.0;
 
-struct Text {
-    words: String,
-    room: Rect,
-    owner: Owner,
+struct TextBox {
+    content: String,
+    bounds: Rect,
+    owner: GroupOwner,
 }
 
 /// The geometry of a rendered screen.
-pub struct Drawn {
-    plan: Plan,
-    texts: Vec<Text>,
-    tears: Vec<Vec<Point>>,
+pub struct RenderedScreen {
+    layout: StageLayout,
+    texts: Vec<TextBox>,
+    partition_lines: Vec<Vec<Point>>,
 }
 
-impl Drawn {
+impl RenderedScreen {
     /// Renders a screen. `size` is `((width, height), font_size)` in pixels.
-    pub fn of(sight: &Sight, size: ((f64, f64), f64), lang: Lang) -> Drawn {
-        let ((width, height), type_size) = size;
-        let (session, on_stage) = (sight.session, &sight.session.stage());
-        let (shown, stage) = (&on_stage.shown, &on_stage.shown.stage);
-        let frame = Frame::of_pixels(width, height).with_type(type_size / USUAL_TYPE);
-        let arrangement = Arrangement::of(on_stage.layout, stage.scene.coordinator);
-        let plan = Plan::new(frame, arrangement, stage.nodes.len(), stage.clients.len());
-        let advice = shown
-            .advice
+    pub fn render(screen: &Screen, size: ((f64, f64), f64), lang: Lang) -> RenderedScreen {
+        let ((width, height), font_size) = size;
+        let (session, active) = (screen.session, &screen.session.active_run());
+        let (panels, cluster) = (&active.panels, &active.panels.cluster);
+        let viewport =
+            Viewport::from_pixels(width, height).with_font_scale(font_size / BASE_FONT_SIZE);
+        let layout_kind = Arrangement::from_layout(active.layout, cluster.summary.coordinator);
+        let layout = StageLayout::new(
+            viewport,
+            layout_kind,
+            cluster.nodes.len(),
+            cluster.clients.len(),
+        );
+        let diagnosis = panels
+            .diagnosis
             .as_ref()
-            .filter(|_| !session.lesson().is_secret());
-        let able = advice.map(|advice| advice.can_go_on(stage.up()));
-        let groups = picture(stage, &plan, &Net::of(stage, able), lang);
-
-        let run = on_stage.run();
-        let taken: Vec<Rect> = words(&groups).collect();
-        let mut flight = Flight::default();
-        let backdrop = Backdrop {
-            plan: &plan,
-            words: &taken,
+            .filter(|_| !session.lesson().is_answer_hidden());
+        let available = diagnosis.map(|diagnosis| diagnosis.serving_nodes(cluster.running_nodes()));
+        let groups = draw_stage(
+            cluster,
+            &layout,
+            &NetworkView::new(cluster, available),
             lang,
-            calm: false,
+        );
+
+        let run = active.run();
+        let occupied: Vec<Rect> = occupied_areas(&groups).collect();
+        let mut flight = MessageLayer::default();
+        let backdrop = DrawContext {
+            layout: &layout,
+            occupied: &occupied,
+            lang,
+            reduced_motion: false,
             selected: None,
         };
-        let areas = quorum_highlight::draw(&stage.gatherings, run.moment().at, backdrop);
-        let taken: Vec<Rect> = taken.iter().copied().chain(areas.words()).collect();
-        flight.draw(run, backdrop.over(&taken));
+        let highlights =
+            quorum_highlight::draw(&cluster.quorum_formations, run.position().at, backdrop);
+        let occupied: Vec<Rect> = occupied
+            .iter()
+            .copied()
+            .chain(highlights.text_bounds())
+            .collect();
+        flight.draw(run, backdrop.with_occupied(&occupied));
 
-        let of_groups = groups.iter();
-        let of_groups = of_groups.flat_map(|group| group.shapes.iter().map(|it| (group.owner, it)));
-        let loose = areas.counts.iter().chain(&flight.picture.shapes);
-        let loose = loose.map(|shape| (Owner::Nobody, shape));
-        let texts = of_groups.chain(loose).filter_map(|(owner, shape)| {
-            let Shape::Text { text, .. } = shape else {
-                return None;
-            };
-            let words = text.clone();
-            let room = shape.words()?.grown(-AIR);
-            Some(Text { words, room, owner })
-        });
+        let owned_shapes = groups.iter();
+        let owned_shapes =
+            owned_shapes.flat_map(|group| group.shapes.iter().map(|shape| (group.owner, shape)));
+        let unowned_shapes = highlights.labels.iter().chain(&flight.picture.shapes);
+        let unowned_shapes = unowned_shapes.map(|shape| (GroupOwner::Stage, shape));
+        let texts = owned_shapes
+            .chain(unowned_shapes)
+            .filter_map(|(owner, shape)| {
+                let Shape::Text { text, .. } = shape else {
+                    return None;
+                };
+                let content = text.clone();
+                let bounds = shape.text_bounds()?.inflate(-TEXT_PADDING);
+                Some(TextBox {
+                    content,
+                    bounds,
+                    owner,
+                })
+            });
         let texts = texts.collect();
-        let tears = groups.iter().filter(|group| group.kind == Kind::Tear);
-        let tears = tears.flat_map(|group| &group.shapes);
-        let tears = tears.filter_map(|shape| match shape {
-            Shape::Drawn(Outline::Polygon(corners), _) => Some(corners.clone()),
+        let partition_lines = groups
+            .iter()
+            .filter(|group| group.kind == GroupKind::PartitionLine);
+        let partition_lines = partition_lines.flat_map(|group| &group.shapes);
+        let partition_lines = partition_lines.filter_map(|shape| match shape {
+            Shape::Path(Outline::Polygon(corners), _) => Some(corners.clone()),
             _ => None,
         });
-        let tears = tears.collect();
-        Drawn { plan, texts, tears }
+        let partition_lines = partition_lines.collect();
+        RenderedScreen {
+            layout,
+            texts,
+            partition_lines,
+        }
     }
 
     /// Returns a description of each layout problem.
-    pub fn amiss(&self) -> Vec<String> {
-        let mut found = Vec::new();
-        let bounds = self.plan.frame.bounds().grown(AIR);
-        for (at, text) in self.texts.iter().enumerate() {
-            let words = &text.words;
-            if !bounds.holds(text.room) {
-                found.push(format!("“{words}” extends beyond the viewport"));
+    pub fn problems(&self) -> Vec<String> {
+        let mut problems = Vec::new();
+        let viewport = self.layout.viewport.bounds().inflate(TEXT_PADDING);
+        for (index, text) in self.texts.iter().enumerate() {
+            let content = &text.content;
+            if !viewport.contains_rect(text.bounds) {
+                problems.push(format!("“{content}” extends beyond the viewport"));
             }
-            if words.ends_with('…') {
-                found.push(format!("“{words}” is cut off"));
+            if content.ends_with('…') {
+                problems.push(format!("“{content}” is cut off"));
             }
-            for other in &self.texts[at + 1..] {
-                if text.room.overlaps(other.room) {
-                    found.push(format!("“{words}” and “{}” overlap", other.words));
+            for other in &self.texts[index + 1..] {
+                if text.bounds.overlaps(other.bounds) {
+                    problems.push(format!("“{content}” and “{}” overlap", other.content));
                 }
             }
-            for (node, disc) in (0u8..).zip(&self.plan.nodes) {
-                let is_own = text.owner == Owner::Peer(Peer::Node(quorate_core::ids::NodeId(node)));
-                if !is_own && text.room.distance(disc.at) < disc.r - 1.0 {
-                    found.push(format!("“{words}” overlaps node {}", node + 1));
+            for (node, disc) in (0u8..).zip(&self.layout.nodes) {
+                let is_owner =
+                    text.owner == GroupOwner::Peer(Endpoint::Node(quorate_core::ids::NodeId(node)));
+                if !is_owner && text.bounds.distance(disc.center) < disc.r - 1.0 {
+                    problems.push(format!("“{content}” overlaps node {}", node + 1));
                 }
             }
-            for (client, block) in self.plan.clients.iter().enumerate() {
-                let is_own =
-                    matches!(text.owner, Owner::Peer(Peer::Client(own)) if own.index() == client);
-                if !is_own && text.room.overlaps(block.grown(-1.0)) {
-                    found.push(format!("“{words}” overlaps client {}", client + 1));
+            for (client, block) in self.layout.clients.iter().enumerate() {
+                let is_owner = matches!(text.owner, GroupOwner::Peer(Endpoint::Client(owner)) if owner.index() == client);
+                if !is_owner && text.bounds.overlaps(block.inflate(-1.0)) {
+                    problems.push(format!("“{content}” overlaps client {}", client + 1));
                 }
             }
         }
-        for (node, disc) in self.plan.nodes.iter().enumerate() {
-            let off = self
-                .tears
+        for (node, disc) in self.layout.nodes.iter().enumerate() {
+            let clearance = self
+                .partition_lines
                 .iter()
-                .map(|tear| distance(tear, disc.at) - disc.r);
-            let off = off.fold(f64::INFINITY, f64::min);
-            if off < TEAR_OFF {
-                found.push(format!(
-                    "the partition line is only {off:.0} px from node {}",
+                .map(|line| distance_to_polygon(line, disc.center) - disc.r);
+            let clearance = clearance.fold(f64::INFINITY, f64::min);
+            if clearance < MIN_PARTITION_CLEARANCE {
+                problems.push(format!(
+                    "the partition line is only {clearance:.0} px from node {}",
                     node + 1
                 ));
             }
         }
-        found
+        problems
     }
 }
 
 /// Returns the distance from a point to the boundary of a polygon.
-fn distance(corners: &[Point], p: Point) -> f64 {
+fn distance_to_polygon(corners: &[Point], point: Point) -> f64 {
     let next = corners.iter().cycle().skip(1);
     let to_edge = |(a, b): (&Point, &Point)| {
-        let along = b.minus(*a);
-        let part = p.minus(*a).dot(along) / along.dot(along).max(1e-9);
-        a.lerp(*b, part.clamp(0.0, 1.0)).distance(p)
+        let edge = b.minus(*a);
+        let fraction = point.minus(*a).dot(edge) / edge.dot(edge).max(1e-9);
+        a.lerp(*b, fraction.clamp(0.0, 1.0)).distance(point)
     };
     corners
         .iter()

@@ -9,10 +9,10 @@ mod screens;
 
 use std::collections::BTreeMap;
 
-use bounds::Drawn;
+use bounds::RenderedScreen;
 use quorate_core::i18n::Lang;
 use quorate_session::View;
-use screens::{Sight, visit_all};
+use screens::{Screen, visit_all};
 
 /// A browser window, with the width and height in pixels left for the cluster drawing in each view.
 struct Window {
@@ -58,7 +58,7 @@ const WINDOWS: [Window; 4] = [
 
 impl Window {
     /// Returns the size of the drawing and its font size, in pixels.
-    fn stage(&self, view: View) -> ((f64, f64), f64) {
+    fn drawing_size(&self, view: View) -> ((f64, f64), f64) {
         match view {
             View::Learn => (self.learn, 16.0),
             View::Explore => (self.explore, 16.0),
@@ -69,26 +69,35 @@ impl Window {
 }
 
 #[test]
-fn nothing_covers_anything_and_nothing_is_cut_off() {
-    let mut wrong: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    let mut seen = 0;
-    visit_all(&mut |sight: &Sight| {
-        seen += 1;
+fn text_neither_overlaps_nor_is_clipped() {
+    let mut problems: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut screen_count = 0;
+    visit_all(&mut |screen: &Screen| {
+        screen_count += 1;
         for lang in Lang::ALL {
             for window in &WINDOWS {
-                let drawn = Drawn::of(sight, window.stage(sight.session.view()), lang);
-                for what in drawn.amiss() {
-                    let place = format!("{} {lang:?}", window.name);
-                    let places = wrong.entry(format!("{}: {what}", sight.name)).or_default();
-                    places.push(place);
+                let rendered = RenderedScreen::render(
+                    screen,
+                    window.drawing_size(screen.session.view()),
+                    lang,
+                );
+                for problem in rendered.problems() {
+                    let variant = format!("{} {lang:?}", window.name);
+                    let variants = problems
+                        .entry(format!("{}: {problem}", screen.name))
+                        .or_default();
+                    variants.push(variant);
                 }
             }
         }
     });
-    assert!(seen > 300, "only {seen} screens were checked");
-    let list: Vec<String> = wrong
+    assert!(
+        screen_count > 300,
+        "only {screen_count} screens were checked"
+    );
+    let list: Vec<String> = problems
         .iter()
-        .map(|(what, places)| format!("{what} ({})", places.join(", ")))
+        .map(|(problem, variants)| format!("{problem} ({})", variants.join(", ")))
         .collect();
     assert!(
         list.is_empty(),
@@ -99,14 +108,14 @@ fn nothing_covers_anything_and_nothing_is_cut_off() {
 }
 
 #[test]
-fn headline_and_card_speak_of_the_same_values() {
-    let mut wrong = Vec::new();
-    visit_all(&mut |sight: &Sight| {
-        let others = Lang::ALL
+fn headline_and_card_mention_same_values() {
+    let mut problems = Vec::new();
+    visit_all(&mut |screen: &Screen| {
+        let mismatches = Lang::ALL
             .into_iter()
-            .filter_map(|lang| sight.other_values(lang));
+            .filter_map(|lang| screen.value_mismatch(lang));
         // A double spend involves two different payments by definition.
-        wrong.extend(others.filter(|_| !sight.name.starts_with("chains/2")));
+        problems.extend(mismatches.filter(|_| !screen.name.starts_with("chains/2")));
     });
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }

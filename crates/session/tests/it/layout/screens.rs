@@ -7,25 +7,25 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
-use quorate_course::lesson::{self, Beat};
-use quorate_course::real_systems::{SYSTEMS, Seen, USES};
-use quorate_session::share::embed::Wish;
-use quorate_session::startup::{Arrival, Query};
+use quorate_course::lesson::{self, LessonStep};
+use quorate_course::real_systems::{DemoRef, SYSTEMS, USE_CASES};
+use quorate_session::share::embed::EmbedCommand;
+use quorate_session::startup::{Query, StartupParams};
 use quorate_session::{Intent, LearnIntent, Session, Storage, Theme, View};
 use quorate_sim::scenario::Scenario;
 
 const FRAME_MS: f64 = 16.0;
 /// Number of frames between screens while a run plays from a question to its answer.
-const FRAMES_A_LOOK: usize = 60;
+const FRAMES_PER_SCREEN: usize = 60;
 
 thread_local! {
     static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
 }
 
 /// Storage that rejects all writes.
-struct Nothing;
+struct NullStorage;
 
-impl Storage for Nothing {
+impl Storage for NullStorage {
     fn get(&self, _: &str) -> Option<String> {
         None
     }
@@ -36,119 +36,119 @@ impl Storage for Nothing {
 }
 
 /// A session paused for inspection, with a name for failure messages.
-pub struct Sight<'a> {
+pub struct Screen<'a> {
     pub name: String,
     pub session: &'a Session,
 }
 
-type Look<'a> = &'a mut dyn FnMut(&Sight);
+type ScreenCallback<'a> = &'a mut dyn FnMut(&Screen);
 
-fn comes(query: &[(&str, &str)]) -> Session {
+fn open_with_query(query: &[(&str, &str)]) -> Session {
     let query = query.iter();
     let query: Query = query
-        .map(|(name, word)| ((*name).into(), (*word).into()))
+        .map(|(name, value)| ((*name).into(), (*value).into()))
         .collect();
-    let arrival = Arrival {
+    let params = StartupParams {
         page: "https://quorate.example/".to_owned(),
         link: None,
         query,
         embedded: None,
-        left: None,
+        saved_state: None,
         lang: Lang::En,
         theme: Theme::Auto,
         reduced_motion: false,
         cores: 1,
-        storage: Rc::new(Nothing),
+        storage: Rc::new(NullStorage),
         clock: || NOW_MS.get(),
     };
-    Session::begin(arrival).0
+    Session::start(params).0
 }
 
-fn frame(session: &mut Session) {
+fn advance_frame(session: &mut Session) {
     NOW_MS.set(NOW_MS.get() + FRAME_MS);
-    session.frame(FRAME_MS);
+    session.tick(FRAME_MS);
 }
 
 /// Advances frames until the availability probe has finished.
 fn settle(session: &mut Session) {
-    frame(session);
-    while session.stage().is_probing() {
-        frame(session);
+    advance_frame(session);
+    while session.active_run().is_probing() {
+        advance_frame(session);
     }
 }
 
-pub fn visit_all(look: Look) {
+pub fn visit_all(on_screen: ScreenCallback) {
     for lesson in lesson::all() {
-        let mut session = comes(&[("lesson", &lesson.id)]);
-        for number in 1..=lesson.beats.len() {
-            beat(&mut session, &format!("{}/{number}", lesson.id), look);
+        let mut session = open_with_query(&[("lesson", &lesson.id)]);
+        for number in 1..=lesson.steps.len() {
+            visit_step(&mut session, &format!("{}/{number}", lesson.id), on_screen);
             session.update(Intent::Learn(LearnIntent::Next));
         }
     }
-    let mut session = comes(&[("lecture", "quorums")]);
-    for moment in 0..session.stage().learning.moments().len() {
-        session.update(Intent::Learn(LearnIntent::Moment(moment)));
+    let mut session = open_with_query(&[("lecture", "quorums")]);
+    for slide in 0..session.active_run().position.slides().len() {
+        session.update(Intent::Learn(LearnIntent::GoToSlide(slide)));
         // Skip the quorum intersection overlay, which has its own renderer.
-        if session.stage().overlap.is_none() {
+        if session.active_run().intersection.is_none() {
             let name = session
-                .stage()
-                .learning
-                .place()
-                .and_then(lesson::Place::name)
+                .active_run()
+                .position
+                .built_in_step()
+                .and_then(lesson::StepIndex::name)
                 .unwrap_or_default();
-            beat(
+            visit_step(
                 &mut session,
-                &format!("slide {} ({name})", moment + 1),
-                look,
+                &format!("slide {} ({name})", slide + 1),
+                on_screen,
             );
         }
     }
-    library(look);
+    visit_library(on_screen);
 }
 
 /// Visits a step at its question, during playback, and at its answer.
-fn beat(session: &mut Session, name: &str, look: Look) {
-    let mut sight = |session: &Session, when: &str| {
-        let name = format!("{name}, {when}");
-        look(&Sight { name, session });
+fn visit_step(session: &mut Session, name: &str, on_screen: ScreenCallback) {
+    let mut visit = |session: &Session, phase: &str| {
+        let name = format!("{name}, {phase}");
+        on_screen(&Screen { name, session });
     };
     session.update(Intent::Learn(LearnIntent::Skip));
     settle(session);
-    sight(session, "asked");
-    session.update(Intent::Learn(LearnIntent::Tell));
-    while !session.stage().learning.seen && session.stage().playing {
-        for _ in 0..FRAMES_A_LOOK {
-            frame(session);
+    visit(session, "asked");
+    session.update(Intent::Learn(LearnIntent::Reveal));
+    while !session.active_run().position.answer_shown && session.active_run().playing {
+        for _ in 0..FRAMES_PER_SCREEN {
+            advance_frame(session);
         }
-        sight(session, "playing");
+        visit(session, "playing");
     }
     session.update(Intent::Learn(LearnIntent::Skip));
     settle(session);
-    sight(session, "answered");
+    visit(session, "answered");
 }
 
 /// Visits the runs that the library's real-system cards open.
-fn library(look: Look) {
-    let mut known: Vec<Rc<Scenario>> = Vec::new();
-    for system in SYSTEMS.iter().chain(USES.iter()) {
-        let Some(Seen::Run(scenario)) = system.seen() else {
+fn visit_library(on_screen: ScreenCallback) {
+    let mut visited: Vec<Rc<Scenario>> = Vec::new();
+    for system in SYSTEMS.iter().chain(USE_CASES.iter()) {
+        let Some(DemoRef::Run(scenario)) = system.demo() else {
             continue;
         };
-        if known.contains(&scenario) {
+        if visited.contains(&scenario) {
             continue;
         }
-        known.push(scenario.clone());
-        let mut session = comes(&[("view", "explore")]);
+        visited.push(scenario.clone());
+        let mut session = open_with_query(&[("view", "explore")]);
         session.update(Intent::Reopen(scenario));
         session.update(Intent::Play(false));
         for ms in (200..=3_000).step_by(200) {
             let at = Micros::from_millis(ms);
             session
-                .grant(Wish::GoToTime(at))
+                .handle_command(EmbedCommand::GoToTime(at))
                 .expect("seeking should succeed");
             settle(&mut session);
             let name = format!("system {}, at {ms} ms", system.id);
-            look(&Sight {
+            on_screen(&Screen {
                 name,
                 session: &session,
             });
@@ -157,47 +157,55 @@ fn library(look: Look) {
 }
 
 /// Collects assignments such as "x = 7" from `text`, grouped by key.
-fn values(text: &str) -> BTreeMap<char, BTreeSet<u32>> {
-    let mut found: BTreeMap<char, BTreeSet<u32>> = BTreeMap::new();
-    for (at, _) in text.match_indices(" = ") {
-        let key = text[..at].chars().next_back();
-        let digits = text[at + 3..].chars().take_while(char::is_ascii_digit);
+fn parse_assignments(text: &str) -> BTreeMap<char, BTreeSet<u32>> {
+    let mut assignments: BTreeMap<char, BTreeSet<u32>> = BTreeMap::new();
+    for (offset, _) in text.match_indices(" = ") {
+        let key = text[..offset].chars().next_back();
+        let digits = text[offset + 3..].chars().take_while(char::is_ascii_digit);
         let number = digits.collect::<String>().parse();
         if let (Some(key), Ok(number)) = (key, number) {
-            found.entry(key).or_default().insert(number);
+            assignments.entry(key).or_default().insert(number);
         }
     }
-    found
+    assignments
 }
 
-impl Sight<'_> {
+impl Screen<'_> {
     /// Describes a key for which the status headline and the lesson card mention different values,
     /// if there is one.
-    pub fn other_values(&self, lang: Lang) -> Option<String> {
-        let learning = &self.session.stage().learning;
-        let beat = learning.beat().filter(|_| learning.seen)?;
+    pub fn value_mismatch(&self, lang: Lang) -> Option<String> {
+        let position = &self.session.active_run().position;
+        let step = position.step().filter(|_| position.answer_shown)?;
         if self.session.view() == View::Explore {
             return None;
         }
-        let verdict = &self.session.stage().shown.stage.scene.verdict;
-        let says = [&verdict.head, &verdict.body].map(|say| render(say, lang));
-        let (headline, card) = (values(&says.join(" ")), values(&told(beat, lang)));
-        let other = |(key, of_headline): (&char, &BTreeSet<u32>)| {
-            let of_card = card.get(key)?;
-            let differ = of_card.is_disjoint(of_headline);
-            differ.then(|| format!("{}: {key} = {of_headline:?} over {of_card:?}", self.name))
+        let status = &self.session.active_run().panels.cluster.summary.status;
+        let parts = [&status.headline, &status.body].map(|message| render(message, lang));
+        let (headline, card) = (
+            parse_assignments(&parts.join(" ")),
+            parse_assignments(&card_text(step, lang)),
+        );
+        let mismatch = |(key, headline_values): (&char, &BTreeSet<u32>)| {
+            let card_values = card.get(key)?;
+            let differ = card_values.is_disjoint(headline_values);
+            differ.then(|| {
+                format!(
+                    "{}: {key} = {headline_values:?} over {card_values:?}",
+                    self.name
+                )
+            })
         };
-        headline.iter().find_map(other)
+        headline.iter().find_map(mismatch)
     }
 }
 
 /// Returns the text of the lesson card once the answer is shown.
-fn told(beat: &Beat, lang: Lang) -> String {
-    let right = beat.options.iter().find(|choice| choice.right);
-    let right = right.map(|choice| &choice.text);
-    let texts = [&beat.ask, &beat.happened, &beat.why]
+fn card_text(step: &LessonStep, lang: Lang) -> String {
+    let correct = step.options.iter().find(|choice| choice.correct);
+    let correct = correct.map(|choice| &choice.text);
+    let texts = [&step.ask, &step.happened, &step.explanation]
         .into_iter()
-        .chain(right);
+        .chain(correct);
     let texts: Vec<&str> = texts.map(|text| text.in_lang(lang)).collect();
     texts.join(" ")
 }

@@ -9,21 +9,21 @@ use serde::de::{
 };
 use serde::forward_to_deserialize_any;
 
-use super::error::{Refusal, shown};
+use super::error::{ParseError, sanitize};
 use super::json::Value;
 
 macro_rules! whole_numbers {
     ($($name:ident, $visit:ident: $kind:ty;)*) => {
-        $(fn $name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+        $(fn $name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
             let number = match self {
-                Value::Whole(number) => <$kind>::try_from(*number).ok(),
-                Value::Minus(number) => <$kind>::try_from(*number).ok(),
+                Value::Unsigned(number) => <$kind>::try_from(*number).ok(),
+                Value::Negative(number) => <$kind>::try_from(*number).ok(),
                 _ => None,
             };
             let Some(number) = number else {
                 let (min, max) = (<$kind>::MIN.to_string(), <$kind>::MAX.to_string());
                 let wanted = say!("file.whole", min = min.as_str(), max = max.as_str());
-                return Err(Refusal::new(wanted));
+                return Err(ParseError::new(wanted));
             };
             visitor.$visit(number)
         })*
@@ -31,18 +31,18 @@ macro_rules! whole_numbers {
 }
 
 impl<'de> Deserializer<'de> for &'de Value {
-    type Error = Refusal;
+    type Error = ParseError;
 
-    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Null => visitor.visit_unit(),
-            Value::Bool(yes) => visitor.visit_bool(*yes),
-            Value::Whole(number) => visitor.visit_u64(*number),
-            Value::Minus(number) => visitor.visit_i64(*number),
-            Value::Odd(number) => visitor.visit_f64(*number),
-            Value::Text(text) => visitor.visit_borrowed_str(text),
-            Value::List(items) => visitor.visit_seq(Items { items, next: 0 }),
-            Value::Object(fields) => visitor.visit_map(Fields { fields, next: 0 }),
+            Value::Bool(value) => visitor.visit_bool(*value),
+            Value::Unsigned(number) => visitor.visit_u64(*number),
+            Value::Negative(number) => visitor.visit_i64(*number),
+            Value::Float(number) => visitor.visit_f64(*number),
+            Value::String(text) => visitor.visit_borrowed_str(text),
+            Value::Array(items) => visitor.visit_seq(SeqAccessor { items, next: 0 }),
+            Value::Object(fields) => visitor.visit_map(MapAccessor { fields, next: 0 }),
         }
     }
 
@@ -57,32 +57,32 @@ impl<'de> Deserializer<'de> for &'de Value {
         deserialize_i64, visit_i64: i64;
     }
 
-    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
-            Value::Bool(yes) => visitor.visit_bool(*yes),
-            _ => Err(Refusal::new(say!("file.yes_or_no"))),
+            Value::Bool(value) => visitor.visit_bool(*value),
+            _ => Err(ParseError::new(say!("file.yes_or_no"))),
         }
     }
 
-    fn deserialize_char<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_char<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
-            Value::Text(text) if text.chars().count() == 1 => visitor.visit_str(text),
-            _ => Err(Refusal::new(say!("file.letter"))),
+            Value::String(text) if text.chars().count() == 1 => visitor.visit_str(text),
+            _ => Err(ParseError::new(say!("file.letter"))),
         }
     }
 
-    fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
-            Value::Text(text) => visitor.visit_borrowed_str(text),
-            _ => Err(Refusal::new(say!("file.text"))),
+            Value::String(text) => visitor.visit_borrowed_str(text),
+            _ => Err(ParseError::new(say!("file.text"))),
         }
     }
 
-    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         self.deserialize_str(visitor)
     }
 
-    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Null => visitor.visit_none(),
             _ => visitor.visit_some(self),
@@ -93,21 +93,21 @@ impl<'de> Deserializer<'de> for &'de Value {
         self,
         _: &'static str,
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ParseError> {
         visitor.visit_newtype_struct(self)
     }
 
-    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
-            Value::List(items) => visitor.visit_seq(Items { items, next: 0 }),
-            _ => Err(Refusal::new(say!("file.list"))),
+            Value::Array(items) => visitor.visit_seq(SeqAccessor { items, next: 0 }),
+            _ => Err(ParseError::new(say!("file.list"))),
         }
     }
 
-    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
+    fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
-            Value::Object(fields) => visitor.visit_map(Fields { fields, next: 0 }),
-            _ => Err(Refusal::new(say!("file.object"))),
+            Value::Object(fields) => visitor.visit_map(MapAccessor { fields, next: 0 }),
+            _ => Err(ParseError::new(say!("file.object"))),
         }
     }
 
@@ -117,15 +117,15 @@ impl<'de> Deserializer<'de> for &'de Value {
         _: &'static str,
         known: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ParseError> {
         if let Value::Object(fields) = self
-            && let Some((odd, _)) = fields
+            && let Some((unknown, _)) = fields
                 .iter()
                 .find(|(name, _)| !known.contains(&name.as_str()))
         {
-            return Err(Refusal::unknown_field(odd, known));
+            return Err(ParseError::unknown_field(unknown, known));
         }
-        self.not_bare(known)?;
+        self.reject_bare_string(known)?;
         self.deserialize_map(visitor)
     }
 
@@ -134,22 +134,22 @@ impl<'de> Deserializer<'de> for &'de Value {
         _: &'static str,
         known: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
-        let (name, inside) = match self {
-            Value::Text(name) => (name, None),
+    ) -> Result<V::Value, ParseError> {
+        let (name, payload) = match self {
+            Value::String(name) => (name, None),
             Value::Object(fields) if fields.len() == 1 => (&fields[0].0, Some(&fields[0].1)),
             _ => {
-                return Err(Refusal::new(say!(
+                return Err(ParseError::new(say!(
                     "file.one_of",
                     known = known.join(", ").as_str()
                 )));
             }
         };
         if !known.contains(&name.as_str()) {
-            self.not_bare(known)?;
-            return Err(Refusal::unknown_variant(name, known));
+            self.reject_bare_string(known)?;
+            return Err(ParseError::unknown_variant(name, known));
         }
-        visitor.visit_enum(Choice { name, inside })
+        visitor.visit_enum(EnumAccessor { name, payload })
     }
 
     forward_to_deserialize_any! {
@@ -160,43 +160,45 @@ impl<'de> Deserializer<'de> for &'de Value {
 impl Value {
     /// Rejects a bare string where a localized text or a delay distribution is expected, and
     /// suggests the object to write instead.
-    fn not_bare(&self, known: &[&str]) -> Result<(), Refusal> {
+    fn reject_bare_string(&self, known: &[&str]) -> Result<(), ParseError> {
         let name = known.first().filter(|name| ["en", "fixed"].contains(name));
-        let (Some(name), Value::Text(text)) = (name, self) else {
+        let (Some(name), Value::String(text)) = (name, self) else {
             return Ok(());
         };
         // Assume that non-ASCII text is Chinese.
         let is_chinese = *name == "en" && !text.is_ascii();
         let name = if is_chinese { "zh" } else { name };
-        let found = format!("\"{}\"", shown(text));
-        let plain = format!("{{ \"{name}\": {found} }}");
-        Err(Refusal::new(say!(
+        let found = format!("\"{}\"", sanitize(text));
+        let suggestion = format!("{{ \"{name}\": {found} }}");
+        Err(ParseError::new(say!(
             "file.instead",
-            plain = plain.as_str(),
+            plain = suggestion.as_str(),
             found = found.as_str()
         )))
     }
 }
 
-struct Items<'de> {
+struct SeqAccessor<'de> {
     items: &'de [Value],
     next: usize,
 }
 
-impl<'de> SeqAccess<'de> for Items<'de> {
-    type Error = Refusal;
+impl<'de> SeqAccess<'de> for SeqAccessor<'de> {
+    type Error = ParseError;
 
     fn next_element_seed<S: DeserializeSeed<'de>>(
         &mut self,
         seed: S,
-    ) -> Result<Option<S::Value>, Refusal> {
+    ) -> Result<Option<S::Value>, ParseError> {
         let Some(item) = self.items.get(self.next) else {
             return Ok(None);
         };
-        let place = self.next;
+        let index = self.next;
         self.next += 1;
-        let read = seed.deserialize(item);
-        read.map(Some).map_err(|why| why.within(&place.to_string()))
+        let result = seed.deserialize(item);
+        result
+            .map(Some)
+            .map_err(|error| error.in_field(&index.to_string()))
     }
 
     fn size_hint(&self) -> Option<usize> {
@@ -204,87 +206,98 @@ impl<'de> SeqAccess<'de> for Items<'de> {
     }
 }
 
-struct Fields<'de> {
+struct MapAccessor<'de> {
     fields: &'de [(String, Value)],
     next: usize,
 }
 
-impl<'de> MapAccess<'de> for Fields<'de> {
-    type Error = Refusal;
+impl<'de> MapAccess<'de> for MapAccessor<'de> {
+    type Error = ParseError;
 
     fn next_key_seed<S: DeserializeSeed<'de>>(
         &mut self,
         seed: S,
-    ) -> Result<Option<S::Value>, Refusal> {
+    ) -> Result<Option<S::Value>, ParseError> {
         let field = self.fields.get(self.next);
         field
             .map(|(name, _)| seed.deserialize(BorrowedStrDeserializer::new(name)))
             .transpose()
     }
 
-    fn next_value_seed<S: DeserializeSeed<'de>>(&mut self, seed: S) -> Result<S::Value, Refusal> {
+    fn next_value_seed<S: DeserializeSeed<'de>>(
+        &mut self,
+        seed: S,
+    ) -> Result<S::Value, ParseError> {
         let (name, value) = &self.fields[self.next];
         self.next += 1;
-        seed.deserialize(value).map_err(|why| why.within(name))
+        seed.deserialize(value)
+            .map_err(|error| error.in_field(name))
     }
 }
 
 /// An enum variant's name and optional payload.
-struct Choice<'de> {
+struct EnumAccessor<'de> {
     name: &'de str,
-    inside: Option<&'de Value>,
+    payload: Option<&'de Value>,
 }
 
-impl<'de> Choice<'de> {
-    fn within(&self, why: Refusal) -> Refusal {
-        why.within(self.name)
+impl<'de> EnumAccessor<'de> {
+    fn add_context(&self, error: ParseError) -> ParseError {
+        error.in_field(self.name)
     }
 
-    fn inside(&self) -> Result<&'de Value, Refusal> {
-        self.inside
-            .ok_or_else(|| self.within(Refusal::new(say!("file.empty_choice"))))
+    fn payload(&self) -> Result<&'de Value, ParseError> {
+        self.payload
+            .ok_or_else(|| self.add_context(ParseError::new(say!("file.empty_choice"))))
     }
 }
 
-impl<'de> EnumAccess<'de> for Choice<'de> {
-    type Error = Refusal;
+impl<'de> EnumAccess<'de> for EnumAccessor<'de> {
+    type Error = ParseError;
     type Variant = Self;
 
-    fn variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<(S::Value, Self), Refusal> {
+    fn variant_seed<S: DeserializeSeed<'de>>(
+        self,
+        seed: S,
+    ) -> Result<(S::Value, Self), ParseError> {
         let name = seed.deserialize(BorrowedStrDeserializer::new(self.name))?;
         Ok((name, self))
     }
 }
 
-impl<'de> VariantAccess<'de> for Choice<'de> {
-    type Error = Refusal;
+impl<'de> VariantAccess<'de> for EnumAccessor<'de> {
+    type Error = ParseError;
 
-    fn unit_variant(self) -> Result<(), Refusal> {
-        match self.inside {
+    fn unit_variant(self) -> Result<(), ParseError> {
+        match self.payload {
             None | Some(Value::Null) => Ok(()),
-            Some(_) => Err(self.within(Refusal::new(say!("file.full_choice")))),
+            Some(_) => Err(self.add_context(ParseError::new(say!("file.full_choice")))),
         }
     }
 
-    fn newtype_variant_seed<S: DeserializeSeed<'de>>(self, seed: S) -> Result<S::Value, Refusal> {
-        let inside = self.inside()?;
-        seed.deserialize(inside).map_err(|why| self.within(why))
+    fn newtype_variant_seed<S: DeserializeSeed<'de>>(
+        self,
+        seed: S,
+    ) -> Result<S::Value, ParseError> {
+        let inside = self.payload()?;
+        seed.deserialize(inside)
+            .map_err(|error| self.add_context(error))
     }
 
-    fn tuple_variant<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value, Refusal> {
-        let inside = self.inside()?;
+    fn tuple_variant<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value, ParseError> {
+        let inside = self.payload()?;
         inside
             .deserialize_seq(visitor)
-            .map_err(|why| self.within(why))
+            .map_err(|error| self.add_context(error))
     }
 
     fn struct_variant<V: Visitor<'de>>(
         self,
         known: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
-        let inside = self.inside()?;
-        let read = inside.deserialize_struct("", known, visitor);
-        read.map_err(|why| self.within(why))
+    ) -> Result<V::Value, ParseError> {
+        let inside = self.payload()?;
+        let result = inside.deserialize_struct("", known, visitor);
+        result.map_err(|error| self.add_context(error))
     }
 }

@@ -5,13 +5,13 @@ use quorate_core::say;
 use serde::de::{DeserializeOwned, Deserializer, Visitor};
 use serde::forward_to_deserialize_any;
 
-use super::error::Refusal;
+use super::error::ParseError;
 use super::json::Value;
-use super::value_of;
+use super::parse_json;
 
 /// Returns the top-level field names in lowercase, or nothing if the file is not a JSON object.
-pub fn names_in(file: &[u8]) -> Vec<String> {
-    let Ok(Value::Object(fields)) = value_of(file) else {
+pub fn top_level_fields(file: &[u8]) -> Vec<String> {
+    let Ok(Value::Object(fields)) = parse_json(file) else {
         return Vec::new();
     };
     let names = fields.iter().map(|(name, _)| name.to_ascii_lowercase());
@@ -20,7 +20,7 @@ pub fn names_in(file: &[u8]) -> Vec<String> {
 
 /// Counts the names that are a prefix or an extension of a known name, such as `param` for
 /// `params`.
-pub fn fits(found: &[String], known: &[&str]) -> usize {
+pub fn count_matching_fields(found: &[String], known: &[&str]) -> usize {
     let is_known = |found: &&String| {
         let mut known = known.iter();
         known.any(|name| name.starts_with(&***found) || found.starts_with(name))
@@ -29,31 +29,31 @@ pub fn fits(found: &[String], known: &[&str]) -> usize {
 }
 
 /// Returns the serialized field names of a struct.
-pub fn names_of<T: DeserializeOwned>() -> &'static [&'static str] {
+pub fn struct_fields<T: DeserializeOwned>() -> &'static [&'static str] {
     let mut names: &[&str] = &[];
     // Deserialization always fails, but passes the field names to the deserializer first.
-    let _ = T::deserialize(Listener(&mut names));
+    let _ = T::deserialize(FieldNameCollector(&mut names));
     names
 }
 
 /// A deserializer that only captures the field names of the requested struct.
-struct Listener<'a>(&'a mut &'static [&'static str]);
+struct FieldNameCollector<'a>(&'a mut &'static [&'static str]);
 
-impl<'de> Deserializer<'de> for Listener<'_> {
-    type Error = Refusal;
+impl<'de> Deserializer<'de> for FieldNameCollector<'_> {
+    type Error = ParseError;
 
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
         names: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, Refusal> {
+    ) -> Result<V::Value, ParseError> {
         *self.0 = names;
         self.deserialize_any(visitor)
     }
 
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Refusal> {
-        Err(Refusal::new(say!("file.missing")))
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, ParseError> {
+        Err(ParseError::new(say!("file.missing")))
     }
 
     forward_to_deserialize_any! {

@@ -3,112 +3,123 @@
 use std::fmt;
 
 use quorate_core::expected::ExpectedValue;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use serde::de::{self, Expected, Unexpected};
 
 /// The maximum number of characters that an error message quotes from the file.
-const SHOWN_MAX: usize = 40;
+const MAX_QUOTED_CHARS: usize = 40;
 
 /// A localizable error message and the location in the file that it refers to.
 #[derive(Debug)]
-pub struct Refusal {
+pub struct ParseError {
     /// A JSON Pointer to the offending value; empty for the whole file.
     path: String,
-    why: Say,
+    message: LocalizedMsg,
 }
 
-impl Refusal {
-    pub fn new(why: Say) -> Refusal {
-        Refusal {
+impl ParseError {
+    pub fn new(message: LocalizedMsg) -> ParseError {
+        ParseError {
             path: String::new(),
-            why,
+            message,
         }
     }
 
     /// Prepends a segment to the path.
-    pub fn within(mut self, step: &str) -> Refusal {
-        self.path.insert_str(0, &shown(step));
+    pub fn in_field(mut self, segment: &str) -> ParseError {
+        self.path.insert_str(0, &sanitize(segment));
         self.path.insert(0, '/');
         self
     }
 
     /// Converts the error to a message that includes the path.
-    pub fn say(self) -> Say {
+    pub fn into_message(self) -> LocalizedMsg {
         if self.path.is_empty() {
-            return self.why;
+            return self.message;
         }
-        say!("error.param", field = self.path.as_str(), why = self.why)
+        say!(
+            "error.param",
+            field = self.path.as_str(),
+            why = self.message
+        )
     }
 }
 
 /// Makes untrusted text safe to quote by truncating it and replacing control and bidirectional
 /// formatting characters.
-pub fn shown(words: &str) -> String {
-    let turns = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    let tame = |c: char| {
-        if c.is_control() || turns(c) {
+pub fn sanitize(text: &str) -> String {
+    let is_bidi_control = |c: char| matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let replace_unsafe = |c: char| {
+        if c.is_control() || is_bidi_control(c) {
             '\u{fffd}'
         } else {
             c
         }
     };
-    let mut short: String = words.chars().take(SHOWN_MAX).map(tame).collect();
-    if words.chars().nth(SHOWN_MAX).is_some() {
-        short.push('…');
+    let mut sanitized: String = text
+        .chars()
+        .take(MAX_QUOTED_CHARS)
+        .map(replace_unsafe)
+        .collect();
+    if text.chars().nth(MAX_QUOTED_CHARS).is_some() {
+        sanitized.push('…');
     }
-    short
+    sanitized
 }
 
-fn list(known: &[&str]) -> String {
+fn join_names(known: &[&str]) -> String {
     known.join(", ")
 }
 
-impl fmt::Display for Refusal {
-    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(to, "{}: {}", self.path, self.why.key)
+impl fmt::Display for ParseError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.path, self.message.key)
     }
 }
 
-impl std::error::Error for Refusal {}
+impl std::error::Error for ParseError {}
 
-impl de::Error for Refusal {
-    fn custom<T: fmt::Display>(what: T) -> Refusal {
-        let what = what.to_string();
-        Refusal::new(say!("file.odd_value", found = shown(&what).as_str()))
+impl de::Error for ParseError {
+    fn custom<T: fmt::Display>(description: T) -> ParseError {
+        let description = description.to_string();
+        ParseError::new(say!(
+            "file.odd_value",
+            found = sanitize(&description).as_str()
+        ))
     }
 
-    fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> Refusal {
-        Refusal::new(expected_message(expected))
+    fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> ParseError {
+        ParseError::new(expected_message(expected))
     }
 
-    fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> Refusal {
-        Refusal::new(expected_message(expected))
+    fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> ParseError {
+        ParseError::new(expected_message(expected))
     }
 
-    fn unknown_variant(found: &str, known: &'static [&'static str]) -> Refusal {
-        let (found, known) = (shown(found), list(known));
-        Refusal::new(say!(
+    fn unknown_variant(found: &str, known: &'static [&'static str]) -> ParseError {
+        let (found, known) = (sanitize(found), join_names(known));
+        ParseError::new(say!(
             "file.unknown_word",
             found = found.as_str(),
             known = known.as_str()
         ))
     }
 
-    fn unknown_field(found: &str, known: &'static [&'static str]) -> Refusal {
-        let known = list(known);
-        Refusal::new(say!("file.unknown_field", known = known.as_str())).within(found)
+    fn unknown_field(found: &str, known: &'static [&'static str]) -> ParseError {
+        let known = join_names(known);
+        ParseError::new(say!("file.unknown_field", known = known.as_str())).in_field(found)
     }
 
-    fn missing_field(name: &'static str) -> Refusal {
-        Refusal::new(say!("file.missing")).within(name)
+    fn missing_field(name: &'static str) -> ParseError {
+        ParseError::new(say!("file.missing")).in_field(name)
     }
 }
 
-fn expected_message(expected: &dyn Expected) -> Say {
+fn expected_message(expected: &dyn Expected) -> LocalizedMsg {
     let description = expected.to_string();
     match ExpectedValue::from_description(&description) {
         Some(expected) => expected.message(),
-        None => say!("file.odd_value", found = shown(&description)),
+        None => say!("file.odd_value", found = sanitize(&description)),
     }
 }

@@ -1,17 +1,17 @@
 //! Warnings about likely mistakes in valid files: times without a unit, and missing translations.
 
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 
-use super::error::shown;
+use super::error::sanitize;
 use super::json::Value;
-use super::value_of;
+use super::parse_json;
 
-const TOLD_MAX: usize = 8;
+const MAX_WARNINGS: usize = 8;
 
 /// The path suffixes of time fields, each with the smallest plausible value in microseconds. A
 /// smaller bare number was probably meant as milliseconds.
-const TIMES: [(&str, u64); 10] = [
+const TIME_FIELDS: [(&str, u64); 10] = [
     ("/at", 10_000),
     ("/ask_at", 10_000),
     ("/until", 10_000),
@@ -27,45 +27,55 @@ const TIMES: [(&str, u64); 10] = [
 const LANGUAGES: [&str; 2] = ["en", "zh"];
 
 /// Returns the warnings for a file of any kind.
-pub fn slips(file: &[u8]) -> Vec<Say> {
-    let Ok(file) = value_of(file) else {
+pub fn lint(file: &[u8]) -> Vec<LocalizedMsg> {
+    let Ok(file) = parse_json(file) else {
         return Vec::new();
     };
     // Lectures (files with `moments`) are written in one language, even if their generated title
     // has both.
-    let titled = match (file.field("title"), file.field("moments")) {
+    let title_languages = match (file.field("title"), file.field("moments")) {
         (Some(title), None) => languages(title),
         _ => [false; 2],
     };
-    let mut told = Vec::new();
-    look(&file, "", titled, &mut told);
-    told.truncate(TOLD_MAX);
-    told
+    let mut warnings = Vec::new();
+    lint_value(&file, "", title_languages, &mut warnings);
+    warnings.truncate(MAX_WARNINGS);
+    warnings
 }
 
 /// Lints a value recursively. Texts are expected in every language that the file's title has.
-fn look(value: &Value, place: &str, titled: [bool; 2], told: &mut Vec<Say>) {
+fn lint_value(
+    value: &Value,
+    path: &str,
+    title_languages: [bool; 2],
+    warnings: &mut Vec<LocalizedMsg>,
+) {
     match value {
-        Value::Whole(number) => {
-            let time = TIMES.iter().find(|(field, _)| place.ends_with(field));
-            if time.is_some_and(|(_, least)| (1..*least).contains(number)) {
+        Value::Unsigned(number) => {
+            let time = TIME_FIELDS.iter().find(|(field, _)| path.ends_with(field));
+            if time.is_some_and(|(_, min)| (1..*min).contains(number)) {
                 let number = number.to_string();
-                told.push(say!("file.micros", place = place, number = number.as_str()));
+                warnings.push(say!("file.micros", place = path, number = number.as_str()));
             }
         }
-        Value::List(items) => {
+        Value::Array(items) => {
             for (number, item) in items.iter().enumerate() {
-                look(item, &format!("{place}/{number}"), titled, told);
+                lint_value(item, &format!("{path}/{number}"), title_languages, warnings);
             }
         }
         Value::Object(fields) => {
-            match (languages(value), titled) {
-                ([false, true], [true, _]) => told.push(say!("file.no_english", place = place)),
-                ([true, false], [_, true]) => told.push(say!("file.no_chinese", place = place)),
+            match (languages(value), title_languages) {
+                ([false, true], [true, _]) => warnings.push(say!("file.no_english", place = path)),
+                ([true, false], [_, true]) => warnings.push(say!("file.no_chinese", place = path)),
                 _ => {}
             }
-            for (name, inside) in fields {
-                look(inside, &format!("{place}/{}", shown(name)), titled, told);
+            for (name, child) in fields {
+                lint_value(
+                    child,
+                    &format!("{path}/{}", sanitize(name)),
+                    title_languages,
+                    warnings,
+                );
             }
         }
         _ => {}
@@ -74,7 +84,7 @@ fn look(value: &Value, place: &str, titled: [bool; 2], told: &mut Vec<Say>) {
 
 /// Returns whether a localized text has each of [`LANGUAGES`].
 fn languages(text: &Value) -> [bool; 2] {
-    LANGUAGES.map(|lang| matches!(text.field(lang), Some(Value::Text(text)) if !text.is_empty()))
+    LANGUAGES.map(|lang| matches!(text.field(lang), Some(Value::String(text)) if !text.is_empty()))
 }
 
 #[cfg(test)]
@@ -82,28 +92,28 @@ mod tests {
     use quorate_core::i18n::{Lang, render};
 
     use super::*;
-    use crate::scenario::catalog::ENTRIES;
+    use crate::scenario::catalog::EMBEDDED_SCENARIOS;
 
     #[test]
-    fn a_time_without_its_unit_and_a_text_in_another_language_are_told() {
+    fn warns_about_missing_unit_and_translation() {
         let file = r#"{"title": {"en": "Week 6"}, "beats": [{"ask_at": 420, "until": "1s",
             "ask": {"zh": "能写吗？"}, "why": {"en": "Yes.", "zh": "能。"},
             "run": {"network": {"delay": {"fixed": 500}}, "plan": [{"at": 60000, "action": {"kill": 3}}]}}]}"#;
-        let told = slips(file.as_bytes()).into_iter();
-        let told: Vec<String> = told.map(|say| render(&say, Lang::En)).collect();
-        assert_eq!(told.len(), 2, "{told:?}");
+        let warnings = lint(file.as_bytes()).into_iter();
+        let warnings: Vec<String> = warnings.map(|warning| render(&warning, Lang::En)).collect();
+        assert_eq!(warnings.len(), 2, "{warnings:?}");
         assert!(
-            told[0].starts_with("/beats/0/ask_at") && told[0].contains("\"420ms\""),
-            "{told:?}"
+            warnings[0].starts_with("/beats/0/ask_at") && warnings[0].contains("\"420ms\""),
+            "{warnings:?}"
         );
-        assert!(told[1].starts_with("/beats/0/ask "), "{told:?}");
+        assert!(warnings[1].starts_with("/beats/0/ask "), "{warnings:?}");
     }
 
     #[test]
-    fn what_comes_with_the_page_has_none() {
-        for entry in ENTRIES {
+    fn bundled_scenarios_have_no_warnings() {
+        for entry in EMBEDDED_SCENARIOS {
             let file = serde_json::to_vec(&entry.file()).expect("a scenario file is serializable");
-            assert_eq!(slips(&file), [], "{}", entry.id);
+            assert_eq!(lint(&file), [], "{}", entry.id);
         }
     }
 }

@@ -9,63 +9,63 @@ pub mod error;
 pub mod json;
 pub mod lints;
 
-use quorate_core::localized::{Arg, Say};
+use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::say;
 use serde::de::DeserializeOwned;
 
 use super::file::ScenarioFile;
-use super::validate::check_planned;
-pub use detect_kind::{fits, names_in, names_of};
-use error::Refusal;
-pub use error::shown;
+use super::validate::validate_timed_action;
+pub use detect_kind::{count_matching_fields, struct_fields, top_level_fields};
+use error::ParseError;
+pub use error::sanitize;
 use json::Value;
-pub use lints::slips;
+pub use lints::lint;
 
 /// The maximum file size, in bytes.
-pub const FILE_MAX: usize = 4 << 20;
+pub const MAX_FILE_BYTES: usize = 4 << 20;
 
 /// Parses a scenario file and validates it as far as possible without running it.
-pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, Say> {
-    let file: ScenarioFile = fields_of(bytes)?;
-    file.check()?;
-    for (number, planned) in file.plan.iter().enumerate() {
-        check_planned(planned).map_err(|why| numbered(why, number))?;
+pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, LocalizedMsg> {
+    let file: ScenarioFile = deserialize(bytes)?;
+    file.validate()?;
+    for (index, timed_action) in file.plan.iter().enumerate() {
+        validate_timed_action(timed_action).map_err(|error| with_action_index(error, index))?;
     }
-    file.scenario().check()?;
+    file.scenario().validate()?;
     Ok(file)
 }
 
 /// Deserializes a JSON file, rejecting unknown fields.
-pub fn fields_of<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Say> {
-    T::deserialize(&value_of(bytes)?).map_err(Refusal::say)
+pub fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, LocalizedMsg> {
+    T::deserialize(&parse_json(bytes)?).map_err(ParseError::into_message)
 }
 
-fn value_of(bytes: &[u8]) -> Result<Value, Say> {
-    if bytes.len() > FILE_MAX {
-        let most = (FILE_MAX >> 20) as u32;
-        return Err(say!("file.large", most = most));
+fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
+    if bytes.len() > MAX_FILE_BYTES {
+        let max = (MAX_FILE_BYTES >> 20) as u32;
+        return Err(say!("file.large", most = max));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| say!("file.not_text"))?;
     // Some editors prepend a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    json::read(text).map_err(Refusal::say)
+    json::parse(text).map_err(ParseError::into_message)
 }
 
 /// Parses a bundled file. Panics if it is invalid.
-pub fn built_in<T: DeserializeOwned>(name: &str, text: &str) -> T {
-    fields_of(text.as_bytes()).unwrap_or_else(|why| panic!("{name}: {why:?}"))
+pub fn parse_bundled<T: DeserializeOwned>(name: &str, text: &str) -> T {
+    deserialize(text.as_bytes()).unwrap_or_else(|error| panic!("{name}: {error:?}"))
 }
 
 /// Inserts the action's index into the path of a validation error.
-fn numbered(mut why: Say, number: usize) -> Say {
-    for (_, arg) in &mut why.args {
-        if let Arg::Word(field) = arg
+fn with_action_index(mut error: LocalizedMsg, index: usize) -> LocalizedMsg {
+    for (_, arg) in &mut error.args {
+        if let MsgArg::Verbatim(field) = arg
             && let Some(rest) = field.strip_prefix("/plan/")
         {
-            *field = format!("/plan/{number}/{rest}");
+            *field = format!("/plan/{index}/{rest}");
         }
     }
-    why
+    error
 }
 
 #[cfg(test)]
@@ -75,25 +75,25 @@ mod tests {
 
     use super::*;
 
-    fn refused(text: &str) -> String {
-        let why = scenario_file(text.as_bytes()).expect_err("the file is invalid");
-        render(&why, Lang::En)
+    fn error_text(text: &str) -> String {
+        let error = scenario_file(text.as_bytes()).expect_err("the file is invalid");
+        render(&error, Lang::En)
     }
 
     #[test]
-    fn a_file_too_large_is_not_even_read() {
-        let text = " ".repeat(FILE_MAX + 1);
-        assert_eq!(refused(&text), "The file is larger than 4 MB.");
+    fn oversized_file_is_rejected() {
+        let text = " ".repeat(MAX_FILE_BYTES + 1);
+        assert_eq!(error_text(&text), "The file is larger than 4 MB.");
     }
 
     #[test]
-    fn bytes_that_are_no_text_are_refused() {
-        let why = scenario_file(&[0xff, 0xfe, 0x00]).expect_err("the bytes are not UTF-8");
-        assert_eq!(why.key, key!("file.not_text"));
+    fn invalid_utf8_is_rejected() {
+        let error = scenario_file(&[0xff, 0xfe, 0x00]).expect_err("the bytes are not UTF-8");
+        assert_eq!(error.key, key!("file.not_text"));
     }
 
     #[test]
-    fn a_mark_at_the_beginning_does_no_harm() {
+    fn byte_order_mark_is_ignored() {
         let text = "\u{feff}{\"version\":1,\"protocol\":\"vote\"}";
         let file = scenario_file(text.as_bytes()).expect("the file is valid");
         assert_eq!(file.protocol, "vote");

@@ -2,34 +2,37 @@
 //! other branch as a diff against its parent. Format 4 appends the undo groups.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    FORM_WITH_BRANCHES, FORM_WITH_GROUPS, PACKS, Packed, PackedMix, broken, letters, packed,
-    scenario, unpacked_letters,
+    FORMAT_WITH_BRANCHES, FORMAT_WITH_GROUPS, PackedMix, PackedScenario,
+    SERIALIZATION_IS_INFALLIBLE, decode_base64, encode_base64, invalid_link_error, packed,
+    scenario,
 };
-use crate::action::{Action, Intervention};
+use crate::action::{Action, TimedAction};
 use crate::scenario::Scenario;
-use crate::scenario::tree::{BRANCHES_MAX, BranchPlan, Deed, Made, Moment, Parting, Tree};
-use crate::scenario::validate::PLAN_MAX;
+use crate::scenario::tree::{
+    BranchAction, BranchPlan, BranchTree, ForkCause, ForkPoint, MAX_BRANCHES, RunPosition,
+};
+use crate::scenario::validate::MAX_ACTIONS;
 
 /// The data added in format 3. Postcard is positional, so never reorder fields or variants in this
 /// module.
 #[derive(Serialize, Deserialize)]
 struct PackedTree {
     /// The delta-encoded indices of the trunk's manual actions.
-    by_hand: Vec<u16>,
-    words: Option<String>,
-    end: PackedMoment,
+    manual_indices: Vec<u16>,
+    name: Option<String>,
+    end: PackedOffset,
     branches: Vec<PackedBranch>,
-    shown: u8,
+    active: u8,
 }
 
 /// The difference between two run positions.
 #[derive(Serialize, Deserialize)]
-struct PackedMoment {
+struct PackedOffset {
     step: u64,
     at: u64,
 }
@@ -37,33 +40,33 @@ struct PackedMoment {
 #[derive(Serialize, Deserialize)]
 struct PackedBranch {
     parent: u8,
-    shared: u16,
+    shared_len: u16,
     step: u64,
     /// The microseconds from the fork to the action that caused it; usually 0.
-    before: u64,
-    made: PackedMade,
-    words: Option<String>,
-    changes: Vec<Change>,
+    fork_lead_time: u64,
+    cause: PackedForkCause,
+    name: Option<String>,
+    changes: Vec<PlanEdit>,
     /// The end of the branch, relative to the fork.
-    end: PackedMoment,
+    end: PackedOffset,
 }
 
 #[derive(Serialize, Deserialize)]
-enum PackedMade {
-    Did,
-    Without,
+enum PackedForkCause {
+    Added,
+    Omitted,
 }
 
 /// An edit to the parent's actions after the shared prefix. Actions that remain after the last edit
 /// are kept.
 #[derive(Serialize, Deserialize)]
-enum Change {
+enum PlanEdit {
     Keep(u16),
     Drop(u16),
     /// Inserts a manual action, with the microseconds since the branch's previous action.
-    Done(u64, Action),
+    InsertManual(u64, Action),
     /// Inserts a scheduled action, with the microseconds since the branch's previous action.
-    Planned(u64, Action),
+    InsertScheduled(u64, Action),
 }
 
 /// The data added in format 4. For each branch, starting at its fork: the run lengths of actions
@@ -71,7 +74,7 @@ enum Change {
 type PackedGroups = Vec<Vec<(u16, u16)>>;
 
 /// Encodes a run in the oldest, and thus shortest, format that can represent it.
-pub fn encode_run(tree: &Tree) -> String {
+pub fn encode_run(tree: &BranchTree) -> String {
     if tree.is_plain() {
         super::encode(&tree.scenario(0))
     } else {
@@ -80,116 +83,122 @@ pub fn encode_run(tree: &Tree) -> String {
 }
 
 /// Encodes a run in format 3 or 4.
-pub fn encode_tree(tree: &Tree) -> String {
+pub fn encode_tree(tree: &BranchTree) -> String {
     let trunk = &tree.branches[0];
     let mut last = 0;
-    let numbers = (0u16..).zip(&trunk.plan);
-    let done = numbers.filter(|(_, deed)| deed.by_hand);
-    let by_hand = done.map(|(number, _)| number - std::mem::replace(&mut last, number));
+    let indexed = (0u16..).zip(&trunk.plan);
+    let manual = indexed.filter(|(_, entry)| entry.manual);
+    let manual_indices = manual.map(|(index, _)| index - std::mem::replace(&mut last, index));
     let branches = tree.branches.iter().skip(1);
     let packed_tree = PackedTree {
-        by_hand: by_hand.collect(),
-        words: trunk.words.clone(),
-        end: distance(Moment::default(), trunk.end),
-        branches: branches.map(|branch| pack(tree, branch)).collect(),
-        shown: tree.shown as u8,
+        manual_indices: manual_indices.collect(),
+        name: trunk.name.clone(),
+        end: offset_between(RunPosition::default(), trunk.end),
+        branches: branches.map(|branch| pack_branch(tree, branch)).collect(),
+        active: tree.active as u8,
     };
     let (packed, mix) = packed(&tree.scenario(0));
     let groups: PackedGroups = tree.branches.iter().map(groups).collect();
     let bytes = if groups.iter().all(Vec::is_empty) {
-        postcard::to_allocvec(&(FORM_WITH_BRANCHES, &packed, &mix, &packed_tree))
+        postcard::to_allocvec(&(FORMAT_WITH_BRANCHES, &packed, &mix, &packed_tree))
     } else {
-        postcard::to_allocvec(&(FORM_WITH_GROUPS, &packed, &mix, &packed_tree, &groups))
+        postcard::to_allocvec(&(FORMAT_WITH_GROUPS, &packed, &mix, &packed_tree, &groups))
     };
-    letters(bytes.expect(PACKS))
+    encode_base64(bytes.expect(SERIALIZATION_IS_INFALLIBLE))
 }
 
 /// Decodes and validates a link in any format.
-pub fn decode_tree(text: &str) -> Result<Tree, Say> {
-    let bytes = unpacked_letters(text)?;
-    let Some((form @ (&FORM_WITH_BRANCHES | &FORM_WITH_GROUPS), rest)) = bytes.split_first() else {
-        return super::decode(text).map(Tree::of);
+pub fn decode_tree(text: &str) -> Result<BranchTree, LocalizedMsg> {
+    let bytes = decode_base64(text)?;
+    let Some((format_byte @ (&FORMAT_WITH_BRANCHES | &FORMAT_WITH_GROUPS), rest)) =
+        bytes.split_first()
+    else {
+        return super::decode(text).map(BranchTree::from_scenario);
     };
-    let unpack = postcard::take_from_bytes::<(Packed, PackedMix, PackedTree)>;
-    let ((packed, mix, packed_tree), left) = unpack(rest).map_err(|_| broken())?;
-    let (groups, left) = match *form {
-        FORM_WITH_GROUPS => postcard::take_from_bytes(left).map_err(|_| broken())?,
-        _ => (PackedGroups::new(), left),
+    let unpack = postcard::take_from_bytes::<(PackedScenario, PackedMix, PackedTree)>;
+    let ((packed, mix, packed_tree), trailing) = unpack(rest).map_err(|_| invalid_link_error())?;
+    let (groups, trailing) = match *format_byte {
+        FORMAT_WITH_GROUPS => {
+            postcard::take_from_bytes(trailing).map_err(|_| invalid_link_error())?
+        }
+        _ => (PackedGroups::new(), trailing),
     };
-    if !left.is_empty() {
-        return Err(broken());
+    if !trailing.is_empty() {
+        return Err(invalid_link_error());
     }
     let tree = unpack_tree(scenario(packed, mix)?, packed_tree, groups)?;
-    tree.check()?;
+    tree.validate()?;
     Ok(tree)
 }
 
-fn distance(from: Moment, to: Moment) -> PackedMoment {
-    PackedMoment {
+fn offset_between(from: RunPosition, to: RunPosition) -> PackedOffset {
+    PackedOffset {
         step: to.step.saturating_sub(from.step),
-        at: to.at.minus(from.at).0,
+        at: to.at.saturating_sub(from.at).0,
     }
 }
 
-fn later(from: Moment, by: &PackedMoment) -> Option<Moment> {
-    Some(Moment {
-        step: from.step.checked_add(by.step)?,
-        at: Micros(from.at.0.checked_add(by.at)?),
+fn add_offset(from: RunPosition, offset: &PackedOffset) -> Option<RunPosition> {
+    Some(RunPosition {
+        step: from.step.checked_add(offset.step)?,
+        at: Micros(from.at.0.checked_add(offset.at)?),
     })
 }
 
-fn pack(tree: &Tree, branch: &BranchPlan) -> PackedBranch {
-    let parting = branch.parting.as_ref();
-    let parting = parting.expect("every branch except the trunk has a fork point");
-    let parent = &tree.branches[parting.parent].plan;
-    let maker = tree.maker(parting, &branch.plan);
-    let made_at = maker.map_or(parting.moment.at, |deed| deed.at);
+fn pack_branch(tree: &BranchTree, branch: &BranchPlan) -> PackedBranch {
+    let fork = branch.fork.as_ref();
+    let fork = fork.expect("every branch except the trunk has a fork point");
+    let parent = &tree.branches[fork.parent].plan;
+    let forking_action = tree.forking_action(fork, &branch.plan);
+    let action_time = forking_action.map_or(fork.position.at, |entry| entry.at);
     PackedBranch {
-        parent: parting.parent as u8,
-        shared: parting.shared as u16,
-        step: parting.moment.step,
-        before: made_at.minus(parting.moment.at).0,
-        made: match parting.made {
-            Made::Did => PackedMade::Did,
-            Made::Without => PackedMade::Without,
+        parent: fork.parent as u8,
+        shared_len: fork.shared_len as u16,
+        step: fork.position.step,
+        fork_lead_time: action_time.saturating_sub(fork.position.at).0,
+        cause: match fork.cause {
+            ForkCause::Added => PackedForkCause::Added,
+            ForkCause::Omitted => PackedForkCause::Omitted,
         },
-        words: branch.words.clone(),
-        changes: changes(parent, &branch.plan, parting.shared),
-        end: distance(parting.moment, branch.end),
+        name: branch.name.clone(),
+        changes: changes(parent, &branch.plan, fork.shared_len),
+        end: offset_between(fork.position, branch.end),
     }
 }
 
 /// Computes the edits that turn `parent` into `plan`. Both are sorted by time, so one merge pass
 /// suffices.
-fn changes(parent: &[Deed], plan: &[Deed], shared: usize) -> Vec<Change> {
+fn changes(parent: &[BranchAction], plan: &[BranchAction], shared_len: usize) -> Vec<PlanEdit> {
     let mut changes = Vec::new();
-    let mut last = shared.checked_sub(1).map_or(0, |at| plan[at].what.at.0);
-    let mut next = shared;
-    for deed in &plan[shared..] {
+    let mut last = shared_len
+        .checked_sub(1)
+        .map_or(0, |at| plan[at].timed_action.at.0);
+    let mut next = shared_len;
+    for entry in &plan[shared_len..] {
         let rest = parent[next..].iter();
-        let mut not_later = rest.take_while(|other| other.what.at <= deed.what.at);
-        if let Some(skipped) = not_later.position(|other| other == deed) {
+        let mut not_later = rest.take_while(|other| other.timed_action.at <= entry.timed_action.at);
+        if let Some(skipped) = not_later.position(|other| other == entry) {
             if skipped > 0 {
-                changes.push(Change::Drop(skipped as u16));
+                changes.push(PlanEdit::Drop(skipped as u16));
             }
             match changes.last_mut() {
-                Some(Change::Keep(count)) => *count += 1,
-                _ => changes.push(Change::Keep(1)),
+                Some(PlanEdit::Keep(count)) => *count += 1,
+                _ => changes.push(PlanEdit::Keep(1)),
             }
             next += skipped + 1;
         } else {
-            let gap = deed.what.at.0 - last;
-            changes.push(if deed.by_hand {
-                Change::Done(gap, deed.what.action)
+            let delta = entry.timed_action.at.0 - last;
+            changes.push(if entry.manual {
+                PlanEdit::InsertManual(delta, entry.timed_action.action)
             } else {
-                Change::Planned(gap, deed.what.action)
+                PlanEdit::InsertScheduled(delta, entry.timed_action.action)
             });
         }
-        last = deed.what.at.0;
+        last = entry.timed_action.at.0;
     }
     if next < parent.len() {
-        changes.push(Change::Drop((parent.len() - next) as u16));
-    } else if let Some(Change::Keep(_)) = changes.last() {
+        changes.push(PlanEdit::Drop((parent.len() - next) as u16));
+    } else if let Some(PlanEdit::Keep(_)) = changes.last() {
         // Trailing actions are kept implicitly.
         changes.pop();
     }
@@ -198,44 +207,49 @@ fn changes(parent: &[Deed], plan: &[Deed], shared: usize) -> Vec<Change> {
 
 /// Applies edits to a parent's actions. Returns `None` if an edit is out of range or the result is
 /// too long.
-fn changed(parent: &[Deed], shared: usize, changes: Vec<Change>) -> Option<Vec<Deed>> {
-    let mut plan = parent.get(..shared)?.to_vec();
-    let mut rest = &parent[shared..];
-    for change in changes {
-        let last = plan.last().map_or(0, |deed| deed.what.at.0);
-        let (gap, action, by_hand) = match change {
-            Change::Keep(count) => {
+fn apply_edits(
+    parent: &[BranchAction],
+    shared_len: usize,
+    changes: Vec<PlanEdit>,
+) -> Option<Vec<BranchAction>> {
+    let mut plan = parent.get(..shared_len)?.to_vec();
+    let mut rest = &parent[shared_len..];
+    for edit in changes {
+        let last = plan.last().map_or(0, |entry| entry.timed_action.at.0);
+        let (delta, action, manual) = match edit {
+            PlanEdit::Keep(count) => {
                 plan.extend_from_slice(rest.get(..count.into())?);
                 rest = &rest[count.into()..];
                 continue;
             }
-            Change::Drop(count) => {
+            PlanEdit::Drop(count) => {
                 rest = rest.get(count.into()..)?;
                 continue;
             }
-            Change::Done(gap, action) => (gap, action, true),
-            Change::Planned(gap, action) => (gap, action, false),
+            PlanEdit::InsertManual(delta, action) => (delta, action, true),
+            PlanEdit::InsertScheduled(delta, action) => (delta, action, false),
         };
-        let at = Micros(last.checked_add(gap)?);
-        plan.push(Deed {
-            what: Intervention { at, action },
-            by_hand,
-            with_last: false,
+        let at = Micros(last.checked_add(delta)?);
+        plan.push(BranchAction {
+            timed_action: TimedAction { at, action },
+            manual,
+            grouped_with_previous: false,
         });
     }
     plan.extend_from_slice(rest);
-    (plan.len() <= PLAN_MAX).then_some(plan)
+    (plan.len() <= MAX_ACTIONS).then_some(plan)
 }
 
 /// Run-length encodes the undo groups after the prefix that the branch shares with its parent.
 fn groups(branch: &BranchPlan) -> Vec<(u16, u16)> {
-    let shared = branch.parting.map_or(0, |parting| parting.shared);
-    let own = branch.plan[shared..].chunk_by(|one, other| one.with_last == other.with_last);
+    let shared_len = branch.fork.map_or(0, |fork| fork.shared_len);
+    let runs = branch.plan[shared_len..]
+        .chunk_by(|previous, other| previous.grouped_with_previous == other.grouped_with_previous);
     let mut groups = Vec::new();
     let mut before = 0;
-    for alike in own {
-        let count = alike.len() as u16;
-        if alike[0].with_last {
+    for run in runs {
+        let count = run.len() as u16;
+        if run[0].grouped_with_previous {
             groups.push((std::mem::take(&mut before), count));
         } else {
             before = count;
@@ -245,77 +259,85 @@ fn groups(branch: &BranchPlan) -> Vec<(u16, u16)> {
 }
 
 /// Restores the undo groups of a branch. Returns `None` if they are out of range.
-fn mark(branch: &mut BranchPlan, groups: &[(u16, u16)]) -> Option<()> {
-    let mut next = branch.parting.map_or(0, |parting| parting.shared);
+fn apply_groups(branch: &mut BranchPlan, groups: &[(u16, u16)]) -> Option<()> {
+    let mut next = branch.fork.map_or(0, |fork| fork.shared_len);
     for &(before, count) in groups {
         let first = next + usize::from(before);
         next = first + usize::from(count);
-        for deed in branch.plan.get_mut(first..next)? {
-            deed.with_last = true;
+        for entry in branch.plan.get_mut(first..next)? {
+            entry.grouped_with_previous = true;
         }
     }
     Some(())
 }
 
-fn unpack_tree(trunk: Scenario, packed: PackedTree, groups: PackedGroups) -> Result<Tree, Say> {
+fn unpack_tree(
+    trunk: Scenario,
+    packed: PackedTree,
+    groups: PackedGroups,
+) -> Result<BranchTree, LocalizedMsg> {
     // Check this before allocating, since each branch copies its parent's actions.
-    if packed.branches.len() >= BRANCHES_MAX {
+    if packed.branches.len() >= MAX_BRANCHES {
         return Err(say!(
             "error.param",
             field = "/branches",
-            why = say!("error.too_many", most = BRANCHES_MAX as u32)
+            why = say!("error.too_many", most = MAX_BRANCHES as u32)
         ));
     }
-    let mut tree = Tree::of(trunk);
+    let mut tree = BranchTree::from_scenario(trunk);
     let trunk = &mut tree.branches[0];
-    let mut number = 0;
-    for gap in packed.by_hand {
-        number += usize::from(gap);
-        trunk.plan.get_mut(number).ok_or_else(broken)?.by_hand = true;
+    let mut index = 0;
+    for delta in packed.manual_indices {
+        index += usize::from(delta);
+        trunk
+            .plan
+            .get_mut(index)
+            .ok_or_else(invalid_link_error)?
+            .manual = true;
     }
-    trunk.words = packed.words;
-    trunk.end = later(Moment::default(), &packed.end).ok_or_else(broken)?;
+    trunk.name = packed.name;
+    trunk.end = add_offset(RunPosition::default(), &packed.end).ok_or_else(invalid_link_error)?;
     let mut groups = groups.iter();
-    let mut mark_next = |branch: &mut BranchPlan| match groups.next() {
-        Some(groups) => mark(branch, groups).ok_or_else(broken),
+    let mut apply_next_groups = |branch: &mut BranchPlan| match groups.next() {
+        Some(groups) => apply_groups(branch, groups).ok_or_else(invalid_link_error),
         None => Ok(()),
     };
-    mark_next(trunk)?;
+    apply_next_groups(trunk)?;
     for branch in packed.branches {
-        let mut branch = unpack(&tree, branch).ok_or_else(broken)?;
-        mark_next(&mut branch)?;
+        let mut branch = unpack(&tree, branch).ok_or_else(invalid_link_error)?;
+        apply_next_groups(&mut branch)?;
         tree.branches.push(branch);
     }
     if groups.next().is_some() {
-        return Err(broken());
+        return Err(invalid_link_error());
     }
-    tree.shown = packed.shown.into();
+    tree.active = packed.active.into();
     Ok(tree)
 }
 
-fn unpack(tree: &Tree, packed: PackedBranch) -> Option<BranchPlan> {
+fn unpack(tree: &BranchTree, packed: PackedBranch) -> Option<BranchPlan> {
     let parent = tree.branches.get(usize::from(packed.parent))?;
-    let shared = usize::from(packed.shared);
-    let plan = changed(&parent.plan, shared, packed.changes)?;
-    let made = match packed.made {
-        PackedMade::Did => Made::Did,
-        PackedMade::Without => Made::Without,
+    let shared_len = usize::from(packed.shared_len);
+    let plan = apply_edits(&parent.plan, shared_len, packed.changes)?;
+    let cause = match packed.cause {
+        PackedForkCause::Added => ForkCause::Added,
+        PackedForkCause::Omitted => ForkCause::Omitted,
     };
-    let mut parting = Parting {
+    let mut fork = ForkPoint {
         parent: packed.parent.into(),
-        moment: Moment {
+        position: RunPosition {
             step: packed.step,
             at: Micros::ZERO,
         },
-        shared,
-        made,
+        shared_len,
+        cause,
     };
-    let made_at = tree.maker(&parting, &plan)?.at;
-    parting.moment.at = Micros(made_at.0.checked_sub(packed.before)?);
+    let action_time = tree.forking_action(&fork, &plan)?.at;
+    fork.position.at = Micros(action_time.0.checked_sub(packed.fork_lead_time)?);
     Some(BranchPlan {
-        end: later(parting.moment, &packed.end)?,
-        parting: Some(parting),
-        words: packed.words,
+        end: add_offset(fork.position, &packed.end)?,
+        fork: Some(fork),
+        name: packed.name,
         plan,
     })
 }

@@ -8,39 +8,39 @@ pub mod narration;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::ids::Micros;
-use quorate_core::localized::Say;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use quorate_protocols::params::{ParamValue, Params};
 use serde::{Deserialize, Serialize};
 
-use super::validate::PLAN_MAX;
-use super::{Clients, NetworkSettings, Scenario};
-use crate::action::{Action, Intervention};
+use super::validate::MAX_ACTIONS;
+use super::{ClientSettings, NetworkSettings, Scenario};
+use crate::action::{Action, TimedAction};
 pub use branches::{decode_tree, encode_run, encode_tree};
-pub use narration::{decode_story, decode_words, encode_story, encode_words};
+pub use narration::{decode_json, decode_narration, encode_json, encode_narration};
 
 /// Format 1: the scenario without a workload mix.
-const FORM: u8 = 1;
+const FORMAT_BASIC: u8 = 1;
 
 /// Format 2: format 1 followed by the workload mix.
-const FORM_WITH_MIX: u8 = 2;
+const FORMAT_WITH_MIX: u8 = 2;
 
 /// Format 3: format 2 followed by the branches.
-const FORM_WITH_BRANCHES: u8 = 3;
+const FORMAT_WITH_BRANCHES: u8 = 3;
 
 /// Format 4: format 3 followed by the undo groups.
-const FORM_WITH_GROUPS: u8 = 4;
+const FORMAT_WITH_GROUPS: u8 = 4;
 
 /// The maximum length of an encoded link, in bytes.
-pub const LINK_MAX: usize = 64 * 1024;
+pub const MAX_LINK_BYTES: usize = 64 * 1024;
 
 /// The wire form of a scenario. Postcard is positional, so never reorder the fields.
 #[derive(Serialize, Deserialize)]
-struct Packed {
+struct PackedScenario {
     version: u16,
     protocol: String,
     params: Vec<(String, PackedValue)>,
-    broken_rules: Vec<String>,
+    disabled_rules: Vec<String>,
     seed: u64,
     network: NetworkSettings,
     clients: PackedClients,
@@ -51,8 +51,8 @@ struct Packed {
 #[derive(Serialize, Deserialize)]
 struct PackedClients {
     count: u8,
-    patience: Micros,
-    busy_every: Option<Micros>,
+    timeout: Micros,
+    request_interval: Option<Micros>,
 }
 
 /// The workload mix, added in format 2.
@@ -76,30 +76,30 @@ const ONLY_WRITES: PackedMix = PackedMix {
 #[derive(Serialize, Deserialize)]
 enum PackedValue {
     Number(u32),
-    Word(String),
+    Text(String),
 }
 
-const PACKS: &str = "postcard can serialize every scenario";
+const SERIALIZATION_IS_INFALLIBLE: &str = "postcard can serialize every scenario";
 
 /// Encodes a scenario for use in a URL.
 pub fn encode(scenario: &Scenario) -> String {
     let (packed, mix) = packed(scenario);
     // Prefer the older format, which is shorter and which older versions can read.
     let bytes = if mix == ONLY_WRITES {
-        postcard::to_allocvec(&(FORM, &packed)).expect(PACKS)
+        postcard::to_allocvec(&(FORMAT_BASIC, &packed)).expect(SERIALIZATION_IS_INFALLIBLE)
     } else {
-        postcard::to_allocvec(&(FORM_WITH_MIX, &packed, &mix)).expect(PACKS)
+        postcard::to_allocvec(&(FORMAT_WITH_MIX, &packed, &mix)).expect(SERIALIZATION_IS_INFALLIBLE)
     };
-    letters(bytes)
+    encode_base64(bytes)
 }
 
-fn letters(bytes: Vec<u8>) -> String {
+fn encode_base64(bytes: Vec<u8>) -> String {
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
-fn packed(scenario: &Scenario) -> (Packed, PackedMix) {
+fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
     let mut last = 0;
-    let packed = Packed {
+    let packed = PackedScenario {
         version: scenario.version,
         protocol: scenario.protocol.clone(),
         params: scenario
@@ -108,26 +108,26 @@ fn packed(scenario: &Scenario) -> (Packed, PackedMix) {
             .map(|(id, value)| {
                 let value = match value {
                     ParamValue::Number(number) => PackedValue::Number(*number),
-                    ParamValue::Word(word) => PackedValue::Word(word.clone()),
+                    ParamValue::Text(word) => PackedValue::Text(word.clone()),
                 };
                 (id.clone(), value)
             })
             .collect(),
-        broken_rules: scenario.broken_rules.clone(),
+        disabled_rules: scenario.disabled_rules.clone(),
         seed: scenario.seed,
         network: scenario.network,
         clients: PackedClients {
             count: scenario.clients.count,
-            patience: scenario.clients.patience,
-            busy_every: scenario.clients.busy_every,
+            timeout: scenario.clients.timeout,
+            request_interval: scenario.clients.request_interval,
         },
         plan: scenario
             .plan
             .iter()
-            .map(|planned| {
-                let gap = planned.at.0 - last;
-                last = planned.at.0;
-                (gap, planned.action)
+            .map(|timed_action| {
+                let delta = timed_action.at.0 - last;
+                last = timed_action.at.0;
+                (delta, timed_action.action)
             })
             .collect(),
     };
@@ -140,55 +140,58 @@ fn packed(scenario: &Scenario) -> (Packed, PackedMix) {
     (packed, mix)
 }
 
-fn broken() -> Say {
+fn invalid_link_error() -> LocalizedMsg {
     say!("error.link_broken")
 }
 
 /// Decodes base64 after checking the length limit.
-fn unpacked_letters(text: &str) -> Result<Vec<u8>, Say> {
-    if text.len() > LINK_MAX {
+fn decode_base64(text: &str) -> Result<Vec<u8>, LocalizedMsg> {
+    if text.len() > MAX_LINK_BYTES {
         return Err(say!("error.link_long"));
     }
-    URL_SAFE_NO_PAD.decode(text.trim()).map_err(|_| broken())
+    URL_SAFE_NO_PAD
+        .decode(text.trim())
+        .map_err(|_| invalid_link_error())
 }
 
 /// Decodes and validates a link in format 1 or 2.
-pub fn decode(text: &str) -> Result<Scenario, Say> {
-    let bytes = unpacked_letters(text)?;
-    let (form, rest) = bytes.split_first().ok_or_else(broken)?;
-    if !matches!(*form, FORM | FORM_WITH_MIX) {
+pub fn decode(text: &str) -> Result<Scenario, LocalizedMsg> {
+    let bytes = decode_base64(text)?;
+    let (format_byte, rest) = bytes.split_first().ok_or_else(invalid_link_error)?;
+    if !matches!(*format_byte, FORMAT_BASIC | FORMAT_WITH_MIX) {
         return Err(say!("error.link_newer"));
     }
-    let (packed, left): (Packed, _) = postcard::take_from_bytes(rest).map_err(|_| broken())?;
-    let (mix, left) = match *form {
-        FORM_WITH_MIX => postcard::take_from_bytes(left).map_err(|_| broken())?,
-        _ => (ONLY_WRITES, left),
+    let (packed, trailing): (PackedScenario, _) =
+        postcard::take_from_bytes(rest).map_err(|_| invalid_link_error())?;
+    let (mix, trailing) = match *format_byte {
+        FORMAT_WITH_MIX => postcard::take_from_bytes(trailing).map_err(|_| invalid_link_error())?,
+        _ => (ONLY_WRITES, trailing),
     };
-    if !left.is_empty() {
-        return Err(broken());
+    if !trailing.is_empty() {
+        return Err(invalid_link_error());
     }
     let scenario = scenario(packed, mix)?;
-    scenario.check()?;
+    scenario.validate()?;
     Ok(scenario)
 }
 
 /// Converts the wire form to a scenario. Only the number of actions is validated.
-fn scenario(packed: Packed, mix: PackedMix) -> Result<Scenario, Say> {
-    if packed.plan.len() > PLAN_MAX {
-        return Err(broken());
+fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, LocalizedMsg> {
+    if packed.plan.len() > MAX_ACTIONS {
+        return Err(invalid_link_error());
     }
     let mut at = 0u64;
     let mut plan = Vec::with_capacity(packed.plan.len());
-    for (gap, action) in packed.plan {
-        at = at.checked_add(gap).ok_or_else(broken)?;
-        plan.push(Intervention {
+    for (delta, action) in packed.plan {
+        at = at.checked_add(delta).ok_or_else(invalid_link_error)?;
+        plan.push(TimedAction {
             at: Micros(at),
             action,
         });
     }
     let unpack = |value| match value {
         PackedValue::Number(number) => ParamValue::Number(number),
-        PackedValue::Word(word) => ParamValue::Word(word),
+        PackedValue::Text(word) => ParamValue::Text(word),
     };
     // `collect` would pull another instantiation of the sort routine into the wasm bundle.
     let mut params = Params::new();
@@ -197,13 +200,13 @@ fn scenario(packed: Packed, mix: PackedMix) -> Result<Scenario, Say> {
         version: packed.version,
         protocol: packed.protocol,
         params,
-        broken_rules: packed.broken_rules,
+        disabled_rules: packed.disabled_rules,
         seed: packed.seed,
         network: packed.network,
-        clients: Clients {
+        clients: ClientSettings {
             count: packed.clients.count,
-            patience: packed.clients.patience,
-            busy_every: packed.clients.busy_every,
+            timeout: packed.clients.timeout,
+            request_interval: packed.clients.request_interval,
             read_percent: mix.read_percent,
             swap_percent: mix.swap_percent,
             append_percent: mix.append_percent,
@@ -219,8 +222,8 @@ mod tests {
     use crate::scenario::catalog;
 
     #[test]
-    fn what_is_encoded_is_decoded() {
-        let scenario = catalog::opening();
+    fn scenario_round_trips() {
+        let scenario = catalog::default_scenario();
         let link = encode(&scenario);
         assert_eq!(decode(&link), Ok(scenario));
         assert!(
@@ -231,8 +234,8 @@ mod tests {
     }
 
     #[test]
-    fn what_busy_clients_ask_for_is_kept() {
-        let mut scenario = catalog::opening();
+    fn workload_mix_round_trips() {
+        let mut scenario = catalog::default_scenario();
         scenario.clients.read_percent = 60;
         scenario.clients.keys = 3;
         assert_eq!(decode(&encode(&scenario)), Ok(scenario));
@@ -240,20 +243,20 @@ mod tests {
 
     /// A published link in format 1, which must stay readable.
     #[test]
-    fn old_links_still_open() {
-        let mut opening = catalog::opening();
-        opening.version = 1;
-        assert_eq!(decode(OLD), Ok(opening));
+    fn format_1_link_decodes() {
+        let mut expected = catalog::default_scenario();
+        expected.version = 1;
+        assert_eq!(decode(FORMAT_1_LINK), Ok(expected));
     }
 
-    const OLD: &str =
+    const FORMAT_1_LINK: &str =
         "AQEEdm90ZQIEbW9kZQELY29vcmRpbmF0b3IFbm9kZXMABQAHAaCcAYDxBAAAAQHgxlsAAeDUAw8AAAEABw";
 
     #[test]
-    fn broken_links_are_refused() {
+    fn malformed_links_are_rejected() {
         for text in ["", "!", "AA", "AQ", "AgAA", "AwAA"] {
             assert!(decode(text).is_err(), "{text:?}");
         }
-        assert!(decode(&"A".repeat(LINK_MAX + 1)).is_err());
+        assert!(decode(&"A".repeat(MAX_LINK_BYTES + 1)).is_err());
     }
 }
